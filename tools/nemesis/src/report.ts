@@ -1,5 +1,5 @@
 /** Formats the results at the end of a run. */
-import { table } from '@windlass/tool-stack';
+import { table } from '@windlass/base';
 import type { RunResult } from './nemesis.ts';
 import type { SummaryRow, Violation } from './workloads/workload.ts';
 

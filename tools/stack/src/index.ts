@@ -1,7 +1,6 @@
 /** For tools that work with a running stack. The commands are in main.ts. */
 export { lockAddressesOf } from './components/lock-managers.ts';
 export { type Kubectl, kubectl } from './kubectl.ts';
-export { table } from './print.ts';
 export { type ConsumerRow, readConsumers } from './state/consumers.ts';
 export { type StackFolder, stackFolder } from './state/folder.ts';
 export { readHold } from './state/holds.ts';

@@ -1,11 +1,13 @@
 /** Formats the output of `make metadata` and `make monitor`. Pure. */
+
+import { table } from '@windlass/base';
 import {
   type CoordinatorRow,
   currentOwner,
   type Lease,
   type WorkerRow,
 } from '@windlass/stream-model';
-import { type ConsumerRow, table } from '@windlass/tool-stack';
+import { type ConsumerRow } from '@windlass/tool-stack';
 import type { Metadata } from './tables.ts';
 
 /** The attributes as they are in the table, in the order of the design. */

@@ -14,3 +14,4 @@ export { quantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';
 export type { SpecProblem } from './spec-problem.ts';
+export { formatAge, formatCount, formatDuration, formatNumber, table } from './text.ts';

@@ -5,8 +5,8 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { table } from '@windlass/base';
 import { temporaryFolder } from '@windlass/testkit';
-import { table } from '@windlass/tool-stack';
 import { clock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
 import { together } from '../workloads/together.ts';

@@ -1,10 +1,10 @@
 /** The addresses that `make run` prints at the end. */
 import { relative } from 'node:path';
+import { table } from '@windlass/base';
 import { acceptsAnyUser, localAdmin } from '../components/environment.ts';
 import { exampleTeams } from '../components/example-teams.ts';
 import { lockManagerAddresses } from '../components/lock-managers.ts';
 import { loopbackHost } from '../ports/probe.ts';
-import { table } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { appComponentNames, httpPortName, type StackPlan } from '../state/plan.ts';
 import type { StackState } from '../state/state-file.ts';

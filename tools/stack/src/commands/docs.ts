@@ -1,7 +1,8 @@
 /** `make docs`: lists the documentation. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeCommand, say, table } from '../print.ts';
+import { table } from '@windlass/base';
+import { makeCommand, say } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { apiUrlOf } from './addresses.ts';

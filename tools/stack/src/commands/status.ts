@@ -1,8 +1,10 @@
 /** `make status`: shows each component. The exit code is 0 only if all of them work. */
+
+import { table } from '@windlass/base';
 import { isAlive } from '@windlass/testkit';
 import { consumersFileOf } from '../components/streams.ts';
 import { loopbackHost } from '../ports/probe.ts';
-import { makeCommand, say, table } from '../print.ts';
+import { makeCommand, say } from '../print.ts';
 import { readConsumers } from '../state/consumers.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readState } from '../state/state-file.ts';

@@ -1,7 +1,8 @@
 /** `make stop`: stops all processes of the stack, no matter how they were started. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
-import { bad, formatDuration, good, say, warn } from '../print.ts';
+import { bad, good, say, warn } from '../print.ts';
 import { endLeftoversOf, findLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';

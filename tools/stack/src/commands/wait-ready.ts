@@ -1,9 +1,10 @@
 /** Waits for the components of a starting stack, and prints a line for each. */
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 import { kubernetesComponents, liveHolder } from '@windlass/testkit';
 import { tailOfFile } from '../logs/tail.ts';
-import { formatDuration, good, makeCommand, warn } from '../print.ts';
+import { good, makeCommand, warn } from '../print.ts';
 import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { ComponentState, type ComponentStatus, type StackState } from '../state/state-file.ts';

@@ -2,8 +2,8 @@
  * The output of `make status`, from the state file and the processes that are really alive. Pure.
  */
 
+import { formatDuration, table } from '@windlass/base';
 import type { ProcessIdentity } from '@windlass/testkit';
-import { formatDuration, table } from '../print.ts';
 import { ComponentState, type ComponentStatus, type StackState } from './state-file.ts';
 
 /** States in which a component works, or has finished its work. */

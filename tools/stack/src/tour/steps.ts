@@ -1,8 +1,8 @@
 /** The steps of the tour, one function for each. They return what they saw. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ApiClient } from '@windlass/api-client';
+import { formatDuration } from '@windlass/base';
 import type { Kubectl } from '../kubectl.ts';
-import { formatDuration } from '../print.ts';
 import { findDeployment, TourFailure } from './api.ts';
 
 export type TourContext = {

@@ -8,12 +8,14 @@
  *
  * It leaves nothing behind, except records in JetStream.
  */
+
+import { formatDuration } from '@windlass/base';
 import { apiUrlOf } from '../commands/addresses.ts';
 import { CommandFailure } from '../commands/failure.ts';
 import { runStreamsTour } from '../commands/streams.ts';
 import { hasRegions, lockAddressesOf } from '../components/lock-managers.ts';
 import { kubectl } from '../kubectl.ts';
-import { formatDuration, good, makeCommand, say, warn } from '../print.ts';
+import { good, makeCommand, say, warn } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
