@@ -135,6 +135,23 @@ describe('nobody reads or changes what is out of the scope', () => {
     }
   });
 
+  it('a viewer reads all but credentials, and changes no more than a stranger', async () => {
+    const resources = await createdEarlier('owner', 'shop', 'viewed');
+    expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
+    for (const route of routes.filter((each) => each.includes('{id}'))) {
+      const [id = ''] = resources.names[kindOf(route)];
+      if (mayCreate(route)) await expectTaken('viewer', route, resources);
+      else if (!route.startsWith('GET ') || route.endsWith('/credentials')) {
+        await expectMissing('viewer', route, resources);
+        const { text } = await answerFor('viewer', route, resources, id);
+        expect(text).toContain('viewers only see what they or their teams own');
+      } else {
+        const { status } = await answerFor('root', route, resources, id);
+        expect(await answerFor('viewer', route, resources, id)).toMatchObject({ route, status });
+      }
+    }
+  });
+
   it('in a shared namespace, filters, keys and streams show nothing of other users', async () => {
     const headers = { 'x-request-id': 'secret-key' };
     const body = { identifier: 'owners-web', image: 'nginx:1.27' };

@@ -65,6 +65,19 @@ const accessSettings = {
     description:
       'Users with this role are admins. In header mode, the proxy must then set or remove X-User-Roles in each request.',
   }),
+  viewerUsers: setting.list({
+    env: 'VIEWER_USERS',
+    default: [],
+    itemForm: 'user IDs',
+    description: 'Users that read what admins read, except credentials, such as people on call.',
+  }),
+  viewerRole: setting.string({
+    env: 'VIEWER_ROLE',
+    optional: true,
+    maxLength: 128,
+    description:
+      'Users with this role are viewers. In header mode, the same applies as for ADMIN_ROLE.',
+  }),
   groupsHeader: setting.string({
     env: 'GROUPS_HEADER',
     optional: true,

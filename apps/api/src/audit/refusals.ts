@@ -8,7 +8,7 @@
 import type { ErrorCode } from '@windlass/errors';
 import type { AuditRecord, Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
-import type { Caller } from '../http/caller.ts';
+import { actorOf, type Caller } from '../http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
 /** Refusals that wait for PostgreSQL. */
@@ -70,15 +70,13 @@ export function createRefusalAudit(options: {
         return;
       }
       queue.push({
-        userId: caller.userId,
-        role: caller.role,
+        ...actorOf(caller),
         action,
         target: target.slice(0, targetLengthMax),
         // Only the caller sees it. With a namespace, a missing entry would show that the target exists.
         namespace: null,
         revision: null,
         outcome: code,
-        remoteAddress: caller.remoteAddress,
       });
       if (!isWriting) writing = write();
     },

@@ -9,7 +9,7 @@ const auditEntrySchema = Type.Object(
     id: Type.String(),
     at: timestamp('When it happened.'),
     userId: Type.String({ description: 'The user.' }),
-    role: oneOf('The role of the user.', ['user', 'admin']),
+    role: oneOf('The role of the user. Viewers are recorded as `user`.', ['user', 'admin']),
     action: Type.String({ description: 'The action.' }),
     target: Type.String({ description: 'The target of the action.' }),
     namespace: nullableText('The namespace of the target; null for refusals and old entries.'),

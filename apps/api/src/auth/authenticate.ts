@@ -4,6 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import type { Authenticate } from '../http/caller.ts';
 import { claimedUser, createHeaderMode } from './header-mode.ts';
 import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';
+import type { RoleSettings } from './roles.ts';
 import { isLoopback } from './trusted-proxies.ts';
 
 export type Access = {
@@ -15,10 +16,8 @@ export type Access = {
 };
 
 /** config.ts describes them. */
-type AuthSettings = {
+type AuthSettings = RoleSettings & {
   readonly authMode: 'header' | 'jwt';
-  readonly adminUsers: readonly string[];
-  readonly adminRole: string | null;
   readonly httpHost: string;
   readonly trustedProxies: readonly string[];
   readonly proxySharedSecret: string | null;
@@ -36,7 +35,8 @@ type AuthSettings = {
 };
 
 export function createAccess(settings: AuthSettings, nowMs: () => number): Access {
-  const { adminUsers, adminRole } = settings;
+  const { adminUsers, adminRole, viewerUsers, viewerRole } = settings;
+  const roles = { adminUsers, adminRole, viewerUsers, viewerRole };
   switch (settings.authMode) {
     case 'header':
       return {
@@ -47,8 +47,7 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
           allowedHosts: settings.allowedHosts,
           groupsHeader: settings.groupsHeader,
           nowMs,
-          adminUsers,
-          adminRole,
+          ...roles,
         }),
         claimedUser,
         challenge: null,
@@ -65,8 +64,7 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
           rolesClaim: settings.jwtRolesClaim,
           groupsClaim: settings.jwtGroupsClaim,
           idTokensAllowed: settings.jwtIdTokensAllowed,
-          adminUsers,
-          adminRole,
+          ...roles,
         }),
         claimedUser: (request) => claimedTokenUser(request, settings.jwtUserClaim),
         challenge: 'Bearer realm="windlass"',

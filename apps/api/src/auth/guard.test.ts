@@ -26,11 +26,15 @@ function guarded(env: Headers, nowMs = () => 0) {
   const metrics = createMetrics('api');
   const trustProxy = [...settings.trustedProxies];
   const server = createHttpServer({ app: 'api', log, metrics, health: createHealth(), trustProxy });
-  server.decorateRequest('caller');
-  guardRoutes(server, createAccess(settings, nowMs), createFailedLogins({ nowMs, log, metrics }), {
-    teamsOf: ({ userId }) => testCaller(userId).teams,
+  void server.register(async (api) => {
+    api.decorateRequest('caller');
+    const teamsOf = () => testCaller('alice').teams;
+    guardRoutes(api, createAccess(settings, nowMs), createFailedLogins({ nowMs, log, metrics }), {
+      teamsOf,
+      lastKnownTeamsOf: teamsOf,
+    });
+    api.all('/', (request, reply) => reply.send(request.caller));
   });
-  server.all('/', (request, reply) => reply.send(request.caller));
   const call = async (
     headers: Headers,
     remoteAddress = '127.0.0.1',
@@ -56,6 +60,15 @@ it('refuses a web page with DNS rebinding, even from the address of a trusted pr
   expect(refused).toMatchObject({ status: 403, code: 'forbidden' });
   expect(refused.detail).toMatch(/ALLOWED_HOSTS.*evil\.example:8000/);
   expect(await call({})).toMatchObject({ status: 200, userId: 'alice' });
+});
+
+it('makes viewers by name or role, but only for calls that read', async () => {
+  const { call } = guarded({ ...behindProxy, VIEWER_USERS: 'vera', VIEWER_ROLE: 'on-call' });
+  const callers = [{ 'x-user-id': 'vera' }, { 'x-user-roles': 'dev, on-call' }, {}];
+  const rolesFor = (method: 'GET' | 'POST') =>
+    Promise.all(callers.map(async (headers) => (await call(headers, '127.0.0.1', method)).role));
+  expect(await rolesFor('GET')).toEqual(['viewer', 'viewer', 'user']);
+  expect(await rolesFor('POST')).toEqual(['user', 'user', 'user']);
 });
 
 it('accepts the hosts in the settings, and all hosts with the shared secret', async () => {

@@ -5,22 +5,30 @@ import type { FailedLogins } from '../audit/failed-logins.ts';
 import { type Authenticate, addressOf, type CallerTeams, type Identity } from '../http/caller.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
+import { isOpenToViewers } from './roles.ts';
 
 export function guardRoutes(
   server: FastifyInstance,
   { authenticate, claimedUser, challenge }: Access,
   failedLogins: FailedLogins,
-  teams: Pick<TeamDirectory, 'teamsOf'>,
+  teams: Pick<TeamDirectory, 'teamsOf' | 'lastKnownTeamsOf'>,
 ): void {
+  const viewersAsUsers = explainToViewers(server);
   server.addHook('onRequest', (request, reply, done) => {
     // A cache, such as that of a proxy, could otherwise give an answer to another user.
     reply.header('cache-control', 'no-store');
     const accept = (identity: Identity) => {
+      const role = identity.role === 'viewer' && !isOpenToViewers(request) ? 'user' : identity.role;
+      if (role !== identity.role) viewersAsUsers.add(request);
       const enter = (found: CallerTeams) => {
-        request.caller = { ...identity, teams: found };
+        request.caller = { ...identity, role, teams: found };
         done();
       };
-      const found = teams.teamsOf(identity);
+      // Teams decide nothing about what admins and viewers read.
+      const found =
+        role !== 'user' && request.routeOptions.config.worksWithoutPostgres === true
+          ? teams.lastKnownTeamsOf(identity)
+          : teams.teamsOf(identity);
       if (found instanceof Promise) found.then(enter, refuse);
       else enter(found);
     };
@@ -51,6 +59,18 @@ export function guardRoutes(
     else if (caller.value instanceof Promise) caller.value.then(accept, refuse);
     else accept(caller.value);
   });
+}
+
+/** Otherwise, a viewer would be told that something doesn't exist, right after reading it. */
+function explainToViewers(server: FastifyInstance): WeakSet<FastifyRequest> {
+  const requests = new WeakSet<FastifyRequest>();
+  server.setErrorHandler((error, request) => {
+    const isMissing = error instanceof WindlassError && error.code === 'not-found';
+    if (!isMissing || !requests.has(request)) throw error;
+    const rule = 'For changes and credentials, viewers only see what they or their teams own.';
+    throw new WindlassError('not-found', `${error.detail} ${rule}`);
+  });
+  return requests;
 }
 
 /**

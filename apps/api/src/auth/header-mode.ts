@@ -4,11 +4,11 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { WindlassError } from '@windlass/errors';
-import type { Role } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 import { type Authenticate, addressOf, type Identity, parseUserId } from '../http/caller.ts';
 import { createHostCheck } from './allowed-hosts.ts';
 import { boundedGroups, groupLengthMax, groupsMax, noGroups } from './groups.ts';
+import { type RoleSettings, roleOf } from './roles.ts';
 import {
   createPeerJudge,
   proxySecretHeader,
@@ -16,16 +16,14 @@ import {
   type TrustRules,
 } from './trusted-proxies.ts';
 
-type HeaderModeOptions = TrustRules & {
-  /** Hosts that trusted addresses may call; see allowed-hosts.ts. */
-  readonly allowedHosts: readonly string[];
-  readonly adminUsers: readonly string[];
-  /** The role in X-User-Roles that makes a user an admin. Null: none. */
-  readonly adminRole: string | null;
-  /** The header with the user's groups. Null: none, because a proxy may pass on a client's. */
-  readonly groupsHeader: string | null;
-  readonly nowMs: () => number;
-};
+type HeaderModeOptions = TrustRules &
+  RoleSettings & {
+    /** Hosts that trusted addresses may call; see allowed-hosts.ts. */
+    readonly allowedHosts: readonly string[];
+    /** The header with the user's groups. Null: none, because a proxy may pass on a client's. */
+    readonly groupsHeader: string | null;
+    readonly nowMs: () => number;
+  };
 
 /** Event streams end after this time. The client resumes, and the proxy sends the current groups. */
 const groupsValidMs = 3_600_000;
@@ -33,7 +31,7 @@ const groupsValidMs = 3_600_000;
 export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   const judge = createPeerJudge(options);
   const isAllowedHost = createHostCheck(options.allowedHosts);
-  const adminUsers = new Set(options.adminUsers);
+  const readsRoles = options.adminRole !== null || options.viewerRole !== null;
   return (request: FastifyRequest): Identity => {
     const trust = judge(request.socket.remoteAddress ?? '', header(request, proxySecretHeader));
     const userId = claimedUser(request);
@@ -54,15 +52,11 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
         fields: [{ field: 'header.x-user-id', message: parsed.error }],
       });
     }
-    const roles =
-      trust === 'neighbour' || options.adminRole === null ? [] : listOf(request, rolesHeader);
-    const isAdmin =
-      adminUsers.has(parsed.value) || roles.some((each) => each === options.adminRole);
-    const role: Role = isAdmin ? 'admin' : 'user';
+    const roles = trust === 'neighbour' || !readsRoles ? [] : listOf(request, rolesHeader);
     const { groupsHeader } = options;
     return {
       userId: parsed.value,
-      role,
+      role: roleOf(options, parsed.value, roles),
       remoteAddress: addressOf(request),
       expiresAtMs: groupsHeader === null ? null : options.nowMs() + groupsValidMs,
       ...(groupsHeader === null ? noGroups : groupsOf(request, groupsHeader)),

@@ -4,7 +4,6 @@
  * algorithms are accepted, and all of them are asymmetric.
  */
 import { WindlassError } from '@windlass/errors';
-import type { Role } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 import {
   createRemoteJWKSet,
@@ -16,9 +15,10 @@ import {
 } from 'jose';
 import { type Authenticate, addressOf, type Identity, parseUserId } from '../http/caller.ts';
 import { groupsOfToken } from './groups.ts';
+import { type RoleSettings, roleOf } from './roles.ts';
 import { tokenTypeProblem } from './token-type.ts';
 
-type JwtModeOptions = {
+type JwtModeOptions = RoleSettings & {
   readonly issuer: string;
   readonly audience: string;
   readonly jwksUrl: string;
@@ -31,8 +31,6 @@ type JwtModeOptions = {
   /** Claim with the groups: a path, or a name with dots, such as `https://example.com/groups`. */
   readonly groupsClaim: string;
   readonly idTokensAllowed: boolean;
-  readonly adminUsers: readonly string[];
-  readonly adminRole: string | null;
 };
 
 /** Algorithms that can be configured. `none` and symmetric algorithms are not allowed. */
@@ -63,7 +61,6 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
     cacheMaxAge: jwksCacheAgeMs,
     cooldownDuration: jwksCooldownMs,
   });
-  const adminUsers = new Set(options.adminUsers);
 
   return async (request: FastifyRequest): Promise<Identity> => {
     const token = bearerToken(request.headers.authorization);
@@ -84,14 +81,10 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
       );
     }
     const roles = rolesOf(claimAt(payload, options.rolesClaim));
-    const role: Role =
-      adminUsers.has(parsed.value) || roles.some((each) => each === options.adminRole)
-        ? 'admin'
-        : 'user';
     const groups = payload[options.groupsClaim] ?? claimAt(payload, options.groupsClaim);
     return {
       userId: parsed.value,
-      role,
+      role: roleOf(options, parsed.value, roles),
       remoteAddress: addressOf(request),
       expiresAtMs: payload.exp === undefined ? null : payload.exp * 1000,
       ...groupsOfToken(groups, payload),

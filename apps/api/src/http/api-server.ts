@@ -25,5 +25,9 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Name of this call in the audit trail; undefined if refusals aren't recorded. */
     action?: string;
+    /** The role viewer doesn't count for this call. */
+    showsCredentials?: boolean;
+    /** Admins and viewers get an answer during an outage of PostgreSQL, with the last known teams. */
+    worksWithoutPostgres?: boolean;
   }
 }

@@ -3,10 +3,13 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { Actor, Role, Scope, TeamNamespace } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 
+/** A viewer reads what an admin reads, except credentials; see ../auth/roles.ts. */
+export type CallerRole = Role | 'viewer';
+
 /** What the token or the proxy says about the caller. */
 export type Identity = {
   readonly userId: string;
-  readonly role: Role;
+  readonly role: CallerRole;
   /** The client's address, as far as it can be trusted. */
   readonly remoteAddress: string;
   /** When the credentials expire, in milliseconds since 1970; null: never. */
@@ -64,11 +67,12 @@ export function addressOf({ ip, socket }: FastifyRequest): string {
   return isAddress ? ip : (socket.remoteAddress ?? '');
 }
 
-export function actorOf(caller: Caller): Actor {
-  return { userId: caller.userId, role: caller.role, remoteAddress: caller.remoteAddress };
+/** For the audit trail, in which viewers are users: their role gives no right to change anything. */
+export function actorOf({ userId, role, remoteAddress }: Caller): Actor {
+  return { userId, role: role === 'admin' ? role : 'user', remoteAddress };
 }
 
-/** Admins see all rows. Users see those of their teams, and their own in other namespaces. */
+/** Admins and viewers see all rows. Users see those of their teams, and their own in other namespaces. */
 export function scopeOf({ userId, role, teams: { own, all } }: Caller): Scope {
-  return { userId: role === 'admin' ? null : userId, teams: { own, all } };
+  return { userId: role === 'user' ? userId : null, teams: { own, all } };
 }

@@ -36,9 +36,10 @@ export async function readPage<Query extends ListQuery, Row, Item>(
   read: (scope: Scope, filters: Filters<Query>, page: PageInput) => Promise<Page<Row>>,
   present: (row: Row, teams: CallerTeams) => Item,
 ): Promise<{ items: Item[]; nextCursor: string | null }> {
-  const seesOthers = caller.role === 'admin' || caller.teams.own.length > 0;
+  const seesOthers = caller.role !== 'user' || caller.teams.own.length > 0;
   if (query.user !== undefined && query.user !== caller.userId && !seesOthers) {
-    const detail = 'Only admins and members of teams can list the resources of other users.';
+    const detail =
+      'Only admins, viewers and members of teams can list the resources of other users.';
     throw new WindlassError('forbidden', detail);
   }
   const { limit = pageLimitDefault, cursor, namespace, team, ...others } = query;
@@ -111,7 +112,7 @@ export function listQuery<Filters extends TProperties>(filters: Filters) {
 
 export const userFilterSchema = Type.String({
   description:
-    'Only resources that this user has created. Only admins and members of teams can select other users.',
+    'Only resources that this user has created. Only admins, viewers and members of teams can select other users.',
   minLength: 1,
   maxLength: userIdLengthMax,
   pattern: userIdForm,

@@ -1,5 +1,5 @@
 /** Keeps the teams in memory, so that a request needs no query for them. */
-import { pause, required } from '@windlass/base';
+import { pause } from '@windlass/base';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
@@ -9,6 +9,8 @@ import { callerTeamsOf, type Membership, membershipOf, type NamespaceRules } fro
 export type TeamDirectory = {
   /** Only a promise if the teams must be read first. It rejects during an outage of PostgreSQL. */
   readonly teamsOf: (identity: Identity) => CallerTeams | Promise<CallerTeams>;
+  /** However old they are. Not for decisions about access. */
+  readonly lastKnownTeamsOf: (identity: Identity) => CallerTeams;
   /** For readiness: fails if requests would fail. */
   readonly ping: () => Promise<void>;
   /** Reads the teams now. */
@@ -29,7 +31,8 @@ export function startTeamDirectory(options: {
 }): TeamDirectory {
   const { store, rules, monotonicMs, log } = options;
   let known: { readonly membership: Membership; readonly askedAtMs: number } | null = null;
-  const latest = () => required(known, 'teams that were read').membership;
+  const none = membershipOf([], rules);
+  const latest = () => known?.membership ?? none;
   const isFresh = () => known !== null && monotonicMs() - known.askedAtMs <= teamsAgeMsMax;
 
   const read = async () => {
@@ -63,6 +66,7 @@ export function startTeamDirectory(options: {
       isFresh()
         ? callerTeamsOf(identity, latest)
         : readTogether().then(() => callerTeamsOf(identity, latest)),
+    lastKnownTeamsOf: (identity) => callerTeamsOf(identity, latest),
     ping: async () => {
       if (!isFresh()) await readTogether();
     },

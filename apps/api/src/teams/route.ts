@@ -19,7 +19,7 @@ const namespaceSchema = Type.Object({
 export const meSchema = Type.Object(
   {
     userId: Type.String({ description: 'Your user ID, as `windlass.dev/users` must name it.' }),
-    role: oneOf('Your role.', ['user', 'admin']),
+    role: oneOf('Your role.', ['user', 'viewer', 'admin']),
     groups: Type.Array(Type.String(), {
       description: 'Your groups, as `windlass.dev/groups` must name them.',
     }),
@@ -39,6 +39,7 @@ export function meRoute(server: ApiServer, settings: NamespaceSettings): void {
   server.route({
     method: 'GET',
     url: '/api/v1/me',
+    config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getMe',
       summary: 'Get your groups, teams and namespaces',

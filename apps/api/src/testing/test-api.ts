@@ -85,6 +85,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     DATABASE_POOL_MAX: '6',
     HTTP_PORT: '0',
     ADMIN_USERS: 'root',
+    VIEWER_USERS: 'viewer',
     GROUPS_HEADER: 'X-User-Groups',
     RATE_LIMIT_MAX: '0',
     EVENT_HEARTBEAT_MS: '200',

@@ -51,7 +51,7 @@ function credentialsRoute(server: ApiServer, deps: DatabaseDependencies): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/credentials`,
-    config: { action: 'database.credentials', rateLimit: clusterRateLimit },
+    config: { action: 'database.credentials', showsCredentials: true, rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseCredentials',
       summary: 'Get the user name and password',

@@ -2995,7 +2995,7 @@ export interface components {
             /** @description The user. */
             userId: string;
             /**
-             * @description The role of the user.
+             * @description The role of the user. Viewers are recorded as `user`.
              * @enum {string}
              */
             role: "user" | "admin";
@@ -3482,7 +3482,7 @@ export interface components {
              * @description Your role.
              * @enum {string}
              */
-            role: "user" | "admin";
+            role: "user" | "viewer" | "admin";
             /** @description Your groups, as `windlass.dev/groups` must name them. */
             groups: string[];
             /** @description You are in too many groups, so some or all are missing, and give no access. */
@@ -4077,7 +4077,7 @@ export interface operations {
                 namespace?: string;
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
-                /** @description Only resources that this user has created. Only admins and members of teams can select other users. */
+                /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Items per page. */
                 limit?: number;
@@ -4561,7 +4561,7 @@ export interface operations {
                 health?: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown";
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
-                /** @description Only resources that this user has created. Only admins and members of teams can select other users. */
+                /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Items per page. */
                 limit?: number;
@@ -6611,7 +6611,7 @@ export interface operations {
                 health?: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
-                /** @description Only resources that this user has created. Only admins and members of teams can select other users. */
+                /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Items per page. */
                 limit?: number;
