@@ -1,7 +1,8 @@
-/** The reason for an unknown health: nobody has read the cluster for too long. */
+/** Why and since when the health is unknown: nobody has read the cluster for too long. */
 export function notRead(unreadSince: Date, lastHealth: string) {
   return {
     healthReason: 'NotRead',
+    healthSince: unreadSince.toISOString(),
     healthMessage: `The cluster has not been read since ${unreadSince.toISOString()}. The last known health is ${lastHealth}.`,
   };
 }

@@ -48,9 +48,17 @@ export type DatabaseRecord = {
   readonly health: DatabaseHealth;
   readonly healthReason: string;
   readonly healthMessage: string;
+  /** When `health` last changed. While `unreadSince` is set, users see that time instead. */
+  readonly healthSince: Date;
+  /** The newest good backup that existed at `backupsReadAt`. */
+  readonly lastBackupAt: Date | null;
+  /** When the reconciler last read the backups. Null: never, so nothing is known about them. */
+  readonly backupsReadAt: Date | null;
+  /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
+  readonly backupScheduleSince: Date | null;
   /** The time of the last reading, if that is too long ago to know the health. Otherwise null. */
   readonly unreadSince: Date | null;
-  /** Increases with every change of this row. Used as the ETag. */
+  /** Increases with every change, except for readings of the backups. Used in the ETag. */
   readonly version: number;
   readonly createdAt: Date;
   readonly updatedAt: Date;

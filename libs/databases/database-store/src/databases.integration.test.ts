@@ -163,6 +163,28 @@ describe('a repeated call', () => {
   });
 });
 
+describe('the times of the health and of the backup schedule', () => {
+  it('only change with them, or when backups become possible', async () => {
+    expect((await create('unscheduled')).backupScheduleSince).toBeNull();
+    const daily: DatabaseSpec = { ...spec, backupSchedule: '@daily' };
+    const database = await create('timed');
+    const renewedBy = async (health: DatabaseHealth, message: string, next = daily) => {
+      await db.rows(`UPDATE databases SET health_since = 'epoch', backup_schedule_since = 'epoch'`);
+      const reading = { health, reason: '', message, resourceVersion: '7' };
+      const update = { ...result(null), reading, spec: next };
+      await databases.recordAndRelease(await lease(database), update);
+      const { healthSince, backupScheduleSince } = await required('timed');
+      return [healthSince, backupScheduleSince].map((time) => time && time.getTime() > 0);
+    };
+    expect(await renewedBy('provisioning', 'scheduled')).toEqual([false, true]);
+    expect(await renewedBy('healthy', 'provisioned')).toEqual([true, true]);
+    expect(await renewedBy('healthy', 'another message')).toEqual([false, false]);
+    expect(await renewedBy('halted', 'halted')).toEqual([true, false]);
+    expect(await renewedBy('healthy', 'resumed')).toEqual([true, true]);
+    expect(await renewedBy('healthy', 'unscheduled', spec)).toEqual([false, null]);
+  });
+});
+
 describe('the health', () => {
   it('is unknown if nobody has read the cluster for too long', async () => {
     const database = await settledDatabase('unread');

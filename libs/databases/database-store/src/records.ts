@@ -32,6 +32,10 @@ export type DatabaseRow = {
   readonly health: string;
   readonly healthReason: string;
   readonly healthMessage: string;
+  readonly healthSince: Date;
+  readonly lastBackupAt: Date | null;
+  readonly backupsReadAt: Date | null;
+  readonly backupScheduleSince: Date | null;
   readonly unreadSince: Date | null;
   readonly version: number;
   readonly createdAt: Date;
@@ -61,6 +65,8 @@ export const databaseColumns = `
   d.operator, d.spec, d.status, d.deletion_protection AS "deletionProtection",
   d.drift_policy AS "driftPolicy", d.health, d.health_reason AS "healthReason",
   d.health_message AS "healthMessage", ${unreadSince} AS "unreadSince", d.version,
+  d.health_since AS "healthSince", d.last_backup_at AS "lastBackupAt",
+  d.backups_read_at AS "backupsReadAt", d.backup_schedule_since AS "backupScheduleSince",
   d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
 
 export function databaseRecord(row: DatabaseRow): DatabaseRecord {
@@ -80,6 +86,10 @@ export function databaseRecord(row: DatabaseRow): DatabaseRecord {
     health: oneOf(DatabaseHealth, row.health),
     healthReason: row.healthReason,
     healthMessage: row.healthMessage,
+    healthSince: row.healthSince,
+    lastBackupAt: row.lastBackupAt,
+    backupsReadAt: row.backupsReadAt,
+    backupScheduleSince: row.backupScheduleSince,
     unreadSince: row.unreadSince,
     version: row.version,
     createdAt: row.createdAt,

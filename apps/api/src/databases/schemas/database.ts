@@ -15,6 +15,7 @@ import { pageOf } from '../../http/page.ts';
 import { namespaceSchema } from '../../http/schemas/parameters.ts';
 import {
   nullableText,
+  nullableTimestamp,
   oneOf,
   reference,
   subdomain,
@@ -141,6 +142,10 @@ export const databaseSchema = Type.Object(
     ),
     healthReason: Type.String({ description: 'The reason for the health, for programs.' }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
+    healthSince: timestamp('When the health last changed. A new reason or message is no change.'),
+    lastBackupAt: nullableTimestamp(
+      'Time of its newest good backup; null if none is known. Updated every five minutes by default.',
+    ),
     deletionProtection: Type.Boolean(),
     driftPolicy: Type.Unsafe<DriftPolicy>(driftPolicySchema),
     createdAt: timestamp('When it was accepted.'),
@@ -164,6 +169,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     spec: presentSpec(record.spec),
     status: record.status,
     ...presentHealth(record),
+    lastBackupAt: record.lastBackupAt?.toISOString() ?? null,
     deletionProtection: record.deletionProtection,
     driftPolicy: record.driftPolicy,
     createdAt: record.createdAt.toISOString(),
@@ -171,19 +177,30 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
   };
 }
 
-/** The ETag also changes when the health becomes unknown. */
-export function databaseTag({ version, unreadSince }: DatabaseRecord): string {
-  return entityTag(version, unreadSince?.getTime() ?? null);
+/**
+ * The ETag also changes when the health becomes unknown, and with each backup. Neither changes the
+ * version, so neither makes an If-Match fail.
+ */
+export function databaseTag({ version, unreadSince, lastBackupAt }: DatabaseRecord): string {
+  const observed = (unreadSince?.getTime() ?? 0) + (lastBackupAt?.getTime() ?? 0);
+  return entityTag(version, observed > 0 ? observed : null);
 }
 
 function presentHealth({
   health,
   healthReason,
   healthMessage,
+  healthSince,
   unreadSince,
-}: DatabaseRecord): Pick<Database, 'healthStatus' | 'healthReason' | 'healthMessage'> {
-  if (unreadSince === null) return { healthStatus: health, healthReason, healthMessage };
-  return { healthStatus: DatabaseHealth.Unknown, ...notRead(unreadSince, health) };
+}: DatabaseRecord): Pick<
+  Database,
+  'healthStatus' | 'healthReason' | 'healthMessage' | 'healthSince'
+> {
+  const since = { healthSince: healthSince.toISOString() };
+  if (unreadSince === null) return { healthStatus: health, healthReason, healthMessage, ...since };
+  const unread = { healthStatus: DatabaseHealth.Unknown, ...notRead(unreadSince, health) };
+  // If it was unknown before, only the reason has changed.
+  return health === DatabaseHealth.Unknown ? { ...unread, ...since } : unread;
 }
 
 function presentSpec(spec: DatabaseSpec): Database['spec'] {

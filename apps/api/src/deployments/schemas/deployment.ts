@@ -36,6 +36,8 @@ const deploymentSchema = Type.Object(
     userId: Type.String({ description: 'The user who created it.' }),
     requestId: Type.String({ description: 'The ID of its request.' }),
     revision: Type.Integer({ description: 'The last applied revision.' }),
+    changedBy: nullableText('The user who requested this revision; null if it is unknown.'),
+    changedAt: nullableTimestamp('When this revision was accepted; null if it is unknown.'),
     image: Type.String(),
     url: nullableText('The address of its `ingress`; null if it has none.'),
     replicas: Type.Integer({ description: 'The requested number of pods.' }),
@@ -48,6 +50,7 @@ const deploymentSchema = Type.Object(
       description: 'The reason for the health, for programs, such as CrashLoopBackOff.',
     }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
+    healthSince: timestamp('When the health last changed. A new reason or message is no change.'),
     conditions: Type.Array(conditionSchema, { description: "The Deployment's own conditions." }),
     labels: Type.Unsafe<Record<string, string>>({
       type: 'object',
@@ -89,6 +92,8 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     userId: record.userId,
     requestId: record.requestId,
     revision: record.revision,
+    changedBy: record.changedBy,
+    changedAt: record.changedAt?.toISOString() ?? null,
     image: record.image,
     url: record.url,
     replicas: record.replicas,
@@ -121,9 +126,15 @@ function presentHealth({
   health,
   healthReason,
   healthMessage,
+  healthSince,
   unreadSince,
-}: DeploymentRecord): Pick<Deployment, 'health' | 'healthReason' | 'healthMessage'> {
-  if (unreadSince === null) return { health, healthReason, healthMessage };
+}: DeploymentRecord): Pick<
+  Deployment,
+  'health' | 'healthReason' | 'healthMessage' | 'healthSince'
+> {
+  if (unreadSince === null) {
+    return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
+  }
   return { health: ShownHealth.Unknown, ...notRead(unreadSince, health) };
 }
 

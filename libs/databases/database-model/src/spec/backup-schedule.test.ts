@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nextRun } from './backup-schedule.ts';
+import { describeSchedule, nextRun } from './backup-schedule.ts';
+import { missedBackups, missedBackupsMax } from './missed-backups.ts';
 
 /** A Tuesday. */
 const after = new Date('2026-12-22T02:30:00Z');
@@ -65,5 +66,48 @@ describe('a backup schedule', () => {
     ['TZ=UTC @daily', 'five fields'],
   ])('must not be %s', (schedule, error) => {
     expect(nextRun(schedule, after)).toEqual({ ok: false, error: expect.stringContaining(error) });
+  });
+});
+
+describe('describeSchedule', () => {
+  it.each([
+    ['0 3 * * *', 'daily at 03:00 UTC'],
+    ['@daily', 'daily at 00:00 UTC'],
+    ['5 23 ? * sat', 'every Saturday at 23:05 UTC'],
+    ['30 4 15 * *', 'monthly on day 15 at 04:30 UTC'],
+    ['@hourly', 'every hour'],
+    ['10 */6 * * *', 'every 6 hours'],
+    ['*/15 * * * *', 'every 15 minutes'],
+    ['* * * * *', 'every minute'],
+    ['@every 1h30m', 'every 1h30m'],
+  ])('calls %s "%s"', (schedule, words) => {
+    expect(describeSchedule(schedule)).toBe(words);
+  });
+
+  it.each([
+    '0 */5 * * *',
+    '*/15 3 * * *',
+    '0 3 * * 1-5',
+    '0 3 1 * MON',
+    '@yearly',
+    '60 * * * *',
+    '',
+  ])('leaves "%s" as it is', (schedule) => {
+    expect(describeSchedule(schedule)).toBe(schedule);
+  });
+});
+
+describe('missedBackups', () => {
+  it.each([
+    ['before the next time', '0 3 * * *', '2026-12-23T02:59', 0],
+    ['while a backup may still run', '0 3 * * *', '2026-12-23T03:59', 0],
+    ['after that', '0 3 * * *', '2026-12-23T04:00', 1],
+    ['50 hours later', '0 3 * * *', '2026-12-24T05:00', 2],
+    ['only scheduled days', '0 3 * * MON', '2026-12-29T05:00', 1],
+    ['up to a limit', '@every 1s', '2036-01-01T00:00', missedBackupsMax],
+    ['nothing for an invalid schedule', '0 3 30 2 *', '2036-01-01T00:00', 0],
+  ])('counts %s', (_what, schedule, now, missed) => {
+    const sinceMs = Date.parse('2026-12-22T03:00:00Z');
+    expect(missedBackups({ schedule, sinceMs, nowMs: Date.parse(`${now}:00Z`) })).toBe(missed);
   });
 });

@@ -16,7 +16,8 @@ type Field = {
 };
 
 const monthNames = 'JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC'.split(' ');
-const dayNames = 'SUN MON TUE WED THU FRI SAT'.split(' ');
+const weekdayNames = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
+const dayNames = weekdayNames.map((name) => name.slice(0, 3).toUpperCase());
 const fields: readonly Field[] = [
   { title: 'minute', min: 0, max: 59, names: [] },
   { title: 'hour', min: 0, max: 23, names: [] },
@@ -44,7 +45,7 @@ const daysAheadMax = 5 * 366;
 export function nextRun(schedule: string, after: Date): Result<Date, string> {
   const [, interval] = /^@every ((?:\d{1,6}(?:\.\d+)?[hms])+)$/.exec(schedule) ?? [];
   if (interval !== undefined) return afterInterval(interval, after);
-  const texts = (descriptors.get(schedule) ?? schedule).split(/[ \t]+/).filter(Boolean);
+  const texts = fieldTexts(schedule);
   if (texts.length !== fields.length) {
     return fail('must be a cron schedule with five fields, such as 0 3 * * *');
   }
@@ -69,6 +70,41 @@ export function nextRun(schedule: string, after: Date): Result<Date, string> {
     if (timeMs !== undefined) return ok(new Date(date.getTime() + timeMs));
   }
   return fail('must have a day that exists, unlike 30 February');
+}
+
+/** Such as `daily at 03:00 UTC`. Unusual schedules are returned as they are. */
+export function describeSchedule(schedule: string): string {
+  if (schedule.startsWith('@every ')) return schedule.slice(1);
+  const texts = fieldTexts(schedule);
+  const [minutes = [], hours = [], days = [], , weekdays = []] = fields.map(
+    (field, index) => valuesOf(texts[index] ?? '', field) ?? [],
+  );
+  if (texts.length !== fields.length || !isAny(texts[3])) return schedule;
+  const [isAnyDay, isAnyWeekday] = [isAny(texts[2]), isAny(texts[4])];
+  const isDaily = isAnyDay && isAnyWeekday;
+  if (minutes.length === 1 && hours.length === 1) {
+    const time = [...hours, ...minutes].map((value) => String(value).padStart(2, '0')).join(':');
+    if (isDaily) return `daily at ${time} UTC`;
+    if (isAnyDay && weekdays.length === 1) {
+      return `every ${weekdayNames[weekdays[0] ?? 0]} at ${time} UTC`;
+    }
+    if (isAnyWeekday && days.length === 1) return `monthly on day ${days[0]} at ${time} UTC`;
+  }
+  if (!isDaily) return schedule;
+  if (minutes.length === 1) return describeRepeat(hours, 24, 'hour') ?? schedule;
+  return (isAny(texts[1]) ? describeRepeat(minutes, 60, 'minute') : null) ?? schedule;
+}
+
+/** Null unless the values divide the period into equal parts. */
+function describeRepeat(values: readonly number[], period: number, unit: string): string | null {
+  const [first] = values;
+  const step = period / values.length;
+  if (first === undefined || values.some((value, at) => value !== first + at * step)) return null;
+  return step === 1 ? `every ${unit}` : `every ${step} ${unit}s`;
+}
+
+function fieldTexts(schedule: string): readonly string[] {
+  return (descriptors.get(schedule) ?? schedule).split(/[ \t]+/).filter(Boolean);
 }
 
 function afterInterval(interval: string, after: Date): Result<Date, string> {

@@ -1,5 +1,5 @@
 /** The spec of a database, and the operations that change it. Pure. Start with types.ts. */
-export { nextRun } from './backup-schedule.ts';
+export { describeSchedule, nextRun } from './backup-schedule.ts';
 export {
   hasVersion,
   newestVersion,
@@ -9,6 +9,7 @@ export {
   versionOrder,
   versionProblem,
 } from './choose-version.ts';
+export { missedBackups, missedBackupsMax } from './missed-backups.ts';
 export {
   databaseLabels,
   nameLengthMax,

@@ -59,7 +59,10 @@ export type ObservedStore = {
 };
 
 /** What a worker has read in the cluster. */
-export type ObservedDeployment = Omit<DeploymentRecord, 'syncedAt' | 'unreadSince' | 'url'> & {
+export type ObservedDeployment = Omit<
+  DeploymentRecord,
+  'changedAt' | 'changedBy' | 'healthSince' | 'syncedAt' | 'unreadSince' | 'url'
+> & {
   /** The windlass.dev/installation annotation. Null if it is absent. */
   readonly installation: string | null;
   /** What its pods run. Differs from the revision's spec if others have changed it. */

@@ -50,8 +50,25 @@ describe('recordObserved', () => {
       podHash: _hash,
       ...shown
     } = observed;
-    const read = { syncedAt: expect.any(Date), unreadSince: null, url: null };
-    expect(record).toEqual({ ...shown, ...read, userId: 'alice' });
+    const time = expect.any(Date);
+    const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null };
+    const changed = { changedBy: 'alice', changedAt: time };
+    expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
+  });
+
+  it('keeps the time of the health until the health changes, or the name is used again', async () => {
+    await created('lasting');
+    const isRenewedBy = async (version: number, fields: Partial<DeploymentRecord>) => {
+      await db.rows(`UPDATE deployments SET health_since = 'epoch' WHERE identifier = 'lasting'`);
+      await db.store.recordObserved(observing('lasting', version, fields));
+      const record = await db.store.getDeployment(everything, 'lasting');
+      return required(record, 'the deployment').healthSince.getTime() > 0;
+    };
+    expect(await isRenewedBy(1, { health: 'Healthy' })).toBe(true);
+    expect(await isRenewedBy(2, { health: 'Degraded' })).toBe(true);
+    expect(await isRenewedBy(3, { health: 'Degraded', healthReason: 'Other' })).toBe(false);
+    await db.rows(`UPDATE deployments SET tombstone = true WHERE identifier = 'lasting'`);
+    expect(await isRenewedBy(4, { health: 'Degraded' })).toBe(true);
   });
 
   it('ignores a copy of the object in another namespace', async () => {

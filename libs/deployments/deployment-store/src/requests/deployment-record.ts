@@ -11,6 +11,8 @@ export type DeploymentRow = {
   readonly generation: WholeNumber;
   readonly observedGeneration: WholeNumber;
   readonly revision: WholeNumber;
+  readonly changedBy: string | null;
+  readonly changedAt: Date | null;
   readonly userId: string;
   readonly requestId: string;
   readonly image: string;
@@ -23,6 +25,7 @@ export type DeploymentRow = {
   readonly health: string;
   readonly healthReason: string;
   readonly healthMessage: string;
+  readonly healthSince: Date;
   readonly unreadSince: Date | null;
   readonly healthVersion: string;
   readonly conditions: unknown;
@@ -31,6 +34,8 @@ export type DeploymentRow = {
   readonly createdAt: Date;
   readonly syncedAt: Date;
 };
+
+const ofRevision = 'FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision';
 
 /** The columns of DeploymentRow, for SQL on deployments as d. */
 export const deploymentColumns = `
@@ -41,7 +46,9 @@ export const deploymentColumns = `
   d.health, d.health_reason AS "healthReason", d.health_message AS "healthMessage",
   d.health_version AS "healthVersion", d.conditions, d.labels,
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
-  ${deploymentsUnreadSince} AS "unreadSince",
+  d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
+  (SELECT r.created_by ${ofRevision}) AS "changedBy",
+  (SELECT r.created_at ${ofRevision}) AS "changedAt",
   (SELECT r.spec -> 'ingress' FROM revisions r
     WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
     ORDER BY r.revision DESC
@@ -56,6 +63,8 @@ export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
     generation: Number(row.generation),
     observedGeneration: Number(row.observedGeneration),
     revision: Number(row.revision),
+    changedBy: row.changedBy,
+    changedAt: row.changedAt,
     userId: row.userId,
     requestId: row.requestId,
     image: row.image,
@@ -68,6 +77,7 @@ export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
     health: oneOf(Health, row.health),
     healthReason: row.healthReason,
     healthMessage: row.healthMessage,
+    healthSince: row.healthSince,
     unreadSince: row.unreadSince,
     healthVersion: row.healthVersion,
     conditions: fromJson(row.conditions),

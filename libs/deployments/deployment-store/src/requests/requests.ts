@@ -114,6 +114,9 @@ export type DeploymentRecord = {
   readonly observedGeneration: number;
   /** The windlass.dev/revision annotation. 0 if it is absent. */
   readonly revision: number;
+  /** Who asked for `revision`, and when. Null if there is no such revision. */
+  readonly changedBy: string | null;
+  readonly changedAt: Date | null;
   readonly userId: string;
   readonly requestId: string;
   readonly image: string;
@@ -127,6 +130,8 @@ export type DeploymentRecord = {
   readonly health: Health;
   readonly healthReason: string;
   readonly healthMessage: string;
+  /** When `health` last changed. While `unreadSince` is set, users see that time instead. */
+  readonly healthSince: Date;
   /**
    * Resource version of the newest reading that `health` is based on: the object, or the list of
    * its pods. It orders readings of the same object version, because pods change independently.

@@ -2713,6 +2713,13 @@ export interface components {
             requestId: string;
             /** @description The last applied revision. */
             revision: number;
+            /** @description The user who requested this revision; null if it is unknown. */
+            changedBy: string | null;
+            /**
+             * Format: date-time
+             * @description When this revision was accepted; null if it is unknown.
+             */
+            changedAt: string | null;
             image: string;
             /** @description The address of its `ingress`; null if it has none. */
             url: string | null;
@@ -2732,6 +2739,11 @@ export interface components {
             healthReason: string;
             /** @description The reason for the health, as text. */
             healthMessage: string;
+            /**
+             * Format: date-time
+             * @description When the health last changed. A new reason or message is no change.
+             */
+            healthSince: string;
             /** @description The Deployment's own conditions. */
             conditions: {
                 type: string;
@@ -3206,6 +3218,16 @@ export interface components {
             healthReason: string;
             /** @description The reason for the health, as text. */
             healthMessage: string;
+            /**
+             * Format: date-time
+             * @description When the health last changed. A new reason or message is no change.
+             */
+            healthSince: string;
+            /**
+             * Format: date-time
+             * @description Time of its newest good backup; null if none is known. Updated every five minutes by default.
+             */
+            lastBackupAt: string | null;
             deletionProtection: boolean;
             /** @description By field. Direct edits of fields that are left out are reverted. */
             driftPolicy: {
