@@ -1,5 +1,11 @@
 /** Lists the pods of a deployment or database, with a short summary of each. */
-import { type ContainerStatus, type KubeClient, type Pod as KubePod, pods } from '@windlass/kube';
+import {
+  type CallOptions,
+  type ContainerStatus,
+  type KubeClient,
+  type Pod as KubePod,
+  pods,
+} from '@windlass/kube';
 import { clusterDeadlineMs, fromCluster } from './connection.ts';
 import type { Pod } from './schemas.ts';
 
@@ -11,6 +17,7 @@ export async function listPods(
   kube: KubeClient,
   namespace: string,
   labelSelector: string,
+  options: Pick<CallOptions, 'signal'> = {},
 ): Promise<readonly KubePod[]> {
   const list = await fromCluster(
     kube.listAll(pods, {
@@ -18,6 +25,7 @@ export async function listPods(
       labelSelector,
       itemsMax: podsMax,
       deadlineMs: clusterDeadlineMs,
+      ...options,
     }),
   );
   return list.items.toSorted(
@@ -26,7 +34,7 @@ export async function listPods(
 }
 
 /** @param container the one whose image is shown; default: the first */
-export function presentPod(pod: KubePod, container?: string): Pod {
+export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
   const { containers = [] } = pod.spec ?? {};
   const blocking = blockingInitContainer(pod);
   const statuses = [
@@ -40,6 +48,7 @@ export function presentPod(pod: KubePod, container?: string): Pod {
   const spec: Readonly<Record<string, unknown>> = pod.spec ?? {};
   return {
     name: pod.metadata.name ?? '',
+    revision,
     phase: pod.status?.phase ?? 'Unknown',
     ready: isReady(pod),
     restarts: statuses.reduce((sum, status) => sum + status.restartCount, 0),

@@ -10,6 +10,9 @@ import {
 const podSchema = Type.Object(
   {
     name: Type.String(),
+    revision: nullableInteger(
+      'The last revision of the deployment that wanted this pod. Null if it is unknown, and for databases.',
+    ),
     phase: Type.String({ description: 'Pending, Running, Succeeded, Failed or Unknown.' }),
     ready: Type.Boolean(),
     restarts: Type.Integer({ description: 'Restarts of all its containers.' }),
@@ -33,7 +36,7 @@ const podSchema = Type.Object(
     createdAt: timestamp('When it was created.'),
     deletedAt: nullableTimestamp('When its deletion was requested.'),
   },
-  { $id: 'Pod', description: 'A pod of a deployment.' },
+  { $id: 'Pod', description: 'A pod of a deployment or database.' },
 );
 export type Pod = Static<typeof podSchema>;
 

@@ -270,6 +270,34 @@ describe('what the cluster shows of a deployment', () => {
     expect(request.identifier).toBe('shown');
   });
 
+  it('the revision of each pod, while old and new pods run', async () => {
+    await running('mixed');
+    const change = (revision: string, spec: object) =>
+      api
+        .kube()
+        .mergePatch(
+          deployments,
+          { namespace: api.namespace, name: 'mixed' },
+          { metadata: { annotations: { 'windlass.dev/revision': revision } }, spec },
+          { fieldManager },
+        );
+    const shows = (revisions: readonly (number | null)[]) =>
+      eventually(
+        async () => {
+          const { items } = (await api.call('alice', 'GET', `${deploymentsPath}/mixed/pods`)).body;
+          const shown = items.map(({ revision }: { revision: number }) => revision);
+          expect(shown.toSorted()).toEqual(revisions);
+        },
+        { deadlineMs: rolloutDeadlineMs },
+      );
+    await shows([1]);
+    await change('2', { replicas: 2 });
+    await shows([2, 2]);
+    // No node fits, so the rollout stays at its first pod.
+    await change('3', { template: { spec: { nodeSelector: { disk: 'none' } } } });
+    await shows([2, 2, 3]);
+  });
+
   it('events of the deployment, its replica sets and its pods, and of nothing else', async () => {
     await running('eventful');
     await running('other');

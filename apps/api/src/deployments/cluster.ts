@@ -1,5 +1,5 @@
 /** Finds the parts of a deployment in the cluster: its replica sets, pods and events. */
-import { containerName, objectName, readOwnership } from '@windlass/deployment-model';
+import { containerName, objectName, podRevision, readOwnership } from '@windlass/deployment-model';
 import { type DeploymentRecord, replicaSetsOf } from '@windlass/deployment-store';
 import {
   type Deployment,
@@ -12,8 +12,8 @@ import {
 } from '@windlass/kube';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import { eventsOfAll } from '../cluster/events.ts';
-import { listPods } from '../cluster/pods.ts';
-import type { ClusterEvent } from '../cluster/schemas.ts';
+import { listPods, presentPod } from '../cluster/pods.ts';
+import type { ClusterEvent, Pod as ShownPod } from '../cluster/schemas.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 
 /** Replica sets whose events are read. Each one costs Kubernetes a full scan of its events. */
@@ -35,11 +35,12 @@ type Parts = {
 export async function readParts(
   deps: Pick<DeploymentDependencies, 'kube' | 'requests'>,
   { namespace, identifier, uid, requestId }: DeploymentRecord,
+  signal?: AbortSignal,
 ): Promise<Parts> {
   const kube = requireKube(deps.kube);
   const names = { identifier, adopted: await deps.requests.getAdopted(identifier) };
   const container = containerName(names);
-  const options = { deadlineMs: clusterDeadlineMs };
+  const options = { deadlineMs: clusterDeadlineMs, ...(signal && { signal }) };
   const deployment = await orNull(
     kube.get(deployments, { namespace, name: objectName(names), ...options }),
   );
@@ -48,13 +49,40 @@ export async function readParts(
   if (deployment === null || !isOurs)
     return { container, deployment: null, replicaSets: [], pods: [] };
   // The pods first, so that the second list has the replica sets of all of them.
-  const selected = await listPods(kube, namespace, selectorText(deployment.spec?.selector));
+  const selected = await listPods(
+    kube,
+    namespace,
+    selectorText(deployment.spec?.selector),
+    options,
+  );
   const replicaSets = await fromCluster(replicaSetsOf(kube, deployment, options));
   const owners = new Set(replicaSets.map((set) => set.metadata.uid));
   const pods = selected.filter((pod) =>
     pod.metadata.ownerReferences?.some((owner) => owners.has(owner.uid)),
   );
   return { container, deployment, replicaSets, pods };
+}
+
+/**
+ * The pods with their revisions, newest first. The caller must have found the record in its scope.
+ *
+ * @throws WindlassError `unavailable` if the cluster doesn't answer, or the signal aborts
+ */
+export async function readPods(
+  deps: Pick<DeploymentDependencies, 'kube' | 'requests'>,
+  record: DeploymentRecord,
+  signal?: AbortSignal,
+): Promise<readonly ShownPod[]> {
+  const { pods, replicaSets, container } = await readParts(deps, record, signal);
+  return pods.map((pod) => {
+    const owners = pod.metadata.ownerReferences ?? [];
+    const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
+    return presentPod(
+      pod,
+      container,
+      set === undefined ? null : podRevision(set, record.requestId),
+    );
+  });
 }
 
 /** Newest first. */

@@ -4,7 +4,6 @@ import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
 import { eventsRateLimit } from '../../cluster/events.ts';
 import { readLog } from '../../cluster/logs.ts';
-import { presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { scopeOf } from '../../http/caller.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
@@ -15,7 +14,7 @@ import {
   responseHeader,
   textResponse,
 } from '../../http/schemas/responses.ts';
-import { listClusterEvents, readParts } from '../cluster.ts';
+import { listClusterEvents, readParts, readPods } from '../cluster.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
 import { requireDeployment } from '../find.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
@@ -49,8 +48,7 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDependencies): v
         scopeOf(request.caller),
         request.params.id,
       );
-      const { pods, container } = await readParts(deps, record);
-      return reply.send({ items: pods.map((pod) => presentPod(pod, container)), nextCursor: null });
+      return reply.send({ items: [...(await readPods(deps, record))], nextCursor: null });
     },
   });
 }

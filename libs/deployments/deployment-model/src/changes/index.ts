@@ -16,4 +16,5 @@ export {
 } from './plan-change.ts';
 export { type PutSpec, type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
+export { podRevision } from './pod-revision.ts';
 export { podSelector } from './pod-selector.ts';

@@ -2835,9 +2835,11 @@ export interface components {
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A pod of a deployment. */
+        /** @description A pod of a deployment or database. */
         Pod: {
             name: string;
+            /** @description The last revision of the deployment that wanted this pod. Null if it is unknown, and for databases. */
+            revision: number | null;
             /** @description Pending, Running, Succeeded, Failed or Unknown. */
             phase: string;
             ready: boolean;
