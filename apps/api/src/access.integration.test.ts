@@ -279,8 +279,14 @@ describe('the audit trail', () => {
   });
 });
 
-/** Routes that return nothing that a user has created. */
-const withoutRows = ['GET /api/v1/ping', 'GET /api/v1/me', 'GET /api/v1/databases/engines'];
+/** Routes that return nothing that a user has created, or whose access has a test of its own. */
+const withoutRows = [
+  'GET /api/v1/overview',
+  'GET /api/v1/why/{name}',
+  'GET /api/v1/ping',
+  'GET /api/v1/me',
+  'GET /api/v1/databases/engines',
+];
 const replayAll = 'POST /api/v1/dead-letters/replay';
 
 function isList(route: string): boolean {

@@ -7,7 +7,7 @@
 import { systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { SafetyPolicy } from '@windlass/deployment-model';
-import type { DeadLetterStore, RequestStore } from '@windlass/deployment-store';
+import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
 import {
   closeHttpServer,
   createHttpServer,
@@ -27,13 +27,20 @@ import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
 import type { ApiSettings } from './config.ts';
 import { ownersOfObjects } from './databases/owners.ts';
+import { databaseReports } from './databases/report.ts';
 import type { DeploymentDependencies } from './deployments/dependencies.ts';
 import { createAdmission } from './deployments/policy.ts';
+import { deploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
 import { createWaitPlaces } from './http/wait-places.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
+import {
+  createOverviewReader,
+  type OverviewReader,
+  type OverviewSources,
+} from './overview/sources.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
 import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
 
@@ -44,6 +51,7 @@ export type ApiParts = {
   readonly metrics: Metrics;
   readonly requests: RequestStore;
   readonly deadLetters: DeadLetterStore;
+  readonly status: StatusStore;
   /** The ID of this installation, which the worker writes to the objects that it creates. */
   readonly installation: () => Promise<string>;
   readonly journal: Journal;
@@ -124,6 +132,11 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   await addApi(server, {
     ...dependenciesOfJobs(parts, { waits, onCommitted }),
     streams,
+    overview: overviewOf(parts, {
+      pingNats: messaging.ping,
+      locks: { isConnected: false, report: null as never },
+      streams: { isConnected: () => false, report: null as never, diagnose: () => [] },
+    }),
     journal,
     nowMs: systemClock.nowMs,
     access: createAccess(settings, systemClock.nowMs),
@@ -199,6 +212,21 @@ function dependenciesOfJobs(
       operationDeadlineMs: settings.operationDeadlineMs,
     },
   };
+}
+
+function overviewOf(
+  { requests, status, databases, journal, kube, log }: ApiParts,
+  running: Pick<OverviewSources, 'locks' | 'streams' | 'pingNats'>,
+): OverviewReader {
+  const { nowMs } = systemClock;
+  return createOverviewReader({
+    ...running,
+    deployments: deploymentReports({ requests, status, kube, nowMs }),
+    databases: databaseReports(databases, nowMs),
+    stores: { ...journal, ...status, ...databases },
+    nowMs,
+    log,
+  });
 }
 
 function safetyPolicyOf(settings: ApiSettings): SafetyPolicy {

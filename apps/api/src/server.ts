@@ -27,6 +27,9 @@ import { problemSchema } from './http/schemas/responses.ts';
 import { openapiOptions } from './openapi/description.ts';
 import { serveStartPage } from './openapi/start-page.ts';
 import { serveSwaggerUi } from './openapi/swagger-ui.ts';
+import { overviewRoutes } from './overview/routes.ts';
+import { overviewSchemas } from './overview/schemas.ts';
+import type { OverviewReader } from './overview/sources.ts';
 import type { TeamDirectory } from './teams/directory.ts';
 import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 
@@ -34,6 +37,7 @@ export type ApiServerOptions = {
   readonly deployments: DeploymentDependencies;
   readonly databases: DatabaseDependencies;
   readonly streams: EventStreams;
+  readonly overview: OverviewReader;
   readonly journal: Journal;
   readonly nowMs: () => number;
   readonly access: Access;
@@ -55,6 +59,7 @@ const namedSchemas = new Set([
   ...auditSchemas,
   ...schemasOfDatabases,
   meSchema,
+  ...overviewSchemas,
 ]);
 
 export async function addApi(server: FastifyInstance, options: ApiServerOptions): Promise<void> {
@@ -81,7 +86,8 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   for (const addRoute of deadLetterRoutes) addRoute(server, deployments);
   listAuditRoute(server, options.journal);
   for (const addRoute of databaseRoutes) addRoute(server, databases);
-  meRoute(server, options.namespaces);
+  meRoute(server, options.namespaces, options.overview.connectedJobs);
+  overviewRoutes(server, options.overview);
 }
 
 /** Generated once, after the last route was added. */

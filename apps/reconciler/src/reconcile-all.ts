@@ -1,8 +1,13 @@
 /** Compares all databases with the cluster, and adopts, repairs, reports or ignores differences. */
-import { adoptedChange, type Difference, nextFix, planDatabase } from '@windlass/database-model';
+import {
+  adoptedChange,
+  type Difference,
+  isHeldBack,
+  nextFix,
+  planDatabase,
+} from '@windlass/database-model';
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
 import type { Log } from '@windlass/telemetry';
-import { isHeldBack } from './hold-back.ts';
 import { type ClusterReader, kindOf } from './read-cluster.ts';
 
 export type ReconcileDeps = {

@@ -29,7 +29,7 @@ import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
-type Shown = Omit<DryRun, 'valid'>;
+type Shown = Omit<DryRun, 'valid' | 'changes'>;
 
 const obstacleCodes: Readonly<Record<Obstacle, string>> = {
   [Obstacle.Foreign]: 'foreign-object',

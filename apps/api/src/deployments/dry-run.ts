@@ -5,6 +5,7 @@ import {
   Operation,
   RequestStatus,
   RequestType,
+  specDifferences,
 } from '@windlass/deployment-model';
 import type { ChangeOutcome, Quota } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
@@ -44,7 +45,8 @@ export async function dryRunChange(
     uid: seen?.uid ?? null,
     operation,
   });
-  return { ...shown, valid: shown.problems.length === 0 };
+  const changes = [...specDifferences(planned.request.spec, planned.change.spec)];
+  return { ...shown, changes, valid: shown.problems.length === 0 };
 }
 
 export async function dryRunCreate(
@@ -92,7 +94,12 @@ export async function dryRunCreate(
     ...quotaProblems(deps.quota, used, spec),
     ...shown.problems,
   ];
-  return { ...shown, valid: problems.length === 0, problems };
+  return {
+    ...shown,
+    changes: [...specDifferences(null, spec)],
+    valid: problems.length === 0,
+    problems,
+  };
 }
 
 /** 0 means no limit. */
@@ -103,8 +110,18 @@ function isOver(max: number, wanted: number): boolean {
 /** Converts an error into the problems of a dry run. */
 export function refused(error: WindlassError): DryRun {
   const problems = dryRunProblemsOf(error);
-  return { valid: false, problems, manifest: null, service: null, ingress: null, diff: [] };
+  return { ...noChange, valid: false, problems };
 }
+
+export const noChange: DryRun = {
+  valid: true,
+  problems: [],
+  changes: [],
+  manifest: null,
+  service: null,
+  ingress: null,
+  diff: [],
+};
 
 function quotaProblems(
   { deploymentsMax, replicasMax }: Quota,

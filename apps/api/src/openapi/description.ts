@@ -13,6 +13,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     tags: [
+      { name: 'overview', description: 'What is wrong, since when, and why.' },
       { name: 'requests', description: 'Requests to create, change or delete deployments.' },
       { name: 'deployments', description: 'Deployments and their state in the cluster.' },
       {

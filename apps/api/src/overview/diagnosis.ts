@@ -3,8 +3,10 @@
  * console and the command line say the same. They name ages, such as `14 min`, and no time of day,
  * because the API doesn't know the reader's time zone.
  */
+import { formatNumber } from '@windlass/base';
+import type { Scope } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
-import { nullableText, nullableTimestamp, oneOf } from '../http/schemas/primitives.ts';
+import { nullableText, nullableTimestamp, oneOf, timestamp } from '../http/schemas/primitives.ts';
 
 const stepSchema = Type.Object(
   {
@@ -15,9 +17,9 @@ const stepSchema = Type.Object(
         'events',
         'compare',
         'rollback',
+        'restart',
         'resume',
         'retry',
-        'cancel',
         'backups',
         'backup',
         'dead-letters',
@@ -78,11 +80,73 @@ export type PartReport = {
   /** The numbers of that line, for programs. */
   readonly counts: Readonly<Record<string, number>>;
   readonly problems: readonly Diagnosis[];
+  /** Further problems that are only counted. */
+  readonly problemsOmitted?: number;
   /** When the data was read, in milliseconds since 1970. Earlier than now if it was kept. */
   readonly readAtMs: number;
 };
+
+export const changeSchema = Type.Object({
+  kind: oneOf('What was changed.', ['deployment', 'database']),
+  name: Type.String(),
+  at: timestamp('When the change was accepted.'),
+  userId: Type.String({ description: 'Who asked for it. `windlass`: a repair.' }),
+  summary: Type.String({ description: 'Such as `revision 41: image 1.9.2 -> 1.9.3`.' }),
+});
+export type Change = Static<typeof changeSchema>;
+
+/** What deployments and databases provide. Each returns only what is in the scope. */
+export type JobReports = {
+  readonly report: (scope: Scope) => Promise<PartReport>;
+  /** Empty if there is nothing with this name. */
+  readonly diagnose: (scope: Scope, name: string) => Promise<readonly Diagnosis[]>;
+  /** Newest first. */
+  readonly changes: (scope: Scope, ageMs: number, limit: number) => Promise<readonly Change[]>;
+};
+
+/** Such as `1 degraded, 3 rolling`. Null if all counts are 0. */
+export function countsInWords(counts: readonly (readonly [string, number])[]): string | null {
+  const found = counts.filter(([, count]) => count > 0);
+  return found.map(([words, count]) => `${formatNumber(count)} ${words}`).join(', ') || null;
+}
 
 /** @param page a file of docs/runbooks, without `.md` */
 export function runbook(page: string): NextStep {
   return { action: 'runbook', label: 'runbook', path: `/runbooks/${page}` };
 }
+
+/** One thing that is wrong. A deployment or database can have several at once. */
+export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'summary'> & {
+  readonly since: Date | null;
+  readonly causes?: readonly string[];
+  readonly next?: readonly NextStep[];
+};
+
+/** The first finding is the summary, and the others become causes. */
+export function diagnosisOf(
+  subject: Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'stillWorks'>,
+  first: Finding,
+  others: readonly Finding[] = [],
+): Diagnosis {
+  const steps = [first, ...others].flatMap(({ next = [] }) => next);
+  // Only the runbook for the summary, and after all steps that can be taken at once.
+  const [page] = steps.filter(({ action }) => action === 'runbook');
+  const actions = new Map(
+    steps.filter(({ action }) => action !== 'runbook').map((step) => [step.label, step]),
+  );
+  return {
+    ...subject,
+    severity: first.severity,
+    state: first.state,
+    since: first.since?.toISOString() ?? null,
+    summary: first.summary,
+    causes: [...(first.causes ?? []), ...others.map(({ summary }) => `also: ${summary}`)],
+    next: [...actions.values(), ...(page === undefined ? [] : [page])],
+  };
+}
+
+/** How long a change may wait, and how long a failure stays a problem: over a weekend. */
+export const troubleLimits = { waitingMs: 120_000, failureMs: 3 * 86_400_000 } as const;
+
+/** The overview explains this many problems, and counts the others. */
+export const problemsShownMax = 50;

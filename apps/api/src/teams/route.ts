@@ -30,12 +30,21 @@ export const meSchema = Type.Object(
     namespaces: Type.Array(namespaceSchema, {
       description: 'Where you can create deployments and databases.',
     }),
+    jobs: Type.Array(oneOf('A job.', ['deployments', 'databases', 'locks', 'streams']), {
+      description:
+        'The jobs that are connected to this API. Streams are, once a consumer has reported.',
+    }),
     defaultNamespace: Type.String({ description: 'Used if a request names no namespace.' }),
   },
   { $id: 'Me', description: 'The caller, as the API sees it.' },
 );
+type Me = Static<typeof meSchema>;
 
-export function meRoute(server: ApiServer, settings: NamespaceSettings): void {
+export function meRoute(
+  server: ApiServer,
+  settings: NamespaceSettings,
+  connectedJobs: () => Me['jobs'],
+): void {
   server.route({
     method: 'GET',
     url: '/api/v1/me',
@@ -48,11 +57,12 @@ export function meRoute(server: ApiServer, settings: NamespaceSettings): void {
       querystring: noQuery,
       response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },
     },
-    handler: (request, reply) => reply.send(presentMe(request.caller, settings)),
+    handler: (request, reply) =>
+      reply.send({ ...presentMe(request.caller, settings), jobs: connectedJobs() }),
   });
 }
 
-function presentMe(caller: Caller, settings: NamespaceSettings): Static<typeof meSchema> {
+function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'> {
   const { own, all, find, teamOf } = caller.teams;
   const ofTeams = (caller.role === 'admin' ? all : own)
     .map((name) => ({ name, team: teamOf(name), hosts: [...(find(name)?.hosts ?? [])] }))

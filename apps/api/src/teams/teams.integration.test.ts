@@ -21,6 +21,7 @@ it('shows callers their groups, teams and namespaces', async () => {
   expect((await api.call('grace', 'GET', '/api/v1/me', { headers })).body).toEqual({
     userId: 'grace',
     role: 'user',
+    jobs: ['deployments', 'databases'],
     groups: ['developers', 'sales'],
     groupsOmitted: false,
     teams: ['shop'],

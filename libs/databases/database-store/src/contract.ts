@@ -124,6 +124,21 @@ export type DatabaseOperation = {
   readonly endedAt: Date | null;
 };
 
+export type DatabaseWithOperations = {
+  readonly database: DatabaseRecord;
+  /** Those that are open or recent, newest first. */
+  readonly operations: readonly DatabaseOperation[];
+};
+
+/** Which reconciler leads. */
+export type Leader = {
+  readonly term: string;
+  /** Null if there is no leader. */
+  readonly instanceId: string | null;
+  /** The leader renews this. Null after it has resigned. */
+  readonly leasedUntil: Date | null;
+};
+
 /** The work of an operation. */
 export type PlannedOperation = {
   readonly type: OperationType;
@@ -358,6 +373,25 @@ export type DatabaseStore = {
     filter: OperationFilter,
     page: PageInput,
   ) => Promise<Page<DatabaseOperation>>;
+  /** Those that aren't deleted. */
+  readonly countDatabases: (scope: Scope) => Promise<number>;
+  /** All that may have a problem: by their health, their recent operations, or a backup schedule. */
+  readonly listSuspects: (
+    scope: Scope,
+    recentMs: number,
+  ) => Promise<readonly DatabaseWithOperations[]>;
+  /** For databases that the caller has found in the scope. */
+  readonly withOperations: (
+    databases: readonly DatabaseRecord[],
+    recentMs: number,
+  ) => Promise<readonly DatabaseWithOperations[]>;
+  /** Of all databases in the scope, newest first. */
+  readonly listRecentOperations: (
+    scope: Scope,
+    recentMs: number,
+    limit: number,
+  ) => Promise<readonly DatabaseOperation[]>;
+  readonly readLeader: () => Promise<Leader>;
   readonly cancelOperation: (scope: Scope, id: string, actor: Actor) => Promise<CancelOutcome>;
   /**
    * Owners of the databases with these resources. Resources without a database are left out.

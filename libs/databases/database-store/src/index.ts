@@ -2,7 +2,6 @@
 export * from './contract.ts';
 export {
   createReconcilerStore,
-  type Leader,
   type ReconciledDatabase,
   type ReconcilerStore,
 } from './leadership.ts';

@@ -14,17 +14,9 @@ import {
   type Statement,
   sqlStateOf,
 } from '@windlass/postgres/sql';
-import type { DatabaseOperation, DatabaseRecord, PlannedOperation } from './contract.ts';
+import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
-
-export type Leader = {
-  readonly term: string;
-  /** Null if there is no leader. */
-  readonly instanceId: string | null;
-  /** The leader renews this. Null after it has resigned. */
-  readonly leasedUntil: Date | null;
-};
 
 /** A database, as the reconciler sees it. */
 export type ReconciledDatabase = {
@@ -107,7 +99,7 @@ async function termOf(
   return (await queryOne<{ readonly term: string }>(pool, statement, values))?.term ?? null;
 }
 
-async function readLeader({ pool }: Postgres): Promise<Leader> {
+export async function readLeader({ pool }: Postgres): Promise<Leader> {
   return required(await queryOne<Leader>(pool, leaderStatement, []), 'the row of the leadership');
 }
 

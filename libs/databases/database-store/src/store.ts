@@ -8,6 +8,7 @@ import { changeSettings } from './change-settings.ts';
 import type { DatabaseStore } from './contract.ts';
 import { createDatabase } from './create-database.ts';
 import { findDue, listKnownResources } from './find-due.ts';
+import { readLeader } from './leadership.ts';
 import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts';
 import { putDatabase } from './put-database.ts';
 import {
@@ -18,6 +19,12 @@ import {
   listOperations,
 } from './read-databases.ts';
 import { createOwnersOfResources } from './read-owners.ts';
+import {
+  countDatabases,
+  listRecentOperations,
+  listSuspects,
+  withOperations,
+} from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
 
 export function createDatabaseStore(postgres: Postgres): DatabaseStore {
@@ -32,6 +39,11 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     listDatabases: bound(listDatabases),
     getOperation: bound(getOperation),
     listOperations: bound(listOperations),
+    countDatabases: bound(countDatabases),
+    listSuspects: bound(listSuspects),
+    withOperations: bound(withOperations),
+    listRecentOperations: bound(listRecentOperations),
+    readLeader: bound(readLeader),
     cancelOperation: bound(cancelOperation),
     ownersOfResources: createOwnersOfResources(postgres),
     leaseDatabase: bound(leaseDatabase),

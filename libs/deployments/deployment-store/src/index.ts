@@ -12,4 +12,5 @@ export type * from './dead-letters/dead-letters.ts';
 export type * from './observed/observed.ts';
 export type * from './requests/requests.ts';
 export type * from './revisions/revisions.ts';
+export type * from './status/status.ts';
 export { createDeploymentStores, type DeploymentStores } from './stores.ts';

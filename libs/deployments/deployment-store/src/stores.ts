@@ -39,12 +39,17 @@ import { findStalled } from './revisions/find-stalled.ts';
 import { releaseRevision } from './revisions/release-revision.ts';
 import { renewClaim } from './revisions/renew-claim.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
+import { countDeadLetters, countDeployments } from './status/count.ts';
+import { findTroubled } from './status/find-troubled.ts';
+import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
+import type { StatusStore } from './status/status.ts';
 
 export type DeploymentStores = {
   readonly requests: RequestStore;
   readonly revisions: RevisionQueue;
   readonly observed: ObservedStore;
   readonly deadLetters: DeadLetterStore;
+  readonly status: StatusStore;
 };
 
 /**
@@ -98,6 +103,13 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listForReplay: bound(listForReplay),
       replayDeadLetter: bound(replayDeadLetter),
       dropDeadLetter: bound(dropDeadLetter),
+    },
+    status: {
+      countDeployments: bound(countDeployments),
+      findTroubled: bound(findTroubled),
+      readStatuses: bound(readStatuses),
+      listRecentRevisions: bound(listRecentRevisions),
+      countDeadLetters: bound(countDeadLetters),
     },
   };
 }

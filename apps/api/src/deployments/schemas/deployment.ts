@@ -1,11 +1,13 @@
 /** Deployments as the cluster shows them, and their revisions. */
 import {
   type DeploymentSpec,
+  describeRevision,
   Operation,
   RevisionStatus,
   ShownHealth,
+  specDifferences,
 } from '@windlass/deployment-model';
-import type { DeploymentRecord, RevisionRecord } from '@windlass/deployment-store';
+import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import { notRead } from '../../cluster/not-read.ts';
 import type { CallerTeams } from '../../http/caller.ts';
@@ -19,6 +21,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
+import { specChangesSchema } from './dry-run.ts';
 
 const conditionSchema = Type.Object({
   type: Type.String(),
@@ -144,6 +147,8 @@ const revisionSchema = Type.Object(
     requestId: Type.String({ description: 'The ID of its request.' }),
     operation: oneOf('The operation.', Object.values(Operation)),
     status: oneOf('How it ended.', Object.values(RevisionStatus)),
+    summary: Type.String({ description: 'Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`.' }),
+    changes: specChangesSchema('Compared with the last revision before it that has not failed.'),
     spec: reference<DeploymentSpec>('DeploymentSpec'),
     healthy: Type.Boolean({
       description: 'Whether its image ran with ready pods, and without a crash loop soon after.',
@@ -164,12 +169,14 @@ type Revision = Static<typeof revisionSchema>;
 
 const revisionListSchema = pageOf<Revision>('RevisionList', 'Revision');
 
-export function presentRevision(record: RevisionRecord): Revision {
+export function presentRevision(record: ListedRevision): Revision {
   return {
     revision: record.revision,
     requestId: record.requestId,
     operation: record.operation,
     status: record.status,
+    summary: describeRevision(record.operation, record.previousSpec, record.spec),
+    changes: [...specDifferences(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,
     error: record.error,

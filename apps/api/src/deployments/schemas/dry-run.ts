@@ -1,10 +1,22 @@
 /** The response to `?dryRun=server`. */
 import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../http/dry-run.ts';
+import { nullableText } from '../../http/schemas/primitives.ts';
+
+/** Differences between two specs, for people. */
+export function specChangesSchema(description: string) {
+  const change = Type.Object({
+    field: Type.String({ description: 'Such as `image` or `env.DB_URL`.' }),
+    before: nullableText('Null if the field is not set.'),
+    after: nullableText('Null if the field is not set.'),
+  });
+  return Type.Array(change, { description });
+}
 
 export const dryRunSchema = Type.Object(
   {
     ...dryRunProperties,
+    changes: specChangesSchema('What would change in the spec.'),
     manifest: Type.Unsafe<unknown>({
       type: ['object', 'null'],
       additionalProperties: true,

@@ -5,6 +5,7 @@
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
 export { toDeployment } from './deployment-manifest.ts';
+export { describeRevision, type SpecDifference, specDifferences } from './describe-change.ts';
 export { diffManifests, type ManifestDifference } from './diff-manifests.ts';
 export { everyField } from './every-field.ts';
 export { ingressAddress, ingressUrl, toIngress } from './ingress-manifest.ts';
@@ -42,7 +43,7 @@ export {
   type RunningTemplate,
   readRunningFields,
 } from './running-fields.ts';
-export { nobody, runningKey } from './runs-the-same.ts';
+export { nobody, runningKey, runsTheSame } from './runs-the-same.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';
 export * from './types.ts';

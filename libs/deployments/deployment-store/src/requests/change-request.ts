@@ -86,7 +86,8 @@ export async function changeLocked(
   if (exceeded !== null) return exceeded;
   if (input.dryRun === true) {
     const applied = await findApplied(client, record);
-    return { kind: 'planned', request: record, change: planned.value, applied };
+    const request = { ...record, spec: locked.base };
+    return { kind: 'planned', request, change: planned.value, applied };
   }
   if (input.adopted !== undefined) await replaceAdopted(client, record.identifier, input.adopted);
   const opened = await openRevision(client, {

@@ -8,8 +8,8 @@ import {
   type Statement,
   scopeValues,
 } from '@windlass/postgres/sql';
-import { type RevisionRow, revisionColumns, revisionRecord } from './records.ts';
-import type { RevisionRecord } from './requests.ts';
+import { type ListedRevisionRow, listedRevision, listedRevisionColumns } from './records.ts';
+import type { ListedRevision } from './requests.ts';
 
 /** Only the revisions of requests in the scope, even if others had the identifier before. */
 export async function listRevisions(
@@ -17,20 +17,20 @@ export async function listRevisions(
   scope: Scope,
   identifier: string,
   page: PageInput,
-): Promise<Page<RevisionRecord>> {
-  const rows = await query<RevisionRow>(pool, revisionsStatement, [
+): Promise<Page<ListedRevision>> {
+  const rows = await query<ListedRevisionRow>(pool, revisionsStatement, [
     ...scopeValues(scope),
     identifier,
     afterNumber(page),
     page.limit + 1,
   ]);
-  return pageOf(rows, page, revisionRecord, ({ revision }) => String(revision));
+  return pageOf(rows, page, listedRevision, ({ revision }) => String(revision));
 }
 
 const revisionsStatement: Statement = {
   name: 'list_revisions',
   text: `
-SELECT ${revisionColumns}
+SELECT ${listedRevisionColumns}
   FROM revisions r
   JOIN deployment_requests q ON q.id = r.request_id
  WHERE r.identifier = $4 AND ${inScope('q')}

@@ -4,7 +4,7 @@ import { Operation, RequestStatus, RequestType, RevisionStatus } from '@windlass
 import type { Failure } from '@windlass/postgres';
 import { fromJson, oneOf, type WholeNumber } from '@windlass/postgres/sql';
 import { hasCrashed } from '../observed/working-specs.ts';
-import type { RequestRecord, RevisionRecord } from './requests.ts';
+import type { ListedRevision, RequestRecord, RevisionRecord } from './requests.ts';
 
 /** A row of the view request_records. */
 export type RequestRow = {
@@ -100,6 +100,20 @@ export function revisionRecord(row: RevisionRow): RevisionRecord {
     createdAt: row.createdAt,
     endedAt: row.endedAt,
   };
+}
+
+export type ListedRevisionRow = RevisionRow & { readonly previousSpec: unknown };
+
+/** The columns of ListedRevisionRow, for SQL on revisions as r. */
+export const listedRevisionColumns = `${revisionColumns},
+  (SELECT p.spec FROM revisions p
+    WHERE p.identifier = r.identifier AND p.request_id = r.request_id AND p.revision < r.revision
+      AND p.status <> 'FAILURE'
+    ORDER BY p.revision DESC
+    LIMIT 1) AS "previousSpec"`;
+
+export function listedRevision(row: ListedRevisionRow): ListedRevision {
+  return { ...revisionRecord(row), previousSpec: fromJson(row.previousSpec) };
 }
 
 export function failure(code: string | null, message: string | null): Failure | null {

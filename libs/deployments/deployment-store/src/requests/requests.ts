@@ -38,7 +38,7 @@ export type RequestStore = {
     scope: Scope,
     identifier: string,
     page: PageInput,
-  ) => Promise<Page<RevisionRecord>>;
+  ) => Promise<Page<ListedRevision>>;
   /** Null if Windlass has created the Deployment. For identifiers that the caller has found in the scope. */
   readonly getAdopted: (identifier: string) => Promise<Adopted | null>;
   /** Who holds the name of this Deployment. Null if nobody does. */
@@ -101,6 +101,11 @@ export type RevisionRecord = {
   readonly createdBy: string;
   readonly createdAt: Date;
   readonly endedAt: Date | null;
+};
+
+export type ListedRevision = RevisionRecord & {
+  /** Of the last revision before it that hasn't failed. Null if there is none. */
+  readonly previousSpec: DeploymentSpec | null;
 };
 
 /** State of a deployment in the cluster, at one resource version. */
@@ -278,7 +283,7 @@ export type AppliedRevision = { readonly revision: number; readonly spec: Deploy
 
 export type ChangeOutcome =
   | { readonly kind: 'accepted'; readonly request: RequestRecord }
-  /** Result of a dry run: what would be accepted. */
+  /** Result of a dry run: what would be accepted. `request` has the spec that it would change. */
   | {
       readonly kind: 'planned';
       readonly request: RequestRecord;

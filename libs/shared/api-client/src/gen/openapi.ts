@@ -756,6 +756,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/overview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * See what is wrong
+         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer, and says how old it is.
+         */
+        get: operations["getOverview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/why/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * See why something is in its state
+         * @description For each deployment, database and stream application with this name: its state, since when, the cause, what still works, and the next steps.
+         */
+        get: operations["explain"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -2809,6 +2849,17 @@ export interface components {
              * @enum {string}
              */
             status: "OPEN" | "SUCCESS" | "FAILURE";
+            /** @description Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. */
+            summary: string;
+            /** @description Compared with the last revision before it that has not failed. */
+            changes: {
+                /** @description Such as `image` or `env.DB_URL`. */
+                field: string;
+                /** @description Null if the field is not set. */
+                before: string | null;
+                /** @description Null if the field is not set. */
+                after: string | null;
+            }[];
             spec: components["schemas"]["DeploymentSpec"];
             /** @description Whether its image ran with ready pods, and without a crash loop soon after. */
             healthy: boolean;
@@ -2923,6 +2974,15 @@ export interface components {
                 /** @description The invalid field, if there is one. */
                 field: string | null;
                 message: string;
+            }[];
+            /** @description What would change in the spec. */
+            changes: {
+                /** @description Such as `image` or `env.DB_URL`. */
+                field: string;
+                /** @description Null if the field is not set. */
+                before: string | null;
+                /** @description Null if the field is not set. */
+                after: string | null;
             }[];
             /** @description The Deployment that would be sent; null for a deletion, an adoption and its end. */
             manifest: {
@@ -3522,8 +3582,139 @@ export interface components {
                 /** @description Host names that `ingress` can use. */
                 hosts: string[];
             }[];
+            /** @description The jobs that are connected to this API. Streams are, once a consumer has reported. */
+            jobs: ("deployments" | "databases" | "locks" | "streams")[];
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
+        };
+        /** @description Something that the reader can do next. */
+        NextStep: {
+            /**
+             * @description What to do with the thing that the diagnosis is about. Skip actions that you do not know.
+             * @enum {string}
+             */
+            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "locks" | "streams" | "runbook";
+            /** @description The step in a few words, such as `roll back to 40`. */
+            label: string;
+            /** @description For `compare` and `rollback`. */
+            revision?: number;
+            /** @description For `logs`: of the run that crashed. */
+            previous?: boolean;
+            /** @description The operation or dead letter. */
+            id?: string;
+            /** @description For `runbook`: its path on this server. */
+            path?: string;
+        };
+        /** @description The state of one thing, its cause, and what to do next. */
+        Diagnosis: {
+            /**
+             * @description What it is about.
+             * @enum {string}
+             */
+            kind: "deployment" | "database" | "dead-letters" | "locks" | "stream" | "windlass";
+            /** @description Such as `checkout`. For a stream, the application. */
+            name: string;
+            /** @description For deployments and databases. */
+            namespace: string | null;
+            /**
+             * @description critical: something does not work now. warning: it will get worse if nobody acts. none: no problem.
+             * @enum {string}
+             */
+            severity: "critical" | "warning" | "none";
+            /** @description For programs, such as `degraded` or `backups-missing`. */
+            state: string;
+            /**
+             * Format: date-time
+             * @description When this state began; null: unknown.
+             */
+            since: string | null;
+            /** @description Follows the name, such as `degraded for 14 min: container app keeps crashing`. */
+            summary: string;
+            /** @description What led to it, one line each. */
+            causes: string[];
+            /** @description Such as `3 pods of revision 40 serve`. */
+            stillWorks: string | null;
+            /** @description In the order in which to try them. */
+            next: components["schemas"]["NextStep"][];
+        };
+        /** @description What is wrong in this region, as far as the caller may see it. */
+        Overview: {
+            /**
+             * Format: date-time
+             * @description When this was written. Ages in the sentences count from here.
+             */
+            at: string;
+            /** @description Such as `3 things need somebody`. */
+            summary: string;
+            /** @description Also those that are left out of `problems`. */
+            problemCount: number;
+            /** @description Worst first; at most 50. */
+            problems: components["schemas"]["Diagnosis"][];
+            /** @description Only viewers and admins get locks and streams. */
+            parts: {
+                /**
+                 * @description A job, or Windlass itself.
+                 * @enum {string}
+                 */
+                name: "deployments" | "databases" | "locks" | "streams" | "windlass";
+                /** @description Such as `1,204 in total, 1 degraded, 3 rolling`. */
+                summary: string;
+                /** @description The numbers of the summary. */
+                counts: {
+                    [key: string]: number;
+                };
+                /**
+                 * @description outdated: this is the last that is known. unavailable: nothing is known. not-connected: this region does not use the job.
+                 * @enum {string}
+                 */
+                state: "current" | "outdated" | "unavailable" | "not-connected";
+                /**
+                 * Format: date-time
+                 * @description When the data was read; null if there is none.
+                 */
+                readAt: string | null;
+                /** @description For outdated data, such as `40 s old`. */
+                note: string | null;
+            }[];
+            /** @description Of the last hour, newest first; at most 20. */
+            changes: {
+                items: {
+                    /**
+                     * @description What was changed.
+                     * @enum {string}
+                     */
+                    kind: "deployment" | "database";
+                    name: string;
+                    /**
+                     * Format: date-time
+                     * @description When the change was accepted.
+                     */
+                    at: string;
+                    /** @description Who asked for it. `windlass`: a repair. */
+                    userId: string;
+                    /** @description Such as `revision 41: image 1.9.2 -> 1.9.3`. */
+                    summary: string;
+                }[];
+                /**
+                 * @description outdated: this is the last that is known. unavailable: nothing is known. not-connected: this region does not use the job.
+                 * @enum {string}
+                 */
+                state: "current" | "outdated" | "unavailable" | "not-connected";
+                /**
+                 * Format: date-time
+                 * @description When the data was read; null if there is none.
+                 */
+                readAt: string | null;
+                /** @description For outdated data, such as `40 s old`. */
+                note: string | null;
+            };
+        };
+        /** @description All things with one name. */
+        DiagnosisList: {
+            /** @description Worst first. */
+            items: components["schemas"]["Diagnosis"][];
+            /** @description Says so if a part could not be asked. */
+            note: string | null;
         };
     };
     responses: never;
@@ -8305,6 +8496,139 @@ export interface operations {
             };
             /** @description unavailable: Temporarily unavailable. */
             503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getOverview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The overview. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Overview"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    explain: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The name. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All things with this name. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiagnosisList"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description deadline: Timed out. */
+            504: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,7 +1,7 @@
 /** Limits repairs that somebody else always undoes, so that they don't repeat endlessly. Pure. */
 
 /** After this many repairs in an hour, an operator has to look: see the runbook drift-storm. */
-const fixesPerHourMax = 5;
+export const repairsPerHourMax = 5;
 /** Pause before the second repair. It doubles after each repair. */
 const firstPauseMs = 30_000;
 
@@ -10,6 +10,6 @@ export function isHeldBack(
   nowMs: number,
 ): boolean {
   if (fixes === 0 || lastFixAt === null) return false;
-  if (fixes >= fixesPerHourMax) return true;
+  if (fixes >= repairsPerHourMax) return true;
   return nowMs < lastFixAt.getTime() + firstPauseMs * 2 ** (fixes - 1);
 }

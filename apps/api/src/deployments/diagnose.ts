@@ -1,0 +1,237 @@
+/** Says what is wrong with a deployment. Pure. The store's `findTroubled` has the same rules. */
+import { formatAge, formatCount } from '@windlass/base';
+import { describeRevision, runsTheSame } from '@windlass/deployment-model';
+import type {
+  DeploymentRecord,
+  DeploymentStatus,
+  ListedRevision,
+} from '@windlass/deployment-store';
+import type { Pod } from '../cluster/schemas.ts';
+import {
+  type Diagnosis,
+  diagnosisOf,
+  type Finding,
+  type NextStep,
+  runbook,
+  troubleLimits,
+} from '../overview/diagnosis.ts';
+
+type Age = (since: Date) => string;
+
+/** @param pods from the cluster; null if they weren't read */
+export function diagnoseDeployment(
+  status: DeploymentStatus,
+  pods: readonly Pod[] | null,
+  nowMs: number,
+): Diagnosis {
+  const { request, deployment } = status;
+  const age: Age = (since) => formatAge(nowMs - since.getTime());
+  const health = healthFinding(status, nowMs, age);
+  const change = changeFinding(status, nowMs, age);
+  const subject = {
+    kind: 'deployment',
+    name: request.identifier,
+    namespace: request.namespace,
+    stillWorks: deployment === null ? null : servingPods(deployment, pods),
+  } as const;
+  if (change === null) return diagnosisOf(subject, health);
+  return health.severity === 'none'
+    ? diagnosisOf(subject, change)
+    : diagnosisOf(subject, health, [change]);
+}
+
+function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Finding {
+  const { deployment, request } = status;
+  if (deployment === null) {
+    const summary = `not in the cluster yet: accepted ${age(request.createdAt)} ago`;
+    return { severity: 'none', state: 'pending', since: request.createdAt, summary };
+  }
+  const found = lastKnownHealth(deployment, status.revisions, nowMs, age);
+  const { unreadSince } = deployment;
+  if (unreadSince === null) return found;
+  const unread = `the cluster has not been read for ${age(unreadSince)}`;
+  if (found.severity !== 'none') {
+    return { ...found, causes: [...(found.causes ?? []), `this may be out of date: ${unread}`] };
+  }
+  const summary = `unknown: ${unread}; it was ${found.state} before`;
+  const next = [runbook('watcher-stale')];
+  return { severity: 'none', state: 'unknown', since: unreadSince, summary, next };
+}
+
+function lastKnownHealth(
+  deployment: DeploymentRecord,
+  revisions: readonly ListedRevision[],
+  nowMs: number,
+  age: Age,
+): Finding {
+  const { health, healthSince: since, healthMessage } = deployment;
+  const state = health.toLowerCase();
+  const summary = `${state} for ${age(since)}: ${healthMessage}`;
+  const plain = { severity: 'none', state, since, summary } as const;
+  switch (health) {
+    case 'Degraded': {
+      const blame = blameOf(deployment, revisions, age);
+      const { look, page } = adviceFor(deployment);
+      const outage = deployment.readyReplicas === 0 ? ', and no pod serves' : '';
+      return {
+        ...plain,
+        severity: 'critical',
+        summary: `degraded for ${age(since)}${outage}: ${reasonOf(deployment)}`,
+        causes: blame.causes,
+        next: [look, ...blame.next, runbook(page)],
+      };
+    }
+    case 'Missing':
+      return {
+        ...plain,
+        severity: 'critical',
+        summary: `missing for ${age(since)}: its Deployment was deleted or relabelled outside of Windlass`,
+        next: [{ action: 'restart', label: 'restart, to create it again' }],
+      };
+    case 'Deleting':
+      if (nowMs - since.getTime() < troubleLimits.waitingMs) return plain;
+      return { ...plain, severity: 'warning', next: [runbook('deletion-blocked')] };
+    case 'Suspended':
+      return {
+        ...plain,
+        summary: `paused for ${age(since)}: changes don't reach the pods`,
+        next: [{ action: 'resume', label: 'resume' }],
+      };
+    case 'Healthy':
+    case 'Progressing':
+      return { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
+    default:
+      return health satisfies never;
+  }
+}
+
+/** Without the pod's random name, and with the name that Kubernetes has for the problem. */
+function reasonOf({ healthMessage, healthReason }: DeploymentRecord): string {
+  const message = healthMessage.replace(/^pod [a-z0-9.-]+: /, '');
+  return message.includes(healthReason) ? message : `${healthReason}, ${message}`;
+}
+
+const crashReasons = ['CrashLoopBackOff', 'ContainerExited', 'OOMKilled'];
+
+function adviceFor({ healthReason, healthMessage }: DeploymentRecord): {
+  look: NextStep;
+  page: string;
+} {
+  if (crashReasons.includes(healthReason)) {
+    const look = { action: 'logs', label: 'log before the crash', previous: true } as const;
+    return { look, page: 'crash-loop' };
+  }
+  const look: NextStep =
+    healthReason === 'NotReady'
+      ? { action: 'logs', label: 'log' }
+      : { action: 'events', label: 'Kubernetes events' };
+  if (/Image/.test(healthReason)) return { look, page: 'image-pull' };
+  return { look, page: /quota/.test(healthMessage) ? 'quota' : 'rollout-stuck' };
+}
+
+/** Which change has brought the pods that fail, and how to undo it. */
+function blameOf(
+  deployment: DeploymentRecord,
+  revisions: readonly ListedRevision[],
+  age: Age,
+): { readonly causes: readonly string[]; readonly next: readonly NextStep[] } {
+  const applied = revisions.filter(({ status }) => status === 'SUCCESS');
+  const [current] = applied;
+  if (current === undefined) return { causes: [], next: [] };
+  const end = applied.findIndex(({ spec }) => !runsTheSame(spec, current.spec));
+  const samePods = end < 0 ? applied : applied.slice(0, end);
+  const first = samePods.at(-1) ?? current;
+  const worked = samePods.find(({ healthy }) => healthy);
+  const edit = deployment.outsideChanges.find(
+    ({ at, fields }) =>
+      Date.parse(at ?? '') >= first.createdAt.getTime() - 1_000 && fields.some(isOfPods),
+  );
+  if (edit !== undefined) {
+    const fields = edit.fields.filter(isOfPods).map((field) => field.split('.').at(-1));
+    const when = age(new Date(edit.at ?? ''));
+    const cause = `${edit.manager} changed ${[...new Set(fields)].join(', ')} ${when} ago, outside of Windlass`;
+    return { causes: [cause], next: worked === undefined ? [] : [rollbackTo(worked)] };
+  }
+  if (worked !== undefined) {
+    const later = current === first ? [] : [describe(current, age)];
+    const cause = `these pods have worked before; they came with ${describe(first, age)}`;
+    return { causes: [cause, ...later], next: [] };
+  }
+  const cause = `since ${describe(first, age)}`;
+  const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
+  if (target === undefined)
+    return { causes: [cause, 'no earlier revision is known to have worked'], next: [] };
+  const { revision } = first;
+  const compare = { action: 'compare', label: `what ${revision} changed`, revision } as const;
+  return { causes: [cause], next: [compare, rollbackTo(target)] };
+}
+
+function isOfPods(field: string): boolean {
+  return field.startsWith('spec.template.');
+}
+
+function rollbackTo({ revision }: ListedRevision): NextStep {
+  return { action: 'rollback', label: `roll back to ${revision}`, revision };
+}
+
+function describe(each: ListedRevision, age: Age): string {
+  const what = describeRevision(each.operation, each.previousSpec, each.spec);
+  return `revision ${each.revision} by ${each.createdBy}, ${age(each.createdAt)} ago: ${what}`;
+}
+
+/** A change that waits for too long, or that has failed and wasn't followed by another one. */
+function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Finding | null {
+  const { request, revisions, deadLetter, deployment } = status;
+  const open = revisions.findLast((each) => each.status === 'OPEN');
+  if (open !== undefined) {
+    if (nowMs - open.createdAt.getTime() < troubleLimits.waitingMs) return null;
+    const page = open.error === null ? 'outbox-lag' : 'dead-letters';
+    return {
+      severity: 'warning',
+      state: 'change-waits',
+      since: open.createdAt,
+      summary: `revision ${open.revision} has waited for ${age(open.createdAt)}: ${open.error?.message ?? 'no worker has applied it'}`,
+      causes: [describe(open, age)],
+      next: [runbook(deployment?.health === 'Deleting' ? 'deletion-blocked' : page)],
+    };
+  }
+  const [newest] = revisions;
+  if (request.status !== 'FAILURE' || newest === undefined) return null;
+  const since = request.updatedAt;
+  const reason = request.error?.message ?? 'no reason is known';
+  const isRecent = nowMs - since.getTime() < troubleLimits.failureMs;
+  const isOpen = deadLetter === null ? isRecent : request.deadLettered;
+  const replay: readonly NextStep[] =
+    deadLetter === null || !isOpen
+      ? []
+      : [
+          { action: 'replay', label: 'replay', id: deadLetter },
+          { action: 'drop', label: 'drop', id: deadLetter },
+          runbook('dead-letters'),
+        ];
+  if (!isOpen && deployment !== null) return null;
+  const { revision } = newest;
+  return {
+    severity: isOpen ? 'warning' : 'none',
+    state: 'change-failed',
+    since,
+    summary: `revision ${revision} failed ${age(since)} ago: ${reason}`,
+    causes: [describe(newest, age)],
+    next: [
+      { action: 'compare', label: `what ${revision} changed`, revision },
+      ...replay,
+      ...(/quota/.test(reason) ? [runbook('quota')] : []),
+    ],
+  };
+}
+
+/** Such as `3 pods of revision 40 serve`. Null if none does, or nobody knows. */
+function servingPods(deployment: DeploymentRecord, pods: readonly Pod[] | null): string | null {
+  if (pods === null && deployment.unreadSince !== null) return null;
+  const ready = pods?.filter((pod) => pod.ready && pod.deletedAt === null);
+  const count = ready?.length ?? deployment.readyReplicas;
+  if (count === 0) return null;
+  const [revision = null, ...others] = new Set(ready?.map((pod) => pod.revision));
+  const which = revision === null || others.length > 0 ? '' : ` of revision ${revision}`;
+  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'serves' : 'serve'}`;
+}

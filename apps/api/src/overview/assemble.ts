@@ -1,0 +1,96 @@
+/** Puts the answers of the parts together. Pure. */
+import { formatAge, formatCount } from '@windlass/base';
+import { type Change, type Diagnosis, type PartReport, problemsShownMax } from './diagnosis.ts';
+import type { Freshness, Overview, Part } from './schemas.ts';
+import type { Failure, Reading } from './timed-reader.ts';
+import { clusterUnread, outage } from './windlass.ts';
+
+export type Readings = {
+  /** Null: the job isn't connected. Those that the caller may not see are left out. */
+  readonly parts: ReadonlyMap<Part['name'], Reading<PartReport> | null>;
+  readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
+  readonly natsFailure: Failure | null;
+};
+
+/** Parts keep data for some seconds, such as the messages of stream workers. That is still current. */
+const currentMsMax = 30_000;
+
+export function assembleOverview(readings: Readings, nowMs: number): Overview {
+  const { parts, changes } = readings;
+  const reports = [...parts.values()].flatMap((reading) => reading?.value ?? []);
+  const problems = worstFirst([
+    ...outagesOf(readings, nowMs),
+    ...reports
+      .flatMap((report) => report.problems)
+      // Without NATS, the outbox must grow. That isn't a second problem.
+      .filter(({ state }) => state !== 'outbox-lag' || readings.natsFailure === null),
+  ]);
+  const problemCount = reports.reduce(
+    (sum, each) => sum + (each.problemsOmitted ?? 0),
+    problems.length,
+  );
+  return {
+    at: new Date(nowMs).toISOString(),
+    summary:
+      problemCount === 0
+        ? 'Nothing needs anybody'
+        : `${formatCount(problemCount, 'thing needs', 'things need')} somebody`,
+    problemCount,
+    problems: problems.slice(0, problemsShownMax),
+    parts: [...parts].map(([name, reading]) => partOf(name, reading, nowMs)),
+    changes: { items: [...(changes.value?.items ?? [])], ...freshnessOf(changes, nowMs) },
+  };
+}
+
+const severities = ['critical', 'warning', 'none'];
+
+/**
+ * By severity. Then Windlass itself, because it may be the cause of the others. Then what doesn't
+ * work at all. Then the newest, because an old problem is probably known.
+ */
+export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
+  const rankOf = ({ severity, kind, stillWorks }: Diagnosis) =>
+    severities.indexOf(severity) * 4 +
+    (kind === 'windlass' ? 0 : 2) +
+    (stillWorks === null ? 0 : 1);
+  const sinceOf = ({ since }: Diagnosis) => (since === null ? 0 : Date.parse(since));
+  return diagnoses.toSorted(
+    (left, right) => rankOf(left) - rankOf(right) || sinceOf(right) - sinceOf(left),
+  );
+}
+
+function outagesOf({ parts, natsFailure }: Readings, nowMs: number): readonly Diagnosis[] {
+  const jobs = [parts.get('deployments'), parts.get('databases')];
+  const postgres = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? [])[0];
+  const locks = parts.get('locks')?.failure ?? null;
+  const readAtMs = Math.min(...jobs.map((each) => each?.value?.readAtMs ?? nowMs));
+  // Without NATS, workers still compare the whole cluster regularly. So this is a problem of its own.
+  const isUnread = postgres === undefined && nowMs - readAtMs > currentMsMax;
+  return [
+    ...(postgres === undefined ? [] : [outage('PostgreSQL', postgres, nowMs)]),
+    ...(natsFailure === null ? [] : [outage('NATS', natsFailure, nowMs)]),
+    ...(locks === null ? [] : [outage('lock manager', locks, nowMs)]),
+    ...(isUnread ? [clusterUnread(readAtMs, nowMs)] : []),
+  ];
+}
+
+function partOf(name: Part['name'], reading: Reading<PartReport> | null, nowMs: number): Part {
+  if (reading === null) {
+    const state = 'not-connected';
+    return { name, summary: 'not connected', counts: {}, state, readAt: null, note: null };
+  }
+  const { summary = 'no answer', counts = {} } = reading.value ?? {};
+  return { name, summary, counts, ...freshnessOf(reading, nowMs) };
+}
+
+function freshnessOf(
+  { value, failure }: Reading<{ readonly readAtMs: number }>,
+  nowMs: number,
+): Freshness {
+  if (value === null) return { state: 'unavailable', readAt: null, note: null };
+  const ageMs = nowMs - value.readAtMs;
+  const readAt = new Date(value.readAtMs).toISOString();
+  return failure === null && ageMs <= currentMsMax
+    ? { state: 'current', readAt, note: null }
+    : { state: 'outdated', readAt, note: `${formatAge(ageMs)} old` };
+}

@@ -1,0 +1,130 @@
+import { Operator } from '@windlass/database-model';
+import { eventually } from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import type { Overview } from './schemas.ts';
+
+let api: TestApi;
+beforeAll(async () => {
+  api = await startTestApi();
+  await api.setTeams([{ namespace: 'shop', team: 'shop', users: ['owner', 'member'] }]);
+  await showDeployment(api, await deploy('fine', 'shop/fine:1'));
+  await showDeployment(api, await deploy('checkout', 'shop/co:1.9.2'));
+  await showDeployment(api, await deploy('checkout', 'shop/co:1.9.3'), {
+    health: 'Degraded',
+    healthReason: 'CrashLoopBackOff',
+    healthMessage: 'container app keeps exiting',
+  });
+  await deploy('refused', 'shop/refused:1', { kind: 'failure' });
+  await deploy('cart', 'shop/cart:1', { kind: 'failure', deadLetter: true });
+  await failOperation('checkout');
+});
+afterAll(() => api.stop());
+
+async function deploy(name: string, image: string, ending?: Parameters<typeof endOldest>[2]) {
+  const body = { namespace: 'shop', image };
+  const answer = await api.call('owner', 'PUT', `/api/v1/deployments/${name}`, { body });
+  await endOldest(api, name, ending);
+  return answer.body;
+}
+
+async function failOperation(name: string): Promise<void> {
+  const body = { name, namespace: 'shop', engine: 'postgres' };
+  const { database } = (await api.call('owner', 'POST', '/api/v1/databases', { body })).body;
+  await endOldestOperation(api, database.resourceName);
+  const path = `/api/v1/databases/${name}/operations`;
+  await api.call('owner', 'POST', path, { body: { type: 'restart' } });
+  const leased = await api.databases.leaseDatabase(database.resourceName, 60_000);
+  if (leased.kind !== 'leased') throw new Error(leased.kind);
+  await api.databases.recordAndRelease(leased.lease, {
+    reading: null,
+    operator: Operator.KubeDb,
+    operation: { kind: 'settled', status: 'failed', reason: 'no space' },
+    spec: database.spec,
+    status: 'present',
+  });
+}
+
+/** On a busy machine, a part can miss its 500 ms. */
+function overviewOf(user: string, from = api): Promise<Overview> {
+  return eventually(async () => {
+    const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview')).body;
+    expect(overview.problems.filter(({ state }) => state === 'slow')).toEqual([]);
+    expect(overview.changes.state).toBe('current');
+    return overview;
+  });
+}
+
+const namesOf = (problems: readonly Diagnosis[]) =>
+  problems.map(({ kind, name }) => `${kind} ${name}`);
+
+it.each(['owner', 'member', 'viewer', 'root'])(
+  '%s sees all problems, worst first',
+  async (user) => {
+    const { problems, parts, changes } = await overviewOf(user);
+    expect(namesOf(problems)).toEqual([
+      'deployment checkout',
+      'windlass reconciler',
+      'database checkout',
+      'deployment refused',
+      'dead-letters dead letters',
+    ]);
+    expect(problems[0]?.next).toContainEqual({
+      action: 'rollback',
+      label: 'roll back to 1',
+      revision: 1,
+    });
+    const others = user === 'viewer' || user === 'root' ? ['not connected', 'not connected'] : [];
+    expect(parts.map(({ summary }) => summary)).toEqual([
+      '2 in total, 1 degraded',
+      '1 in total, 1 with a failed operation',
+      ...others,
+      expect.stringMatching(/^nobody reconciles; .*; 1 dead letter$/),
+    ]);
+    expect(changes.items).toHaveLength(7);
+    expect(changes.items[0]).toMatchObject({ userId: 'owner', summary: 'restart: failed' });
+    expect(changes.items[4]?.summary).toBe('revision 2: image 1.9.2 -> 1.9.3');
+    const why = await api.call(user, 'GET', '/api/v1/why/checkout');
+    expect(namesOf(why.body.items)).toEqual(['deployment checkout', 'database checkout']);
+  },
+);
+
+it('a stranger sees none of them, not even as a number', async () => {
+  const overview = await overviewOf('stranger');
+  expect(overview).toMatchObject({ problemCount: 0, problems: [], changes: { items: [] } });
+  expect(overview.parts).toMatchObject([
+    { summary: 'none' },
+    { summary: 'none' },
+    { counts: { deadLetters: 0 } },
+  ]);
+  const why = (name: string) => api.call('stranger', 'GET', `/api/v1/why/${name}`);
+  const missing = await why('nothing');
+  expect(await why('checkout')).toMatchObject({
+    status: 404,
+    body: { detail: missing.body.detail },
+  });
+});
+
+it('without NATS, names it first', async () => {
+  const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
+  try {
+    const [first] = (await overviewOf('owner', alone)).problems;
+    expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/outbox-lag' }] });
+  } finally {
+    await alone.stop();
+  }
+});
+
+it('the next steps end the problems', async () => {
+  const stepOf = async (name: string, action: string) => {
+    const items: Diagnosis[] = (await api.call('member', 'GET', `/api/v1/why/${name}`)).body.items;
+    return items.flatMap(({ next }) => next).find((step) => step.action === action)?.id;
+  };
+  await api.call('member', 'POST', `/api/v1/operations/${await stepOf('checkout', 'retry')}/retry`);
+  await api.call('member', 'DELETE', `/api/v1/dead-letters/${await stepOf('cart', 'drop')}`);
+  await showDeployment(api, await deploy('refused', 'shop/refused:2'));
+  const { problems } = await overviewOf('member');
+  expect(namesOf(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
+});

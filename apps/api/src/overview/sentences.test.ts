@@ -1,0 +1,295 @@
+/** The sentences for each kind of problem. overview.integration.test.ts checks how they are found. */
+import { usualSpec } from '@windlass/database-model';
+import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
+import type {
+  DeploymentRecord,
+  DeploymentStatus,
+  ListedRevision,
+} from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
+import { createLog } from '@windlass/telemetry';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { diagnoseDatabase } from '../databases/diagnose.ts';
+import { diagnoseDeployment } from '../deployments/diagnose.ts';
+import { assembleOverview } from './assemble.ts';
+import type { Diagnosis, PartReport } from './diagnosis.ts';
+import { timedReader } from './timed-reader.ts';
+import { reportWindlass } from './windlass.ts';
+
+const nowMs = Date.parse('2026-12-26T03:12:00Z');
+const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
+
+/** Rows have many fields that no sentence uses. */
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- see above
+const row = <Row>(fields: Partial<Row>) => fields as Row;
+
+function lines({ severity, summary, causes, stillWorks, next }: Diagnosis): readonly string[] {
+  const steps = next.map(({ label, path }) => path ?? label).join('; ');
+  return [`${severity}: ${summary}`, ...causes, stillWorks ?? '', steps].filter(Boolean);
+}
+
+describe('a deployment', () => {
+  const good = { image: 'shop/co:1.9.2', replicas: 3 };
+  const bad = { ...good, image: 'shop/co:1.9.3' };
+  const revision = (number: number, minutes: number, fields: Partial<ListedRevision>) =>
+    row<ListedRevision>({
+      revision: number,
+      operation: 'UPDATE',
+      status: 'SUCCESS',
+      createdBy: 'alice',
+      createdAt: ago(minutes),
+      previousSpec: null,
+      healthy: false,
+      error: null,
+      ...fields,
+    });
+  const worked = revision(40, 9_000, { spec: good, healthy: true });
+  const broke = revision(41, 15, { spec: bad, previousSpec: good });
+  const diagnose = (
+    revisions: readonly ListedRevision[],
+    deployment: Partial<DeploymentRecord> = {},
+    request: Partial<DeploymentStatus['request']> = {},
+  ) => {
+    const status = {
+      request: row<DeploymentStatus['request']>({ status: 'SUCCESS', ...request }),
+      deployment: row<DeploymentRecord>({
+        health: 'Degraded',
+        healthSince: ago(14),
+        healthReason: 'CrashLoopBackOff',
+        healthMessage: 'pod checkout-7f9: container app keeps exiting',
+        readyReplicas: 3,
+        unreadSince: null,
+        outsideChanges: [],
+        ...deployment,
+      }),
+      revisions,
+      deadLetter: null,
+    };
+    return lines(diagnoseDeployment(status, null, nowMs));
+  };
+
+  it('blames the revision that brought the pods, not a later one that kept them', () => {
+    const scaled = revision(42, 2, { spec: { ...bad, replicas: 5 }, previousSpec: bad });
+    expect(diagnose([scaled, broke, worked])).toEqual([
+      'critical: degraded for 14 min: CrashLoopBackOff, container app keeps exiting',
+      'since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3',
+      '3 pods serve',
+      'log before the crash; what 41 changed; roll back to 40; /runbooks/crash-loop',
+    ]);
+  });
+
+  it('offers no rollback if the same pods have worked before', () => {
+    expect(diagnose([{ ...broke, healthy: true }, worked], { readyReplicas: 0 })).toEqual([
+      'critical: degraded for 14 min, and no pod serves: CrashLoopBackOff, container app keeps exiting',
+      'these pods have worked before; they came with revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3',
+      'log before the crash; /runbooks/crash-loop',
+    ]);
+  });
+
+  it('blames an edit with kubectl that came after the revision', () => {
+    const fields = ['spec.template.spec.containers[name=app].image'];
+    const outsideChanges = [{ manager: 'kubectl-set', at: ago(15).toISOString(), fields }];
+    expect(diagnose([worked], { outsideChanges, healthReason: 'ErrImagePull' }).slice(1)).toEqual([
+      'kubectl-set changed image 15 min ago, outside of Windlass',
+      '3 pods serve',
+      'Kubernetes events; roll back to 40; /runbooks/image-pull',
+    ]);
+  });
+
+  it('is a problem if a change or deletion takes minutes, or a change has failed lately', () => {
+    const healthy = { health: 'Healthy', healthMessage: 'ready' } as const;
+    const open = (minutes: number) => [revision(41, minutes, { spec: bad, status: 'OPEN' })];
+    const error = { code: 'refused', message: 'exceeded quota' };
+    const failed = (minutes: number) =>
+      ({ status: 'FAILURE', error, updatedAt: ago(minutes) }) as const;
+    const deleting = (minutes: number) =>
+      ({ ...healthy, health: 'Deleting', healthSince: ago(minutes) }) as const;
+    const all = [
+      diagnose(open(1), healthy),
+      diagnose(open(3), healthy),
+      diagnose([broke], healthy, failed(5)),
+      diagnose([broke], healthy, failed(5_000)),
+      diagnose([broke], deleting(1)),
+      diagnose([broke], deleting(3)),
+      diagnose([broke], { ...healthy, unreadSince: ago(5) }),
+    ];
+    expect(all.map(([summary]) => summary)).toEqual([
+      'none: healthy for 14 min: ready',
+      'warning: revision 41 has waited for 3 min: no worker has applied it',
+      'warning: revision 41 failed 5 min ago: exceeded quota',
+      'none: healthy for 14 min: ready',
+      'none: deleting for 60 s: ready',
+      'warning: deleting for 3 min: ready',
+      'none: unknown: the cluster has not been read for 5 min; it was healthy before',
+    ]);
+  });
+});
+
+describe('a database', () => {
+  const operation = (fields: Partial<DatabaseOperation>) =>
+    row<DatabaseOperation>({
+      type: 'scale',
+      change: { replicas: 3 },
+      origin: 'user',
+      status: 'failed',
+      reason: 'no space',
+      isSettled: true,
+      createdBy: 'alice',
+      createdAt: ago(10),
+      startedAt: ago(10),
+      deadline: ago(-50),
+      endedAt: ago(9),
+      ...fields,
+    });
+  const diagnose = (
+    operations: readonly DatabaseOperation[],
+    fields: Partial<DatabaseRecord> = {},
+  ) => {
+    const database = row<DatabaseRecord>({
+      status: 'present',
+      spec: usualSpec,
+      health: 'healthy',
+      healthSince: ago(5),
+      healthMessage: '',
+      unreadSince: null,
+      ...fields,
+    });
+    return lines(diagnoseDatabase({ database, operations }, nowMs));
+  };
+  const scheduled = (lastBackupAt: Date, backupsReadAt = ago(0)) => ({
+    spec: { ...usualSpec, backupSchedule: '0 1 * * *' },
+    backupScheduleSince: ago(90_000),
+    lastBackupAt,
+    backupsReadAt,
+  });
+
+  it('names the worst thing first, and the others after it', () => {
+    expect(diagnose([operation({})], scheduled(ago(50 * 60)))).toEqual([
+      'warning: scale (replicas 3) failed 9 min ago: no space',
+      'alice asked for it 10 min ago',
+      'also: no good backup for 2 d 2 h, planned daily at 01:00 UTC',
+      'the database is healthy',
+      'Kubernetes events; retry the scale; backups; back up now; /runbooks/operation-failed',
+    ]);
+  });
+
+  const fine = 'none: healthy for 5 min';
+  const running = operation({ status: 'running', isSettled: false });
+  const repair = operation({ origin: 'drift', status: 'done' });
+  it.each([
+    ['a failure that was repeated', diagnose([operation({ status: 'done' }), operation({})]), fine],
+    [
+      'a failure whose repetition was cancelled',
+      diagnose([operation({ status: 'cancelled' }), operation({})]),
+      'warning: scale (replicas 3) failed 9 min ago: no space',
+    ],
+    [
+      'a success after the deadline',
+      diagnose([operation({ status: 'deadline', change: { replicas: usualSpec.replicas } })]),
+      fine,
+    ],
+    [
+      'an operation past its deadline',
+      diagnose([{ ...running, status: 'deadline', deadline: ago(4), reason: '' }]),
+      'warning: scale (replicas 3) is past its deadline by 4 min',
+    ],
+    ['one missed backup', diagnose([], scheduled(ago(26 * 60))), fine],
+    ['backups that nobody has read', diagnose([], scheduled(ago(50 * 60), ago(49 * 60))), fine],
+    ['a lost replica', diagnose([], { health: 'degraded' }), 'warning: degraded for 5 min'],
+    ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none: degraded for 5 min'],
+    ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical: unhealthy for 5 min'],
+    ['four repairs', diagnose(Array(4).fill(repair)), fine],
+    [
+      'five repairs',
+      diagnose(Array(5).fill(repair)),
+      'warning: repaired 5 times in an hour, so further repairs are held back',
+    ],
+  ])('with %s', (_what, [summary], expected) => {
+    expect(summary).toBe(expected);
+  });
+});
+
+describe('the overview', () => {
+  const windlass = reportWindlass(
+    {
+      outbox: { oldestMs: 40_000, unsent: 2 },
+      leader: { term: '1', instanceId: null, leasedUntil: ago(3) },
+      hasDatabases: true,
+      deadLetters: { open: 1, oldestAt: ago(7), newest: { identifier: 'cart', reason: 'refused' } },
+    },
+    nowMs,
+  );
+  const failure = { reason: 'no connection', isCertain: true, sinceMs: nowMs - 40_000 };
+  const report = (readAtMs: number): PartReport => ({
+    summary: 'x',
+    counts: {},
+    problems: [],
+    readAtMs,
+  });
+  const changes = { value: null, failure };
+
+  it('names the causes in Windlass first, and each one once', () => {
+    const { summary, problems } = assembleOverview(
+      {
+        parts: new Map([
+          ['windlass', { value: windlass, failure: null }],
+          ['deployments', { value: report(ago(4).getTime()), failure: null }],
+        ]),
+        changes,
+        natsFailure: failure,
+      },
+      nowMs,
+    );
+    expect([summary, ...problems.map((each) => `${each.name}: ${each.summary}`)]).toEqual([
+      '4 things need somebody',
+      'NATS: unavailable for at least 40 s',
+      'Kubernetes: not read for 4 min, so the health shown here is out of date',
+      "reconciler: no leader for 3 min: direct edits of databases aren't repaired, and backups aren't checked",
+      'dead letters: 1 change was given up 7 min ago',
+    ]);
+  });
+
+  it('says how old a part is that does not answer; one that is not connected is no problem', () => {
+    const { parts, problems } = assembleOverview(
+      {
+        parts: new Map([
+          ['locks', { value: report(nowMs - 45_000), failure }],
+          ['streams', null],
+        ]),
+        changes,
+        natsFailure: null,
+      },
+      nowMs,
+    );
+    expect(parts).toMatchObject([
+      { state: 'outdated', summary: 'x', note: '45 s old' },
+      { state: 'not-connected' },
+    ]);
+    expect(problems).toMatchObject([{ name: 'lock manager', severity: 'critical' }]);
+  });
+});
+
+describe('a part that hangs', () => {
+  afterEach(() => vi.useRealTimers());
+
+  it('gets 500 ms and one call, and only those who see everything get its last answer', async () => {
+    vi.useFakeTimers();
+    const answers = [Promise.resolve('first'), new Promise<string>(() => undefined)];
+    const read = vi.fn(
+      () => answers.shift() ?? Promise.reject(new WindlassError('unavailable', 'down')),
+    );
+    const log = createLog({ app: 'api', level: 'error', format: 'json' });
+    const reader = timedReader(read, { nowMs: Date.now, log });
+    const ask = async (userId: string | null) => {
+      const reading = reader({ userId });
+      await vi.advanceTimersByTimeAsync(500);
+      return reading;
+    };
+    expect(await ask(null)).toEqual({ value: 'first', failure: null });
+    expect(await ask(null)).toMatchObject({ value: 'first', failure: { isCertain: false } });
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(await ask(null)).toMatchObject({ value: 'first', failure: { isCertain: true } });
+    expect(read).toHaveBeenCalledTimes(2);
+    expect(await ask('alice')).toMatchObject({ value: null, failure: { reason: 'down' } });
+  });
+});

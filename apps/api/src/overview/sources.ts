@@ -1,0 +1,125 @@
+/** Asks all parts at the same time. Read next: timed-reader.ts, assemble.ts. */
+import type { DatabaseStore } from '@windlass/database-store';
+import type { StatusStore } from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
+import { withDeadline } from '@windlass/lifecycle';
+import type { Journal, Scope } from '@windlass/postgres';
+import type { Log } from '@windlass/telemetry';
+import { assembleOverview, worstFirst } from './assemble.ts';
+import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
+import type { Overview, Part } from './schemas.ts';
+import { type Reading, timedReader } from './timed-reader.ts';
+import { reportWindlass } from './windlass.ts';
+
+export type OverviewSources = {
+  readonly deployments: JobReports;
+  readonly databases: JobReports;
+  readonly locks: { readonly isConnected: boolean; readonly report: () => Promise<PartReport> };
+  readonly streams: {
+    readonly isConnected: () => boolean;
+    readonly report: () => PartReport;
+    readonly diagnose: (name: string) => readonly Diagnosis[];
+  };
+  readonly stores: Pick<Journal, 'outboxLag'> &
+    Pick<StatusStore, 'countDeadLetters'> &
+    Pick<DatabaseStore, 'countDatabases' | 'readLeader'>;
+  readonly pingNats: () => Promise<void>;
+  readonly nowMs: () => number;
+  readonly log: Log;
+};
+
+export type OverviewReader = {
+  readonly overview: (scope: Scope) => Promise<Overview>;
+  /** @throws WindlassError `not-found`; `unavailable` if a part that may know the name doesn't answer */
+  readonly why: (
+    scope: Scope,
+    name: string,
+  ) => Promise<{ items: Diagnosis[]; note: string | null }>;
+  readonly connectedJobs: () => Exclude<Part['name'], 'windlass'>[];
+};
+
+const changesAgeMs = 3_600_000;
+const changesMax = 20;
+/** For /why. It includes the time for the pods. */
+const diagnoseDeadlineMs = 2_000;
+const everything: Scope = { userId: null };
+
+export function createOverviewReader(sources: OverviewSources): OverviewReader {
+  const { locks, streams, nowMs } = sources;
+  const readers = {
+    deployments: timedReader(sources.deployments.report, sources),
+    databases: timedReader(sources.databases.report, sources),
+    locks: timedReader(locks.report, sources),
+    streams: timedReader(streams.report, sources),
+    windlass: timedReader((scope) => readWindlass(sources, scope), sources),
+  };
+  const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
+  const pingNats = timedReader(sources.pingNats, sources);
+  const connectedJobs: OverviewReader['connectedJobs'] = () => [
+    'deployments',
+    'databases',
+    ...(locks.isConnected ? (['locks'] as const) : []),
+    ...(streams.isConnected() ? (['streams'] as const) : []),
+  ];
+
+  const overview = async (scope: Scope) => {
+    const names: readonly Part['name'][] =
+      scope.userId === null
+        ? ['deployments', 'databases', 'locks', 'streams', 'windlass']
+        : ['deployments', 'databases', 'windlass'];
+    const connected = [...connectedJobs(), 'windlass'];
+    const readPart = async (
+      name: Part['name'],
+    ): Promise<[Part['name'], Reading<PartReport> | null]> => [
+      name,
+      connected.includes(name) ? await readers[name](scope) : null,
+    ];
+    const [parts, changes, nats] = await Promise.all([
+      Promise.all(names.map(readPart)),
+      readChanges(scope),
+      pingNats(everything),
+    ]);
+    return assembleOverview({ parts: new Map(parts), changes, natsFailure: nats.failure }, nowMs());
+  };
+  return { overview, why: (scope, name) => why(sources, scope, name), connectedJobs };
+}
+
+async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
+  const [outbox, leader, databases, deadLetters] = await Promise.all([
+    stores.outboxLag(),
+    stores.readLeader(),
+    stores.countDatabases(scope),
+    stores.countDeadLetters(scope),
+  ]);
+  return reportWindlass({ outbox, leader, hasDatabases: databases > 0, deadLetters }, nowMs());
+}
+
+async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {
+  const lists = await Promise.all(
+    [deployments, databases].map((job) => job.changes(scope, changesAgeMs, changesMax)),
+  );
+  const items = lists.flat().toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
+  return { items: items.slice(0, changesMax), readAtMs: nowMs() };
+}
+
+async function why(
+  { deployments, databases, streams }: OverviewSources,
+  scope: Scope,
+  name: string,
+) {
+  const ofStreams = scope.userId === null ? streams.diagnose(name) : [];
+  const asked = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
+  try {
+    const found = await withDeadline(asked, diagnoseDeadlineMs, 'reading from PostgreSQL');
+    const items = worstFirst([...found.flat(), ...ofStreams]);
+    if (items.length > 0) return { items, note: null };
+  } catch (error) {
+    if (ofStreams.length === 0 || !(error instanceof WindlassError)) throw error;
+    const note =
+      'PostgreSQL does not answer, so a deployment or database with this name is missing here.';
+    return { items: worstFirst(ofStreams), note };
+  }
+  const kinds =
+    scope.userId === null ? 'deployment, database or stream application' : 'deployment or database';
+  throw new WindlassError('not-found', `There is no ${kinds} with this name.`);
+}

@@ -1,0 +1,133 @@
+/** What the overview says about Windlass itself. Pure. */
+import { formatAge, formatCount, formatNumber } from '@windlass/base';
+import type { Leader } from '@windlass/database-store';
+import type { DeadLetterCounts } from '@windlass/deployment-store';
+import {
+  type Diagnosis,
+  diagnosisOf,
+  type Finding,
+  type PartReport,
+  runbook,
+} from './diagnosis.ts';
+import type { Failure } from './timed-reader.ts';
+
+export type WindlassFacts = {
+  readonly outbox: { readonly oldestMs: number; readonly unsent: number };
+  readonly leader: Leader;
+  readonly hasDatabases: boolean;
+  readonly deadLetters: DeadLetterCounts;
+};
+
+/** As in the runbooks outbox-lag and no-leader. */
+const outboxAgeMsMax = 30_000;
+const leaderlessMsMax = 10_000;
+
+export function reportWindlass(facts: WindlassFacts, nowMs: number): PartReport {
+  const { outbox, leader, deadLetters } = facts;
+  const summary = [
+    `${leader.instanceId ?? 'nobody'} reconciles`,
+    outbox.unsent === 0 ? 'outbox empty' : `${formatNumber(outbox.unsent)} in the outbox`,
+    formatCount(deadLetters.open, 'dead letter'),
+  ];
+  const problems = [
+    outboxProblem(outbox, nowMs),
+    leaderProblem(facts, nowMs),
+    deadLetterProblem(deadLetters, nowMs),
+  ];
+  return {
+    summary: summary.join('; '),
+    counts: {
+      reconcilers: leader.instanceId === null ? 0 : 1,
+      outbox: outbox.unsent,
+      deadLetters: deadLetters.open,
+    },
+    problems: problems.filter((problem) => problem !== null),
+    readAtMs: nowMs,
+  };
+}
+
+function own(name: string, stillWorks: string, finding: Finding): Diagnosis {
+  return diagnosisOf({ kind: 'windlass', name, namespace: null, stillWorks }, finding);
+}
+
+const changesAreKept = 'the API accepts changes, and none is lost; they are applied late';
+
+function outboxProblem({ oldestMs, unsent }: WindlassFacts['outbox'], nowMs: number) {
+  if (oldestMs < outboxAgeMsMax) return null;
+  return own('outbox', changesAreKept, {
+    severity: 'critical',
+    state: 'outbox-lag',
+    since: new Date(nowMs - oldestMs),
+    summary: `${formatCount(unsent, 'change')} not published to NATS, the oldest for ${formatAge(oldestMs)}`,
+    next: [runbook('outbox-lag')],
+  });
+}
+
+function leaderProblem({ leader, hasDatabases }: WindlassFacts, nowMs: number) {
+  const since = leader.leasedUntil;
+  const isElecting = since !== null && nowMs - since.getTime() < leaderlessMsMax;
+  if (leader.instanceId !== null || !hasDatabases || isElecting) return null;
+  const time = since === null ? '' : ` for ${formatAge(nowMs - since.getTime())}`;
+  return own('reconciler', 'databases and their operations work', {
+    severity: 'warning',
+    state: 'no-leader',
+    since,
+    summary: `no leader${time}: direct edits of databases aren't repaired, and backups aren't checked`,
+    next: [runbook('no-leader')],
+  });
+}
+
+function deadLetterProblem({ open, oldestAt, newest }: DeadLetterCounts, nowMs: number) {
+  if (oldestAt === null || newest === null) return null;
+  const subject = {
+    kind: 'dead-letters',
+    name: 'dead letters',
+    namespace: null,
+    stillWorks: 'the deployments run as before these changes',
+  } as const;
+  const when = `${open === 1 ? '' : ', the first'} ${formatAge(nowMs - oldestAt.getTime())} ago`;
+  return diagnosisOf(subject, {
+    severity: 'warning',
+    state: 'open',
+    since: oldestAt,
+    summary: `${formatCount(open, 'change was', 'changes were')} given up${when}`,
+    causes: [`${newest.identifier ?? 'an unknown message'}: ${newest.reason}`],
+    next: [{ action: 'dead-letters', label: 'dead letters' }, runbook('dead-letters')],
+  });
+}
+
+/** No worker has read the cluster, so the health of deployments or databases is unknown. */
+export function clusterUnread(sinceMs: number, nowMs: number): Diagnosis {
+  return own('Kubernetes', 'what runs in the cluster does not depend on Windlass', {
+    severity: 'critical',
+    state: 'not-read',
+    since: new Date(sinceMs),
+    summary: `not read for ${formatAge(nowMs - sinceMs)}, so the health shown here is out of date`,
+    causes: ['the cluster does not answer, or no worker or watcher runs'],
+    next: [runbook('watcher-stale')],
+  });
+}
+
+/** What it means if a server doesn't answer the API. */
+const outages = {
+  NATS: { stillWorks: changesAreKept, page: 'outbox-lag' },
+  PostgreSQL: {
+    stillWorks: 'what runs in the cluster goes on, and so do locks and streams',
+    page: 'postgres-down',
+  },
+  'lock manager': { stillWorks: 'deployments and databases work', page: 'lock-quorum-lost' },
+} as const;
+
+export function outage(name: keyof typeof outages, failure: Failure, nowMs: number): Diagnosis {
+  const { reason, isCertain, sinceMs } = failure;
+  const { stillWorks, page } = outages[name];
+  const time = nowMs - sinceMs < 1_000 ? '' : ` for at least ${formatAge(nowMs - sinceMs)}`;
+  return own(name, stillWorks, {
+    severity: isCertain ? 'critical' : 'warning',
+    state: isCertain ? 'unavailable' : 'slow',
+    since: new Date(sinceMs),
+    summary: isCertain ? `unavailable${time}` : 'slow or unavailable',
+    causes: [reason],
+    next: [runbook(page)],
+  });
+}

@@ -1,0 +1,98 @@
+/** What the API reads to say what is wrong with databases. Nothing here writes. */
+import type { Postgres, Scope } from '@windlass/postgres';
+import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
+import {
+  type DatabaseRow,
+  databaseColumns,
+  databaseRecord,
+  type OperationRow,
+  operationColumns,
+  operationRecord,
+  unreadSince,
+} from './records.ts';
+
+/** Per database. More than can be open at once by default, which is 50. */
+const operationsMax = 100;
+const recent = "now() - $4 * interval '1 millisecond'";
+
+export async function countDatabases({ pool }: Postgres, scope: Scope): Promise<number> {
+  const [row] = await query<{ count: number }>(pool, countStatement, scopeValues(scope));
+  return row?.count ?? 0;
+}
+
+const countStatement: Statement = {
+  name: 'count_databases',
+  text: `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`,
+};
+
+export async function listSuspects(
+  postgres: Postgres,
+  scope: Scope,
+  recentMs: number,
+): Promise<readonly DatabaseWithOperations[]> {
+  const values = [...scopeValues(scope), recentMs];
+  const rows = await query<DatabaseRow>(postgres.pool, suspectsStatement, values);
+  return withOperations(postgres, rows.map(databaseRecord), recentMs);
+}
+
+const suspectsStatement: Statement = {
+  name: 'suspect_databases',
+  text: `
+SELECT ${databaseColumns}
+  FROM databases d
+ WHERE d.status <> 'gone' AND ${inScope('d')}
+   AND (d.id IN (SELECT o.database_id FROM database_operations o
+                  WHERE NOT o.settled
+                     OR (o.created_at > ${recent}
+                         AND (o.status IN ('failed', 'deadline') OR o.origin = 'drift')))
+        OR (d.status = 'present'
+            AND (d.health IN ('degraded', 'unhealthy', 'missing', 'unknown')
+                 OR d.spec ->> 'backupSchedule' IS NOT NULL
+                 OR ${unreadSince} IS NOT NULL)))`,
+};
+
+export async function withOperations(
+  { pool }: Postgres,
+  databases: readonly DatabaseRecord[],
+  recentMs: number,
+): Promise<readonly DatabaseWithOperations[]> {
+  if (databases.length === 0) return [];
+  const values = [databases.map(({ id }) => id), recentMs];
+  const rows = await query<OperationRow>(pool, operationsStatement, values);
+  const byDatabase = Map.groupBy(rows.map(operationRecord), ({ databaseId }) => databaseId);
+  return databases.map((database) => ({ database, operations: byDatabase.get(database.id) ?? [] }));
+}
+
+const operationsStatement: Statement = {
+  name: 'open_and_recent_operations',
+  text: `
+SELECT ${operationColumns}
+  FROM (SELECT *, row_number() OVER (PARTITION BY database_id ORDER BY id DESC) AS place
+          FROM database_operations
+         WHERE database_id = ANY($1)
+           AND (NOT settled OR created_at > now() - $2 * interval '1 millisecond')) o
+  JOIN databases d ON d.id = o.database_id
+ WHERE o.place <= ${operationsMax} OR NOT o.settled
+ ORDER BY o.id DESC`,
+};
+
+export async function listRecentOperations(
+  { pool }: Postgres,
+  scope: Scope,
+  recentMs: number,
+  limit: number,
+): Promise<readonly DatabaseOperation[]> {
+  const values = [...scopeValues(scope), recentMs, limit];
+  return (await query<OperationRow>(pool, recentStatement, values)).map(operationRecord);
+}
+
+const recentStatement: Statement = {
+  name: 'recent_operations',
+  text: `
+SELECT ${operationColumns}
+  FROM database_operations o JOIN databases d ON d.id = o.database_id
+ WHERE o.created_at > ${recent} AND ${inScope('d')}
+ ORDER BY o.created_at DESC, o.id DESC
+ LIMIT $5`,
+};

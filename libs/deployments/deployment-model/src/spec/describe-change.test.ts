@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { describeRevision, specDifferences } from './describe-change.ts';
+import type { DeploymentSpec } from './types.ts';
+
+const secretKeyRef = { name: 'checkout', key: 'db' };
+const before: DeploymentSpec = {
+  image: 'registry:5000/shop/co:1.9.2',
+  replicas: 1,
+  env: [
+    { name: 'DB_URL', secretKeyRef },
+    { name: 'TOKEN', value: 'old' },
+  ],
+};
+
+it.each<[string, Partial<DeploymentSpec>, string]>([
+  [
+    'UPDATE',
+    { image: 'registry:5000/shop/co:1.9.3', env: [{ name: 'TOKEN', value: 'hunter2' }] },
+    'image 1.9.2 -> 1.9.3, env DB_URL removed, env TOKEN changed',
+  ],
+  ['UPDATE', { image: 'nginx' }, 'image registry:5000/shop/co:1.9.2 -> nginx'],
+  ['UPDATE', { resources: { limits: { memory: '1Gi' } } }, 'resources.limits.memory set to 1Gi'],
+  [
+    'UPDATE',
+    { env: [], args: ['a'], replicas: 2 },
+    'args set to ["a"], env DB_URL removed, env TOKEN removed and 1 more',
+  ],
+  [
+    'ROLLBACK',
+    { replicas: 2, restartedAt: '2026-01-01T00:00:00Z' },
+    'rolled back: replicas 1 -> 2',
+  ],
+  ['REPLAY', {}, 'the same spec again'],
+  ['RESTART', {}, 'restarted'],
+  ['ADOPT', { image: 'nginx' }, 'adopted with nginx'],
+])('describes %s of %j', (operation, change, words) => {
+  expect(describeRevision(operation, before, { ...before, ...change })).toBe(words);
+});
+
+it('lists differences with their values, the image first', () => {
+  expect(specDifferences(null, { ...before, args: ['a'] }).slice(0, 3)).toEqual([
+    { field: 'image', before: null, after: before.image },
+    { field: 'args', before: null, after: '["a"]' },
+    { field: 'env.DB_URL', before: null, after: 'secret checkout/db' },
+  ]);
+});

@@ -1,0 +1,99 @@
+/** What a revision changes, in the words of the spec. `diffManifests` does this for Kubernetes objects. */
+import { isObject } from '@windlass/base';
+import type { DeploymentSpec, EnvironmentVariable } from './types.ts';
+
+export type SpecDifference = {
+  /** Such as `image`, `env.DB_URL` or `resources.limits.memory`. */
+  readonly field: string;
+  /** Null if the field isn't set. */
+  readonly before: string | null;
+  readonly after: string | null;
+};
+
+/** A summary names this many fields. */
+const fieldsNamedMax = 3;
+/** Longer values would hide the rest of a summary. */
+const valueLengthMax = 40;
+
+/** The image comes first, then the other fields by name. @param before null for a new deployment */
+export function specDifferences(
+  before: DeploymentSpec | null,
+  after: DeploymentSpec,
+): readonly SpecDifference[] {
+  const old = new Map(before === null ? [] : fieldsOf(before));
+  const next = new Map(fieldsOf(after));
+  const others = [...old.keys(), ...next.keys()].sort();
+  return [...new Set(['image', ...others])]
+    .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
+    .filter((each) => each.before !== each.after);
+}
+
+/**
+ * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. It never has the value of a variable.
+ *
+ * @param before the last spec that was applied before; null: none
+ */
+export function describeRevision(
+  operation: string,
+  before: DeploymentSpec | null,
+  after: DeploymentSpec,
+): string {
+  const word = operationWords[operation];
+  if (word !== undefined) return word;
+  if (before === null || operation === 'ADOPT') {
+    return `${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`;
+  }
+  const phrases = specDifferences(before, after)
+    .filter(({ field }) => field !== 'restartedAt')
+    .map(phraseOf);
+  const more = phrases.length - fieldsNamedMax;
+  const named = phrases.slice(0, fieldsNamedMax).join(', ') || 'the same spec again';
+  const text = more > 0 ? `${named} and ${more} more` : named;
+  return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
+}
+
+const operationWords: Readonly<Record<string, string>> = {
+  RESTART: 'restarted',
+  PAUSE: 'paused',
+  RESUME: 'resumed',
+  DELETE: 'deleted',
+  UNADOPT: 'given back, and left running',
+};
+
+function phraseOf({ field, before, after }: SpecDifference): string {
+  const name = field.replace(/^env\./, 'env ');
+  if (after === null) return `${name} removed`;
+  const isShown = (value: string) => name === field && value.length <= valueLengthMax;
+  if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
+  if (field === 'image') return `image ${withoutCommonName(before, after).join(' -> ')}`;
+  return isShown(before) && isShown(after) ? `${name} ${before} -> ${after}` : `${name} changed`;
+}
+
+/** Only the tags, if the rest is the same. Digests are cut to 12 digits, as Docker shows them. */
+function withoutCommonName(before: string, after: string): readonly string[] {
+  const images = [before, after].map((image) => image.replace(/(:[\da-f]{12})[\da-f]{52}$/, '$1'));
+  const [name, otherName] = images.map((image) => /^(.*?[:@])[^/]*$/.exec(image)?.[1]);
+  if (name === undefined || name !== otherName) return images;
+  return images.map((image) => image.slice(name.length));
+}
+
+type Field = readonly [name: string, value: string];
+
+function fieldsOf({ env = [], ...others }: DeploymentSpec): readonly Field[] {
+  return [
+    ...env.map((variable): Field => [`env.${variable.name}`, sourceOf(variable)]),
+    ...Object.entries(others).flatMap(([name, value]) => flattened(name, value)),
+  ];
+}
+
+function sourceOf({ value = '', secretKeyRef, configMapKeyRef }: EnvironmentVariable): string {
+  if (secretKeyRef) return `secret ${secretKeyRef.name}/${secretKeyRef.key}`;
+  return configMapKeyRef ? `config map ${configMapKeyRef.name}/${configMapKeyRef.key}` : value;
+}
+
+function flattened(path: string, value: unknown): readonly Field[] {
+  if (typeof value === 'string') return [[path, value]];
+  const isListOfObjects = Array.isArray(value) && value.some(isObject);
+  if (!isListOfObjects && !isObject(value)) return [[path, JSON.stringify(value)]];
+  return Object.entries(value).flatMap(([key, member]) => flattened(`${path}.${key}`, member));
+}

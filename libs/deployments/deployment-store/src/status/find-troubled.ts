@@ -1,0 +1,47 @@
+/** Finds the deployments that the overview explains. The API's `diagnoseDeployment` has the same rules. */
+import type { Postgres, Scope } from '@windlass/postgres';
+import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import type { TroubleLimits } from './status.ts';
+
+export async function findTroubled(
+  { pool }: Postgres,
+  scope: Scope,
+  { waitingMs, failureMs }: TroubleLimits,
+  limit: number,
+) {
+  const values = [...scopeValues(scope), waitingMs, failureMs, limit];
+  const rows = await query<{ identifier: string; total: number }>(pool, statement, values);
+  return { identifiers: rows.map(({ identifier }) => identifier), total: rows[0]?.total ?? 0 };
+}
+
+const ago = (parameter: string) => `now() - ${parameter} * interval '1 millisecond'`;
+
+/** Failures with a dead letter aren't listed: those are one problem together, until they are dropped. */
+const statement: Statement = {
+  name: 'find_troubled_deployments',
+  text: `
+SELECT identifier, count(*) OVER ()::int AS total
+  FROM (
+    SELECT d.identifier, d.health_since AS since,
+           CASE WHEN d.health = 'Deleting' THEN 2 WHEN d.ready_replicas > 0 THEN 1 ELSE 0 END AS rank
+      FROM deployments d
+     WHERE NOT d.tombstone AND ${inScope('d')}
+       AND (d.health IN ('Degraded', 'Missing')
+            OR (d.health = 'Deleting' AND d.health_since <= ${ago('$4')}))
+    UNION ALL
+    SELECT q.identifier, q.updated_at, 2
+      FROM deployment_requests q
+      JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
+     WHERE q.status = 'FAILURE' AND q.updated_at > ${ago('$5')}
+       AND NOT EXISTS (
+         SELECT FROM dead_letters l WHERE l.identifier = q.identifier AND l.revision = q.revision)
+       AND x.released_at IS NULL AND ${inScope('q')}
+    UNION ALL
+    SELECT r.identifier, r.created_at, 2
+      FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
+     WHERE r.status = 'OPEN' AND r.created_at <= ${ago('$4')} AND ${inScope('q')}
+  ) troubles
+ GROUP BY identifier
+ ORDER BY min(rank), max(since) DESC, identifier
+ LIMIT $6`,
+};

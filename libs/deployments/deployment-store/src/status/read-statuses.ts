@@ -1,0 +1,96 @@
+/** Reads all that is known about some deployments, and what has changed lately. */
+import type { Postgres, Scope } from '@windlass/postgres';
+import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import {
+  type DeploymentRow,
+  deploymentColumns,
+  deploymentRecord,
+} from '../requests/deployment-record.ts';
+import {
+  type ListedRevisionRow,
+  listedRevision,
+  listedRevisionColumns,
+  type RequestRow,
+  requestColumns,
+  requestRecord,
+} from '../requests/records.ts';
+import type { DeploymentStatus } from './status.ts';
+
+/** Enough to find the last one that worked, even after some tries to repair it. */
+const revisionsMax = 20;
+
+export async function readStatuses(
+  { pool }: Postgres,
+  scope: Scope,
+  identifiers: readonly string[],
+): Promise<readonly DeploymentStatus[]> {
+  if (identifiers.length === 0) return [];
+  type Row = RequestRow & { readonly deadLetter: string | null };
+  const requests = await query<Row>(pool, requestsStatement, [...scopeValues(scope), identifiers]);
+  const keys = [requests.map(({ identifier }) => identifier), requests.map(({ id }) => id)];
+  const deployments = await query<DeploymentRow>(pool, deploymentsStatement, keys);
+  const revisions = await query<ListedRevisionRow>(pool, revisionsStatement, keys);
+  return requests.map((request) => {
+    const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
+    return {
+      request: requestRecord(request),
+      deployment: deployments.filter(isOwn).map(deploymentRecord)[0] ?? null,
+      revisions: revisions.filter(isOwn).map(listedRevision),
+      deadLetter: request.deadLetter,
+    };
+  });
+}
+
+const requestsStatement: Statement = {
+  name: 'requests_of_identifiers',
+  text: `
+SELECT ${requestColumns},
+       (SELECT l.id FROM dead_letters l
+         WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
+         LIMIT 1) AS "deadLetter"
+  FROM request_records q
+ WHERE q.id = ANY(ARRAY(
+         SELECT x.request_id FROM identifiers x
+          WHERE x.identifier = ANY($4) AND x.released_at IS NULL))
+   AND ${inScope('q')}`,
+};
+
+const deploymentsStatement: Statement = {
+  name: 'deployments_of_requests',
+  text: `
+SELECT ${deploymentColumns} FROM deployments d
+ WHERE d.identifier = ANY($1) AND d.request_id = ANY($2) AND NOT d.tombstone`,
+};
+
+const revisionsStatement: Statement = {
+  name: 'revisions_of_requests',
+  text: `
+SELECT newest.*
+  FROM unnest($1::text[], $2::uuid[]) AS wanted (identifier, request_id),
+       LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
+                 WHERE r.identifier = wanted.identifier AND r.request_id = wanted.request_id
+                 ORDER BY r.revision DESC
+                 LIMIT ${revisionsMax}) newest
+ ORDER BY newest.revision DESC`,
+};
+
+export async function listRecentRevisions(
+  { pool }: Postgres,
+  scope: Scope,
+  ageMs: number,
+  limit: number,
+) {
+  const values = [...scopeValues(scope), ageMs, limit];
+  return (await query<ListedRevisionRow>(pool, recentStatement, values)).map(listedRevision);
+}
+
+const recentStatement: Statement = {
+  name: 'recent_revisions',
+  text: `
+SELECT ${listedRevisionColumns}
+  FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
+         WHERE r.created_at > now() - $4 * interval '1 millisecond' AND ${inScope('q')}
+         ORDER BY r.created_at DESC
+         LIMIT $5) r
+ ORDER BY r.created_at DESC, r.revision DESC`,
+};
