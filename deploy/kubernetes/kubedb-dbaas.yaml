@@ -125,6 +125,9 @@ rules:
   - apiGroups: [core.kubestash.com]
     resources: [backupsessions]
     verbs: [list, watch]
+  - apiGroups: [storage.kubestash.com]
+    resources: [snapshots]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -176,6 +176,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly Question[]>> 
     ...of('postgreses.kubedb.com', 'get', 'list'),
     ...of('postgresopsrequests.ops.kubedb.com', 'list'),
     ...of('clusters.postgresql.cnpg.io', 'get', 'list'),
+    ...of('snapshots.storage.kubestash.com', 'list'),
   ],
 };
 

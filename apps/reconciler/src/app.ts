@@ -2,7 +2,7 @@
  * The reconciler: takes part in a leader election, and compares all databases with the cluster
  * while it is the leader.
  *
- *     stand by → elected, a new term → compare, repair, wait → … → the term is over → stand by
+ *     stand by → elected, a new term → compare, repair, read backups, wait → … → the term is over
  *
  * Read next: reconcile-all.ts (one comparison), election.ts, libs/databases/database-model.
  */
@@ -16,6 +16,7 @@ import type { ReconcilerSettings } from './config.ts';
 import { createElection } from './election.ts';
 import { createClusterReader } from './read-cluster.ts';
 import { reconcileAll } from './reconcile-all.ts';
+import { recordBackups } from './record-backups.ts';
 
 export type ReconcilerDeps = {
   readonly settings: Pick<
@@ -63,6 +64,7 @@ export function startReconciler(deps: ReconcilerDeps): void {
           );
           end();
           for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
+          await recordBackups({ store, kube, log, signal: term.signal }, term.id);
           const pauseMs = settings.reconcileIntervalSeconds * 1_000;
           await pause(found.unseen > 0 ? Math.min(pauseMs, unseenAgainMs) : pauseMs, term.signal);
         }

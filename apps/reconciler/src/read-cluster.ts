@@ -160,7 +160,7 @@ async function readRequests(
   };
 }
 
-async function eachPage(
+export async function eachPage(
   kube: KubeClient,
   kind: ObjectKind,
   selection: { readonly labelSelector?: string },

@@ -300,6 +300,14 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect(await put(wanted)).toMatchObject({ status: 200, body: { operations: [] } });
   });
 
+  it('show the time of the last backup', async () => {
+    await call('POST', '/databases/stock/operations?wait=ended', { type: 'backup' });
+    const [backup] = (await call('GET', '/databases/stock/backups')).body.items;
+    await eventually(async () => {
+      expect((await call('GET', '/databases/stock')).body.lastBackupAt).toBe(backup.createdAt);
+    });
+  });
+
   it("refuse a deployment that reads another user's password", async () => {
     const { body } = await call('GET', '/databases/orders/connection');
     const secretKeyRef = { name: body.secret.name, key: body.secret.passwordKey };

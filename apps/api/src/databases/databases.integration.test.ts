@@ -138,6 +138,8 @@ it('shows that the health of a database is unknown while nobody can read the clu
     const before = await read();
     expect(before.body.healthStatus).toBe('healthy');
     expect((await read(tagOf(before))).status).toBe(304);
+    await postgres.pool.query(`UPDATE databases SET last_backup_at = '2026-01-01T03:00:00Z'`);
+    expect((await read(tagOf(before))).body.lastBackupAt).toBe('2026-01-01T03:00:00.000Z');
     await postgres.pool.query(`UPDATE cluster_readings SET read_at = '2026-01-02T03:04:05Z'`);
     const during = await read(tagOf(before));
     expect(during).toMatchObject({
@@ -145,6 +147,7 @@ it('shows that the health of a database is unknown while nobody can read the clu
       body: {
         healthStatus: 'unknown',
         healthReason: 'NotRead',
+        healthSince: '2026-01-02T03:04:05.000Z',
         healthMessage: expect.stringContaining('2026-01-02T03:04:05.000Z'),
       },
     });

@@ -13,4 +13,7 @@
 - apiGroups: [postgresql.cnpg.io]
   resources: [clusters]
   verbs: [get, list]
+- apiGroups: [storage.kubestash.com]
+  resources: [snapshots]
+  verbs: [list]
 {{- end -}}

@@ -87,5 +87,8 @@ rules:
 - apiGroups: [core.kubestash.com]
   resources: [backupsessions]
   verbs: [list, watch]
+- apiGroups: [storage.kubestash.com]
+  resources: [snapshots]
+  verbs: [list]
 {{- end }}
 {{- end -}}

@@ -359,6 +359,22 @@ describe('a term (invariant 2)', () => {
     });
   });
 
+  it('records the backups of its operators, without a new version', async () => {
+    const before = await settledDatabase('saved');
+    const { namespace, resourceName } = before;
+    const backup = { namespace, resourceName, at: new Date(1_000) };
+    const old = await reconciler.begin('pod-h', leaseMs);
+    const term = await reconciler.begin('pod-i', leaseMs);
+    await reconciler.recordBackups(old, ['kubedb'], [backup]);
+    await reconciler.recordBackups(term, ['cloudnative-pg'], [backup]);
+    expect(await required('saved')).toMatchObject({ lastBackupAt: null, backupsReadAt: null });
+    const read = { ...before, backupsReadAt: expect.any(Date) };
+    await reconciler.recordBackups(term, ['kubedb'], [backup]);
+    expect(await required('saved')).toEqual({ ...read, lastBackupAt: backup.at });
+    await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }]);
+    expect(await required('saved')).toEqual(read);
+  });
+
   it("starts one repair, however many ask for it, and none beside a user's operation", async () => {
     const database = await settledDatabase('once');
     const term = await reconciler.begin('pod-c', leaseMs);

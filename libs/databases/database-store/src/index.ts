@@ -5,4 +5,5 @@ export {
   type ReconciledDatabase,
   type ReconcilerStore,
 } from './leadership.ts';
+export type { LastBackup } from './record-backups.ts';
 export { createDatabaseStore } from './store.ts';

@@ -4,7 +4,7 @@
  * elected.
  */
 import { required } from '@windlass/base';
-import type { DatabaseSpec, SpecChange } from '@windlass/database-model';
+import type { DatabaseSpec, Operator, SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   binding,
@@ -16,6 +16,7 @@ import {
 } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
+import { type LastBackup, recordBackups } from './record-backups.ts';
 import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
 
 /** A database, as the reconciler sees it. */
@@ -56,6 +57,12 @@ export type ReconcilerStore = {
     change: SpecChange,
     reason: string,
   ) => Promise<boolean>;
+  /** For all databases of these operators: those that aren't in `backups` have none. */
+  readonly recordBackups: (
+    term: string,
+    operators: readonly Operator[],
+    backups: readonly LastBackup[],
+  ) => Promise<void>;
 };
 
 /** The user in the audit trail for actions of the system. */
@@ -88,6 +95,7 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
     listSettled: bound(listSettled),
     startFix: bound(startFix),
     adopt: bound(adopt),
+    recordBackups: bound(recordBackups),
   };
 }
 

@@ -1,0 +1,58 @@
+import { KubeError } from '@windlass/kube';
+import { createLog } from '@windlass/telemetry';
+import { expect, it } from 'vitest';
+import { type RecordBackupsDeps, recordBackups } from './record-backups.ts';
+
+const log = createLog({ app: 'test', level: 'error', format: 'text' });
+const timeOf = (day: number) => new Date(Date.UTC(2026, 0, day));
+
+function snapshot(namespace: string, phase: string, day: number) {
+  return {
+    metadata: { namespace },
+    spec: { appRef: { name: 'orders' } },
+    status: { phase, snapshotTime: timeOf(day).toISOString() },
+  };
+}
+
+/** What is written if the calls for backups return these pages, or fail with these statuses. */
+async function writtenFor(answers: (readonly object[] | number)[], hasOperator = true) {
+  const written: unknown[] = [];
+  const list = async () => {
+    const answer = answers.shift();
+    if (typeof answer === 'object')
+      return { items: answer, continue: answers.length ? 'on' : null };
+    throw new KubeError({ operation: 'list', status: answer ?? 404, reason: '', message: '' });
+  };
+  const deps = {
+    store: { recordBackups: async (...values: unknown[]) => written.push(values) },
+    kube: { serves: async () => hasOperator, list },
+    log,
+    signal: new AbortController().signal,
+  };
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
+  await recordBackups(deps as unknown as RecordBackupsDeps, '1');
+  return written;
+}
+
+it('records the newest good backup of each resource, from one list for all engines', async () => {
+  const pages = [
+    [snapshot('shop', 'Succeeded', 2), snapshot('shop', 'Failed', 3)],
+    [snapshot('shop', 'Succeeded', 1), snapshot('shop', 'Running', 4)],
+    [snapshot('other', 'Succeeded', 5)],
+  ];
+  const last = [
+    { namespace: 'shop', resourceName: 'orders', at: timeOf(2) },
+    { namespace: 'other', resourceName: 'orders', at: timeOf(5) },
+  ];
+  expect(await writtenFor(pages)).toEqual([['1', ['kubedb'], last]]);
+});
+
+it('records that there are none if KubeStash is not installed', async () => {
+  expect(await writtenFor([404])).toEqual([['1', ['kubedb'], []]]);
+});
+
+it('records nothing without permission, without a whole list, or without the operator', async () => {
+  expect(await writtenFor([403])).toEqual([]);
+  expect(await writtenFor([[snapshot('shop', 'Succeeded', 1)], 503])).toEqual([]);
+  expect(await writtenFor([[]], false)).toEqual([]);
+});
