@@ -151,8 +151,10 @@ it('shows that the health of a database is unknown while nobody can read the clu
         healthMessage: expect.stringContaining('2026-01-02T03:04:05.000Z'),
       },
     });
-    const { body } = await api.call('lena', 'GET', `${path}?health=unknown`);
-    expect(body.items).toEqual([during.body]);
+    const itemsOf = async (query: string) =>
+      (await api.call('lena', 'GET', `${path}?${query}`)).body.items;
+    expect(await itemsOf('health=halted&health=unknown&search=emo')).toEqual([during.body]);
+    expect(await itemsOf('search=r_mote')).toEqual([]);
     const changed = await api.call('lena', 'PATCH', `${path}/remote`, {
       body: { deletionProtection: true },
       headers: { 'if-match': tagOf(during) },

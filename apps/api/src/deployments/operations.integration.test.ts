@@ -56,6 +56,9 @@ describe('GET /deployments', () => {
       (await api.call(user, 'GET', `${deployments}?${query}`)).body.items.length;
     expect(await idsOf('health=Healthy')).toBe(1);
     expect(await idsOf('health=Degraded')).toBe(0);
+    expect(await idsOf('health=Degraded&health=Healthy')).toBe(1);
+    expect(await idsOf(`search=${request.identifier.slice(1)}`)).toBe(1);
+    expect(await idsOf('search=%25')).toBe(0);
     expect(await idsOf('namespace=other')).toBe(0);
   });
 

@@ -4,6 +4,7 @@ import type { Page, PageInput, Scope } from '@windlass/postgres';
 import { type TProperties, type TUnsafe, Type } from 'typebox';
 import { type Caller, type CallerTeams, scopeOf, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
+import { oneOf, text } from './schemas/primitives.ts';
 
 const pageLimitMax = 200;
 const pageLimitDefault = 50;
@@ -118,6 +119,16 @@ export const userFilterSchema = Type.String({
   pattern: userIdForm,
   'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
 });
+
+/** No name is longer. */
+export const searchFilterSchema = text('Only names that contain this text, in any case.', 63);
+
+export function healthFilterSchema<const Value extends string>(values: readonly Value[]) {
+  return Type.Array(oneOf('A health.', values), {
+    description: 'Only resources with this health. Repeat the parameter for several values.',
+    maxItems: values.length,
+  });
+}
 
 /** The value of a label in Kubernetes. */
 export const teamFilterSchema = Type.String({

@@ -281,7 +281,9 @@ export type CancelOutcome =
 export type DatabaseFilter = {
   readonly engine?: Engine;
   /** `unknown` also finds databases that were not read for too long. */
-  readonly health?: DatabaseHealth;
+  readonly health?: readonly DatabaseHealth[];
+  /** A part of the name. */
+  readonly search?: string;
   readonly namespaces?: readonly string[];
   readonly user?: string;
 };

@@ -191,7 +191,7 @@ describe('the health', () => {
     await create('uncreated');
     const namesWith = async (health: DatabaseHealth) => {
       const page = { limit: 100, after: null };
-      const { items } = await databases.listDatabases({ userId: null }, { health }, page);
+      const { items } = await databases.listDatabases({ userId: null }, { health: [health] }, page);
       return items.map(({ name }) => name);
     };
     await databases.recordReading('postgres', 'kubedb', leaseMs);

@@ -84,9 +84,11 @@ export async function listDatabases(
   filter: DatabaseFilter,
   page: PageInput,
 ): Promise<Page<DatabaseRecord>> {
-  const { engine, health, user, namespaces } = filter;
+  const { engine, health, search, user, namespaces } = filter;
   const rows = await listInScope<DatabaseRow>(pool, databaseList, scope, {
-    equal: { 'd.engine': engine, [shownHealth]: health, 'd.user_id': user },
+    equal: { 'd.engine': engine, 'd.user_id': user },
+    anyOf: { [shownHealth]: health },
+    contains: { 'd.name': search },
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,

@@ -177,18 +177,23 @@ describe('lists', () => {
   it('filter deployments', async () => {
     expect(await deploymentNames({ namespaces: ['shop'] })).toEqual(['read-4']);
     expect(await deploymentNames({ user: 'bob' })).toEqual(['read-1', 'read-3']);
-    expect(await deploymentNames({ health: 'Healthy' })).toEqual([]);
+    expect(await deploymentNames({ health: ['Healthy'] })).toEqual([]);
+    expect(await deploymentNames({ search: 'AD-3' })).toEqual(['read-3']);
+    for (const search of ['%', 'read_3', '\\'])
+      expect(await deploymentNames({ search })).toEqual([]);
   });
 
   it('finds deployments with an unknown health while nobody reads the cluster', async () => {
     const all = await deploymentNames({});
-    expect(await deploymentNames({ health: 'Progressing' })).toEqual(all);
+    expect(await deploymentNames({ health: ['Progressing'] })).toEqual(all);
     await db.store.recordReading(1);
-    await eventually(async () => expect(await deploymentNames({ health: 'Unknown' })).toEqual(all));
-    expect(await deploymentNames({ health: 'Progressing' })).toEqual([]);
+    await eventually(async () =>
+      expect(await deploymentNames({ health: ['Unknown'] })).toEqual(all),
+    );
+    expect(await deploymentNames({ health: ['Progressing'] })).toEqual([]);
     await db.store.recordReading(60_000);
-    expect(await deploymentNames({ health: 'Unknown' })).toEqual([]);
-    expect(await deploymentNames({ health: 'Progressing' })).toEqual(all);
+    expect(await deploymentNames({ health: ['Unknown'] })).toEqual([]);
+    expect(await deploymentNames({ health: ['Progressing'] })).toEqual(all);
   });
 
   const pagesOf: Record<string, (page: PageInput) => Promise<Page<unknown>>> = {

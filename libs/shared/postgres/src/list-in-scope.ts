@@ -29,9 +29,14 @@ export type ScopedList = {
   readonly select: string;
 };
 
+/** Values by SQL expression. Undefined values are left out. */
+type Compared<Value> = Readonly<Record<string, Value | undefined>>;
+
 export type ScopedPage = {
-  /** Values by SQL expression, which must be equal to them. Undefined values are left out. */
-  readonly equal?: Readonly<Record<string, unknown>>;
+  readonly equal?: Compared<unknown>;
+  readonly anyOf?: Compared<readonly string[]>;
+  /** A part of the text, in any case. No character has a special meaning. */
+  readonly contains?: Compared<string>;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   /** The last key of the previous page. */
@@ -60,15 +65,19 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   // long as reading the page.
   const hidden = (value: unknown, type: string) => `(SELECT ${parameter(value)}::${type})`;
   const limit = hidden(page.limit, 'integer');
-  const { equal = {}, namespaces, after } = page;
+  const { namespaces, after } = page;
+  const compare = (compared: Compared<unknown>, sql: (left: string, right: string) => string) =>
+    Object.entries(compared)
+      .filter(([, value]) => value !== undefined)
+      .map(([expression, value]) => sql(expression, parameter(value)));
   const conditions = [
     list.where,
     // Hides its selectivity. Almost all rows of a part pass, but the planner would expect almost
     // none, and sort all rows of the namespace instead of reading the first ones from the index.
     `coalesce(${inScope(alias)}, false)`,
-    ...Object.entries(equal)
-      .filter(([, value]) => value !== undefined)
-      .map(([expression, value]) => `${expression} = ${parameter(value)}`),
+    ...compare(page.equal ?? {}, (left, right) => `${left} = ${right}`),
+    ...compare(page.anyOf ?? {}, (left, right) => `${left} = ANY(${right})`),
+    ...compare(page.contains ?? {}, (left, right) => `strpos(lower(${left}), lower(${right})) > 0`),
     ...(namespaces === undefined ? [] : [`${alias}.namespace = ANY(${parameter(namespaces)})`]),
     ...(after === null ? [] : [`${key} ${order === 'ASC' ? '>' : '<'} ${parameter(after)}`]),
   ];

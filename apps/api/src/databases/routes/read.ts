@@ -4,7 +4,14 @@ import { Type } from 'typebox';
 import { fromCluster, requireKube } from '../../cluster/connection.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { matchesNone } from '../../http/entity-tag.ts';
-import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../http/page.ts';
+import {
+  healthFilterSchema,
+  listQuery,
+  readPage,
+  searchFilterSchema,
+  teamFilterSchema,
+  userFilterSchema,
+} from '../../http/page.ts';
 import { namespaceSchema, noQuery, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import {
@@ -25,7 +32,8 @@ export const readDatabaseRoutes = [listDatabasesRoute, listEnginesRoute, getData
 const listQuerySchema = listQuery({
   namespace: Type.Optional(namespaceSchema),
   engine: Type.Optional(oneOf('Only databases of this engine.', Object.values(Engine))),
-  health: Type.Optional(oneOf('Only databases with this health.', Object.values(DatabaseHealth))),
+  health: Type.Optional(healthFilterSchema(Object.values(DatabaseHealth))),
+  search: Type.Optional(searchFilterSchema),
   team: Type.Optional(teamFilterSchema),
   user: Type.Optional(userFilterSchema),
 });

@@ -4,9 +4,15 @@ import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { scopeOf } from '../../http/caller.ts';
 import { matchesNone } from '../../http/entity-tag.ts';
-import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../http/page.ts';
+import {
+  healthFilterSchema,
+  listQuery,
+  readPage,
+  searchFilterSchema,
+  teamFilterSchema,
+  userFilterSchema,
+} from '../../http/page.ts';
 import { namespaceSchema, noQuery, readHeaders } from '../../http/schemas/parameters.ts';
-import { oneOf } from '../../http/schemas/primitives.ts';
 import {
   emptyResponse,
   jsonResponse,
@@ -26,7 +32,8 @@ export const readDeploymentRoutes = [
 
 const listQuerySchema = listQuery({
   namespace: Type.Optional(namespaceSchema),
-  health: Type.Optional(oneOf('Only deployments with this health.', Object.values(ShownHealth))),
+  health: Type.Optional(healthFilterSchema(Object.values(ShownHealth))),
+  search: Type.Optional(searchFilterSchema),
   team: Type.Optional(teamFilterSchema),
   user: Type.Optional(userFilterSchema),
 });

@@ -16,9 +16,11 @@ export async function listDeployments(
   filter: DeploymentFilter,
   page: PageInput,
 ): Promise<Page<DeploymentRecord>> {
-  const { user, health, namespaces } = filter;
+  const { user, health, search, namespaces } = filter;
   const rows = await listInScope<DeploymentRow>(postgres.pool, deploymentList, scope, {
-    equal: { [shownHealth]: health, 'd.user_id': user },
+    equal: { 'd.user_id': user },
+    anyOf: { [shownHealth]: health },
+    contains: { 'd.identifier': search },
     namespaces,
     after: page.after?.id ?? null,
     limit: page.limit + 1,

@@ -334,6 +334,8 @@ export type RequestFilter = {
 export type DeploymentFilter = {
   readonly namespaces?: readonly string[];
   /** `Unknown` finds deployments that were not read for too long. The other values don't. */
-  readonly health?: ShownHealth;
+  readonly health?: readonly ShownHealth[];
+  /** A part of the identifier. */
+  readonly search?: string;
   readonly user?: string;
 };

@@ -4772,8 +4772,10 @@ export interface operations {
             query?: {
                 /** @description Kubernetes namespace. */
                 namespace?: string;
-                /** @description Only deployments with this health. */
-                health?: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown";
+                /** @description Only resources with this health. Repeat the parameter for several values. */
+                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown")[];
+                /** @description Only names that contain this text, in any case. */
+                search?: string;
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
@@ -6822,8 +6824,10 @@ export interface operations {
                 namespace?: string;
                 /** @description Only databases of this engine. */
                 engine?: "postgres" | "mysql" | "redis";
-                /** @description Only databases with this health. */
-                health?: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
+                /** @description Only resources with this health. Repeat the parameter for several values. */
+                health?: ("healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing")[];
+                /** @description Only names that contain this text, in any case. */
+                search?: string;
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
