@@ -204,7 +204,11 @@ describe('the dead letters', () => {
     });
     expect(replayed.headers.get('location')).toBe(`${requests}/${made.id}`);
     expect((await api.call(user, 'POST', `${path}/replay`)).status).toBe(409);
-    expect((await api.call(user, 'GET', path)).body.replayedRevision).toBe(2);
+    expect((await api.call(user, 'GET', path)).body).toMatchObject({
+      replayedRevision: 2,
+      replayable: false,
+      replayMessage: 'replayed as revision 2',
+    });
     for (const identifier of ['dead-two', 'dead-three', 'dead-four']) await requestOf(identifier);
     const changed = await api.call(user, 'POST', `${deployments}/dead-two/restart`);
     expect(changed.status).toBe(202);
@@ -216,6 +220,7 @@ describe('the dead letters', () => {
       superseded: 0,
       ended: 0,
       notReplayable: 0,
+      notFound: 0,
       more: true,
     });
     const rest = await api.call(user, 'POST', '/api/v1/dead-letters/replay');
@@ -224,6 +229,7 @@ describe('the dead letters', () => {
       superseded: 1,
       ended: 0,
       notReplayable: 0,
+      notFound: 0,
       more: false,
     });
     // Dead letters that can't be replayed don't block the others, and `more` is false if only such
@@ -242,6 +248,31 @@ describe('the dead letters', () => {
     expect((await api.call(user, 'DELETE', dropPath)).status).toBe(204);
     expect((await api.call(user, 'GET', '/api/v1/dead-letters')).body.items).toEqual([]);
     expect((await api.call(user, 'GET', dropPath)).body.droppedAt).not.toBeNull();
+  });
+
+  it('say whether they can be replayed, are filtered, and are replayed by ID', async () => {
+    const user = 'chooser';
+    const path = '/api/v1/dead-letters';
+    for (const identifier of ['outdated', 'spared', 'chosen']) {
+      await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
+      await endOldest(api, identifier, { kind: 'failure', deadLetter: true });
+    }
+    await api.call(user, 'POST', `${deployments}/outdated/restart`);
+    const list = async (query: string) =>
+      (await api.call(user, 'GET', `${path}?${query}`)).body.items;
+    const [chosen, spared, outdated] = await list('reason=NOT+work');
+    expect(chosen).toMatchObject({ replayable: true, replayMessage: 'can be replayed' });
+    expect(outdated).toMatchObject({ replayable: false, replayMessage: 'a newer revision exists' });
+    expect(await list('replayable=false')).toEqual([outdated]);
+    expect(await list('reason=refused')).toEqual([]);
+    const replay = async (body: object, caller = user) =>
+      (await api.call(caller, 'POST', `${path}/replay`, { body })).body;
+    const ids = [chosen.id, outdated.id];
+    expect(await replay({ ids }, 'stranger')).toMatchObject({ replayed: 0, notFound: 2 });
+    expect(await replay({ ids, limit: 1 })).toMatchObject({ errors: [{ field: 'limit' }] });
+    expect(await replay({ ids: [] })).toMatchObject({ replayed: 0, more: false });
+    expect(await replay({ ids })).toMatchObject({ replayed: 1, superseded: 1, more: false });
+    expect(await list('replayable=true')).toEqual([spared]);
   });
 });
 

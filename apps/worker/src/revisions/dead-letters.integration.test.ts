@@ -34,6 +34,7 @@ describe('a revision without attempts left', () => {
 
     const { items } = await fixture.deadLetters.listDeadLetters(
       { userId: 'ada' },
+      {},
       {
         limit: 10,
         after: null,
@@ -58,6 +59,7 @@ describe('a malformed message', () => {
     const rows = await eventually(async () => {
       const { items } = await fixture.deadLetters.listDeadLetters(
         { userId: null },
+        {},
         {
           limit: 10,
           after: null,

@@ -78,9 +78,9 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
     Promise.all(
       [0, 1, 2, 3, 4].map((index) => store.listRevisions(scope, `read-${index}`, firstPage)),
     ),
-  listDeadLetters: (store, scope) => store.listDeadLetters(scope, firstPage),
+  listDeadLetters: (store, scope) => store.listDeadLetters(scope, {}, firstPage),
   getDeadLetter: async (store, scope) => {
-    const { items } = await store.listDeadLetters(everything, firstPage);
+    const { items } = await store.listDeadLetters(everything, {}, firstPage);
     return Promise.all(items.map(({ id }) => store.getDeadLetter(scope, id)));
   },
   listForReplay: async (store, scope) => {
@@ -200,7 +200,7 @@ describe('lists', () => {
     listRequests: (page) => db.store.listRequests(everything, {}, page),
     listDeployments: (page) => db.store.listDeployments(everything, {}, page),
     listRevisions: (page) => db.store.listRevisions(everything, 'former', page),
-    listDeadLetters: (page) => db.store.listDeadLetters(everything, page),
+    listDeadLetters: (page) => db.store.listDeadLetters(everything, {}, page),
     listAudit: (page) => db.journal.listAudit(everything, page),
   };
 

@@ -5,6 +5,7 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { actorOf, scopeOf } from '../../http/caller.ts';
 import { listQuery, readPage } from '../../http/page.ts';
 import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
+import { text } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { sendRequest } from '../answer.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
@@ -20,6 +21,13 @@ export const deadLetterRoutes = [
   dropDeadLetterRoute,
 ];
 
+const listQuerySchema = listQuery({
+  replayable: Type.Optional(
+    Type.Boolean({ description: 'Only those that can be replayed, or only the others.' }),
+  ),
+  reason: Type.Optional(text('Only reasons that contain this text, in any case.', 200)),
+});
+
 function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDependencies): void {
   server.route({
     method: 'GET',
@@ -30,19 +38,14 @@ function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDepe
       description:
         'Work that was given up, with the reason and the number of attempts, newest first.',
       tags: ['dead letters'],
-      querystring: listQuery({}),
+      querystring: listQuerySchema,
       response: {
         200: jsonResponse('A page of dead letters.', 'DeadLetterList'),
         ...problemResponses('invalid-cursor', 'cursor-filter-mismatch'),
       },
     },
     handler: (request) =>
-      readPage(
-        request,
-        'dead-letters',
-        (scope, _filters, page) => deadLetters.listDeadLetters(scope, page),
-        presentDeadLetter,
-      ),
+      readPage(request, 'dead-letters', deadLetters.listDeadLetters, presentDeadLetter),
   });
 }
 
@@ -123,10 +126,16 @@ function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDependencies):
 const lettersMax = 500;
 const lettersDefault = 100;
 
-const replayBody = Type.Unsafe<{ limit?: number } | null>({
+const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({
   type: ['object', 'null'],
   additionalProperties: false,
   properties: {
+    ids: {
+      type: 'array',
+      items: { type: 'string', format: 'uuid' },
+      maxItems: lettersMax,
+      description: 'Only these dead letters. Not together with `limit`.',
+    },
     limit: {
       type: 'integer',
       minimum: 1,
@@ -145,8 +154,9 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies)
     config: { action: 'dead-letter.replay-all' },
     schema: {
       operationId: 'replayDeadLetters',
-      summary: 'Retry all dead letters',
-      description: 'Newest first, up to `limit`. Call it again while `more` is true.',
+      summary: 'Retry several dead letters',
+      description:
+        'Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.',
       tags: ['dead letters'],
       querystring: noQuery,
       body: replayBody,
@@ -158,9 +168,15 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies)
     handler: async (request, reply) => {
       const { caller } = request;
       const scope = scopeOf(caller);
-      const limit = request.body?.limit ?? lettersDefault;
-      const ids = await deadLetters.listForReplay(scope, limit + 1);
-      const counts = { replayed: 0, superseded: 0, ended: 0, notReplayable: 0 };
+      const { ids: chosen, limit: asked } = request.body ?? {};
+      if (chosen !== undefined && asked !== undefined) {
+        throw new WindlassError('validation-failed', 'Send either ids or limit.', {
+          fields: [{ field: 'limit', message: 'must not be sent together with ids' }],
+        });
+      }
+      const limit = chosen?.length ?? asked ?? lettersDefault;
+      const ids = chosen ?? (await deadLetters.listForReplay(scope, limit + 1));
+      const counts = { replayed: 0, superseded: 0, ended: 0, notReplayable: 0, notFound: 0 };
       for (const id of ids.slice(0, limit)) {
         const outcome = await deadLetters.replayDeadLetter(scope, id, actorOf(caller));
         if (outcome.kind === 'replayed') deps.onCommitted(outcome.request.identifier);
@@ -178,8 +194,7 @@ const countOf = {
   replayed: 'replayed',
   superseded: 'superseded',
   'already-ended': 'ended',
-  // Another caller dropped it after the list was read.
-  'not-found': 'ended',
+  'not-found': 'notFound',
   'not-replayable': 'notReplayable',
 } as const;
 

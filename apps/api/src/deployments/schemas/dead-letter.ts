@@ -21,6 +21,10 @@ const deadLetterSchema = Type.Object(
     attempts: Type.Integer({ description: 'The number of attempts.' }),
     payload: Type.String({ description: 'The bytes of the message, in base64.' }),
     createdAt: timestamp('When it was given up.'),
+    replayable: Type.Boolean({ description: 'Whether it can be replayed now.' }),
+    replayMessage: Type.String({
+      description: 'The same as text, with the reason, such as `a newer revision exists`.',
+    }),
     replayedRevision: nullableInteger('The revision that a replay has created.'),
     droppedAt: nullableTimestamp('When it was dropped.'),
   },
@@ -42,9 +46,18 @@ export function presentDeadLetter(record: DeadLetterRecord): DeadLetter {
     attempts: record.attempts,
     payload: Buffer.from(record.payload).toString('base64'),
     createdAt: record.createdAt.toISOString(),
+    replayable: record.isReplayable,
+    replayMessage: replayMessageOf(record),
     replayedRevision: record.replayedRevision,
     droppedAt: record.droppedAt?.toISOString() ?? null,
   };
+}
+
+function replayMessageOf(record: DeadLetterRecord): string {
+  if (record.replayedRevision !== null) return `replayed as revision ${record.replayedRevision}`;
+  if (record.droppedAt !== null) return 'dropped';
+  if (record.request === null) return 'can only be dropped';
+  return record.isReplayable ? 'can be replayed' : 'a newer revision exists';
 }
 
 const replayAllSchema = Type.Object(
@@ -57,6 +70,7 @@ const replayAllSchema = Type.Object(
       description: 'Not replayed, because they were already replayed or dropped.',
     }),
     notReplayable: Type.Integer({ description: 'Not replayed, because they have no request.' }),
+    notFound: Type.Integer({ description: 'IDs for which the caller has no dead letter.' }),
     more: Type.Boolean({ description: 'True if there may be more. Call it again for the rest.' }),
   },
   { $id: 'ReplayCounts', description: 'The results of a replay, by number of dead letters.' },

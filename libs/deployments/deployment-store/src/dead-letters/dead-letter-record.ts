@@ -10,11 +10,16 @@ export const lettersWithNamespace = `(
   SELECT l.*, (SELECT q.namespace FROM deployment_requests q WHERE q.id = l.request_id) AS namespace
     FROM dead_letters l)`;
 
-/** The columns of DeadLetterRow, for SQL on dead_letters. */
+/** For SQL on dead_letters as l. A replay or a drop also clears `dead_lettered`. */
+export const canBeReplayed = `coalesce((
+  SELECT q.revision = l.revision AND q.dead_lettered
+    FROM deployment_requests q WHERE q.id = l.request_id), false)`;
+
+/** The columns of DeadLetterRow, for SQL on dead_letters as l. */
 export const deadLetterColumns = `
   id, user_id AS "userId", identifier, request_id AS request, revision, subject, reason, attempts,
   payload, created_at AS "createdAt", replayed_revision AS "replayedRevision",
-  dropped_at AS "droppedAt"`;
+  dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable"`;
 
 /** Those that are neither replayed nor dropped, newest first. */
 export const waitingLetters: ScopedList = {

@@ -23,7 +23,7 @@ afterAll(() => db.close());
 const mine = { userId: 'alice' } as const;
 
 async function letterOf(identifier: string) {
-  const { items } = await db.store.listDeadLetters(everything, firstPage);
+  const { items } = await db.store.listDeadLetters(everything, {}, firstPage);
   const letter = items.find((each) => each.identifier === identifier);
   if (letter === undefined) throw new Error(`no letter of ${identifier}`);
   return letter;
@@ -116,7 +116,7 @@ describe('dead letters', () => {
     const failed = await db.store.getRequest(mine, request.id);
     expect(failed).toMatchObject({ status: 'FAILURE', deadLettered: false, version: 3 });
     const kept = await db.store.getDeadLetter(mine, letter.id);
-    expect(kept?.droppedAt).toBeInstanceOf(Date);
+    expect(kept).toMatchObject({ droppedAt: expect.any(Date), isReplayable: false });
     expect(await db.store.replayDeadLetter(mine, letter.id, alice)).toEqual({
       kind: 'already-ended',
     });
@@ -127,9 +127,11 @@ describe('dead letters', () => {
   it('of unreadable messages have no owner and can not be replayed', async () => {
     await db.store.recordDeadLetter(letterFor('unreadable'));
     await db.store.recordDeadLetter(letterFor('unreadable'));
-    const { items } = await db.store.listDeadLetters(everything, firstPage);
+    const { items } = await db.store.listDeadLetters(everything, {}, firstPage);
     const found = items.filter(({ subject }) => subject.endsWith('.unreadable'));
-    expect(found).toMatchObject([{ userId: null, identifier: null, revision: null }]);
+    expect(found).toMatchObject([
+      { userId: null, identifier: null, revision: null, isReplayable: false },
+    ]);
     const id = found[0]?.id ?? '';
     expect(await db.store.replayDeadLetter(everything, id, admin)).toEqual({
       kind: 'not-replayable',

@@ -5,7 +5,11 @@ import type { RequestRecord } from '../requests/requests.ts';
 export type DeadLetterStore = {
   /** For a message without a revision. `endRevision` records those of revisions. */
   readonly recordDeadLetter: (letter: DeadLetterInput) => Promise<void>;
-  readonly listDeadLetters: (scope: Scope, page: PageInput) => Promise<Page<DeadLetterRecord>>;
+  readonly listDeadLetters: (
+    scope: Scope,
+    filter: DeadLetterFilter,
+    page: PageInput,
+  ) => Promise<Page<DeadLetterRecord>>;
   readonly getDeadLetter: (scope: Scope, id: string) => Promise<DeadLetterRecord | null>;
   /** IDs of waiting dead letters. Last are those that can't be replayed: they stay there. */
   readonly listForReplay: (scope: Scope, limit: number) => Promise<readonly string[]>;
@@ -24,6 +28,12 @@ export type DeadLetterInput = {
   readonly attempts: number;
 };
 
+export type DeadLetterFilter = {
+  readonly replayable?: boolean;
+  /** A part of the reason. */
+  readonly reason?: string;
+};
+
 export type DeadLetterRecord = {
   readonly id: string;
   readonly userId: string | null;
@@ -38,6 +48,8 @@ export type DeadLetterRecord = {
   /** The revision that a replay created. Null until then. */
   readonly replayedRevision: number | null;
   readonly droppedAt: Date | null;
+  /** It is still waiting, and is the newest revision of a request. */
+  readonly isReplayable: boolean;
 };
 
 export type ReplayOutcome =

@@ -1,15 +1,23 @@
 /** Lists the waiting dead letters, newest first: neither replayed nor dropped. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
 import { afterUuid, listInScope, pageOf } from '@windlass/postgres/sql';
-import { type DeadLetterRow, deadLetterRecord, waitingLetters } from './dead-letter-record.ts';
-import type { DeadLetterRecord } from './dead-letters.ts';
+import {
+  canBeReplayed,
+  type DeadLetterRow,
+  deadLetterRecord,
+  waitingLetters,
+} from './dead-letter-record.ts';
+import type { DeadLetterFilter, DeadLetterRecord } from './dead-letters.ts';
 
 export async function listDeadLetters(
   { pool }: Postgres,
   scope: Scope,
+  { replayable, reason }: DeadLetterFilter,
   page: PageInput,
 ): Promise<Page<DeadLetterRecord>> {
   const rows = await listInScope<DeadLetterRow>(pool, waitingLetters, scope, {
+    equal: { [canBeReplayed]: replayable },
+    contains: { 'l.reason': reason },
     after: afterUuid(page),
     limit: page.limit + 1,
   });

@@ -1,7 +1,7 @@
 /** Selects the dead letters to replay next. */
 import type { Postgres, Scope } from '@windlass/postgres';
 import { listInScope, type ScopedList } from '@windlass/postgres/sql';
-import { waitingLetters } from './dead-letter-record.ts';
+import { canBeReplayed, waitingLetters } from './dead-letter-record.ts';
 
 /**
  * IDs of waiting dead letters: first those that can be replayed, then the others, each newest
@@ -22,10 +22,6 @@ export async function listForReplay(
   const others = await idsOf(false, limit - replayable.length);
   return [...replayable, ...others];
 }
-
-const canBeReplayed = `EXISTS (
-  SELECT 1 FROM deployment_requests q
-   WHERE q.id = l.request_id AND q.revision = l.revision AND q.dead_lettered)`;
 
 const waitingIds: ScopedList = {
   ...waitingLetters,

@@ -63,7 +63,7 @@ it('never turns an unadoption into a deletion', async () => {
   await change(db.store, changing(identifier, { operation: 'UNADOPT' }));
   await finish(db.store, identifier, 'dead');
   const scope = { userId: null };
-  const { items } = await db.store.listDeadLetters(scope, { limit: 1, after: null });
+  const { items } = await db.store.listDeadLetters(scope, {}, { limit: 1, after: null });
   const replayed = await db.store.replayDeadLetter(
     scope,
     items[0]?.id ?? '',

@@ -361,7 +361,7 @@ async function apply(identifier: string, event: string): Promise<boolean> {
       return reopen(store, 'default', identifier, 0);
     case 'replay':
     case 'drop': {
-      const { items } = await store.listDeadLetters({ userId: 'alice' }, firstPage);
+      const { items } = await store.listDeadLetters({ userId: 'alice' }, {}, firstPage);
       const letter = items.find((each) => each.identifier === identifier);
       if (letter === undefined) return false;
       const who = [{ userId: 'alice' }, letter.id, admin] as const;

@@ -238,7 +238,7 @@ describe('endRevision', () => {
         attempts: 1,
       });
       expect(request?.completedAt).toBeInstanceOf(Date);
-      const { items } = await db.store.listDeadLetters({ userId: 'alice' }, firstPage);
+      const { items } = await db.store.listDeadLetters({ userId: 'alice' }, {}, firstPage);
       expect(items.filter(({ identifier }) => identifier === `end-${how}`)).toMatchObject(
         how === 'dead'
           ? [{ request: created.id, revision: 1, userId: 'alice', attempts: 3, reason: 'gave up' }]

@@ -438,8 +438,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Retry all dead letters
-         * @description Newest first, up to `limit`. Call it again while `more` is true.
+         * Retry several dead letters
+         * @description Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.
          */
         post: operations["replayDeadLetters"];
         delete?: never;
@@ -3032,6 +3032,10 @@ export interface components {
              * @description When it was given up.
              */
             createdAt: string;
+            /** @description Whether it can be replayed now. */
+            replayable: boolean;
+            /** @description The same as text, with the reason, such as `a newer revision exists`. */
+            replayMessage: string;
             /** @description The revision that a replay has created. */
             replayedRevision: number | null;
             /**
@@ -3055,6 +3059,8 @@ export interface components {
             ended: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
+            /** @description IDs for which the caller has no dead letter. */
+            notFound: number;
             /** @description True if there may be more. Call it again for the rest. */
             more: boolean;
         };
@@ -6389,6 +6395,10 @@ export interface operations {
     listDeadLetters: {
         parameters: {
             query?: {
+                /** @description Only those that can be replayed, or only the others. */
+                replayable?: boolean;
+                /** @description Only reasons that contain this text, in any case. */
+                reason?: string;
                 /** @description Items per page. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
@@ -6694,6 +6704,8 @@ export interface operations {
                  *     }
                  */
                 "application/json": {
+                    /** @description Only these dead letters. Not together with `limit`. */
+                    ids?: string[];
                     /** @description Maximum number of dead letters. Default: 100. */
                     limit?: number;
                 } | null;
