@@ -130,7 +130,11 @@ describe('nobody reads or changes what is out of the scope', () => {
     expect(await acceptedEntries()).toEqual(before);
 
     async function acceptedEntries() {
-      const { items } = await api.journal.listAudit({ userId: null }, { limit: 200, after: null });
+      const { items } = await api.journal.listAudit(
+        { userId: null },
+        {},
+        { limit: 200, after: null },
+      );
       return items.filter(({ target, outcome }) => target === name && outcome === 'accepted');
     }
   });
@@ -277,6 +281,22 @@ describe('the dead letters', () => {
 });
 
 describe('the audit trail', () => {
+  it('is filtered by user, target and time', async () => {
+    const user = 'filtered';
+    for (const identifier of ['filtered-a', 'filtered-b']) {
+      await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
+    }
+    const read = async (query: string) =>
+      (await api.call(user, 'GET', `/api/v1/audit?${query}`)).body;
+    const { items } = await read('user=filtered&target=filtered-a&since=2020-01-01T00:00:00Z');
+    expect(items).toMatchObject([{ target: 'filtered-a' }]);
+    expect((await read('since=2999-01-01T00:00:00Z')).items).toEqual([]);
+    expect((await read('user=other')).code).toBe('forbidden');
+    for (const since of ['yesterday', '2016-12-31T23:59:60Z']) {
+      expect((await read(`since=${since}`)).errors).toMatchObject([{ field: 'query.since' }]);
+    }
+  });
+
   it('has accepted and refused calls, with user and address', async () => {
     // Earlier tests have used up the limit per second for refusals in the audit trail.
     await sleep(1_000);

@@ -14,7 +14,7 @@ import { createRateCheck } from './rate-check.ts';
 /** Refusals that wait for PostgreSQL. */
 const queueMax = 1_000;
 /** Longest stored target. An identifier has up to 63 characters, a request ID 200. */
-const targetLengthMax = 256;
+export const targetLengthMax = 256;
 
 /**
  * Refusals to record: a known user was not allowed to do something. Left out are malformed

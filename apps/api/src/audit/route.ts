@@ -1,11 +1,27 @@
 /** GET /api/v1/audit */
+import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
+import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
-import { listQuery, readPage } from '../http/page.ts';
+import { listQuery, readPage, userFilterSchema } from '../http/page.ts';
+import { text, timestamp } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import { targetLengthMax } from './refusals.ts';
 import { presentAudit } from './schemas.ts';
 
-const querySchema = listQuery({});
+const querySchema = listQuery({
+  user: Type.Optional(
+    Type.Unsafe<string>({
+      ...userFilterSchema,
+      description:
+        'Only what this user did. Only admins, viewers and members of teams can select other users.',
+    }),
+  ),
+  target: Type.Optional(
+    text('Only entries with this target, such as the name of a deployment.', targetLengthMax, 1),
+  ),
+  since: Type.Optional(timestamp('Only entries from this time on, such as 2026-01-05T10:00:00Z.')),
+});
 
 export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAudit'>): void {
   server.route({
@@ -20,15 +36,29 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
       querystring: querySchema,
       response: {
         200: jsonResponse('A page of the audit trail.', 'AuditList'),
-        ...problemResponses('invalid-cursor', 'cursor-filter-mismatch'),
+        ...problemResponses('invalid-cursor', 'cursor-filter-mismatch', 'forbidden'),
       },
     },
     handler: (request) =>
       readPage(
         request,
         'audit',
-        (scope, _filters, page) => journal.listAudit(scope, page),
+        (scope, { since, ...filter }, page) =>
+          journal.listAudit(
+            scope,
+            since === undefined ? filter : { ...filter, since: timeOf(since) },
+            page,
+          ),
         presentAudit,
       ),
+  });
+}
+
+/** The schema also allows what JavaScript can't read, such as leap seconds. */
+function timeOf(since: string): Date {
+  const time = new Date(since);
+  if (!Number.isNaN(time.getTime())) return time;
+  throw new WindlassError('validation-failed', 'The time is not valid.', {
+    fields: [{ field: 'query.since', message: 'must be a time such as 2026-01-05T10:00:00Z' }],
   });
 }

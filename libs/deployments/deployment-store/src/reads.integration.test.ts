@@ -87,7 +87,7 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
     const ids = await store.listForReplay(scope, 100);
     return Promise.all(ids.map((id) => store.getDeadLetter(everything, id)));
   },
-  listAudit: (store, scope) => store.listAudit(scope, firstPage),
+  listAudit: (store, scope) => store.listAudit(scope, {}, firstPage),
   readActivity: async (store, scope) => {
     const unfiltered = await store.readActivity(scope, {}, '1-0', 1_000);
     const ids = await store.listRequests(everything, {}, firstPage);
@@ -201,7 +201,7 @@ describe('lists', () => {
     listDeployments: (page) => db.store.listDeployments(everything, {}, page),
     listRevisions: (page) => db.store.listRevisions(everything, 'former', page),
     listDeadLetters: (page) => db.store.listDeadLetters(everything, {}, page),
-    listAudit: (page) => db.journal.listAudit(everything, page),
+    listAudit: (page) => db.journal.listAudit(everything, {}, page),
   };
 
   it.each(Object.entries(pagesOf))('page through %s without losing a row', async (_name, list) => {
@@ -247,7 +247,7 @@ describe('the audit trail', () => {
       remoteAddress: '10.0.0.1',
     } as const;
     await db.journal.audit(entry);
-    expect((await db.journal.listAudit({ userId: 'carol' }, firstPage)).items).toEqual([
+    expect((await db.journal.listAudit({ userId: 'carol' }, {}, firstPage)).items).toEqual([
       { ...entry, id: expect.any(String), at: expect.any(Date) },
     ]);
   });

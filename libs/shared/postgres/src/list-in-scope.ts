@@ -37,6 +37,9 @@ export type ScopedPage = {
   readonly anyOf?: Compared<readonly string[]>;
   /** A part of the text, in any case. No character has a special meaning. */
   readonly contains?: Compared<string>;
+  readonly atLeast?: Compared<unknown>;
+  /** Only rows with this value. They are read from the index on (column, key), whatever the scope. */
+  readonly indexed?: { readonly column: string; readonly value: string } | undefined;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   /** The last key of the previous page. */
@@ -65,7 +68,7 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   // long as reading the page.
   const hidden = (value: unknown, type: string) => `(SELECT ${parameter(value)}::${type})`;
   const limit = hidden(page.limit, 'integer');
-  const { namespaces, after } = page;
+  const { indexed, namespaces, after } = page;
   const compare = (compared: Compared<unknown>, sql: (left: string, right: string) => string) =>
     Object.entries(compared)
       .filter(([, value]) => value !== undefined)
@@ -78,6 +81,7 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
     ...compare(page.equal ?? {}, (left, right) => `${left} = ${right}`),
     ...compare(page.anyOf ?? {}, (left, right) => `${left} = ANY(${right})`),
     ...compare(page.contains ?? {}, (left, right) => `strpos(lower(${left}), lower(${right})) > 0`),
+    ...compare(page.atLeast ?? {}, (left, right) => `${left} >= ${right}`),
     ...(namespaces === undefined ? [] : [`${alias}.namespace = ANY(${parameter(namespaces)})`]),
     ...(after === null ? [] : [`${key} ${order === 'ASC' ? '>' : '<'} ${parameter(after)}`]),
   ];
@@ -91,13 +95,15 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const inNamespaces = (names: string) => `
     SELECT found.* FROM unnest(${names}) AS place,
            LATERAL ${keysWith('namespace', 'place')} found`;
-  const parts =
+  const scopeParts = () =>
     places === null || (list.lacksNamespaceIndex && places.namespaces.length > 0)
       ? [`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`]
       : [
           ...(places.ownRows ? [keysWith('user_id', '$1')] : []),
           inNamespaces(hidden(places.namespaces, 'text[]')),
         ];
+  const parts =
+    indexed === undefined ? scopeParts() : [keysWith(indexed.column, parameter(indexed.value))];
   const text = `
 ${list.select}
  WHERE ${key} = ANY(ARRAY(

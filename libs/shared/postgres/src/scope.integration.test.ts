@@ -1,6 +1,7 @@
 /** The scope in SQL and its lists, on the audit trail. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PageInput, Scope } from './contract.ts';
+import type { AuditFilter } from './journal/contract.ts';
 import { createJournal } from './journal/journal.ts';
 import { isInScope } from './scope.ts';
 import { connectForTest, openTestDatabase, type TestDatabase } from './testing/test-database.ts';
@@ -32,13 +33,13 @@ describe('a scope', () => {
     ['of a member of two teams', memberOf('shop', 'blog'), [...outsideTeams, ...inShop, ...inBlog]],
     ['of somebody who left', memberOf(), outsideTeams],
   ])('%s has the same rows in SQL and in TypeScript, on any page', async (_who, scope, targets) => {
-    const all = await db.journal.listAudit({ userId: null }, { limit: 100, after: null });
+    const all = await db.journal.listAudit({ userId: null }, {}, { limit: 100, after: null });
     const expected = all.items.filter((row) => isInScope(scope, row));
     expect(expected.map(({ target }) => target).sort()).toEqual(targets.toSorted());
     const listed: unknown[] = [];
     let after: PageInput['after'] = null;
     do {
-      const page = await db.journal.listAudit(scope, { limit: 2, after });
+      const page = await db.journal.listAudit(scope, {}, { limit: 2, after });
       listed.push(...page.items);
       after = page.next;
     } while (after !== null);
@@ -47,11 +48,36 @@ describe('a scope', () => {
 });
 
 describe('a list', () => {
+  it('is filtered within the scope', async () => {
+    // IDs and times in different orders.
+    await db.rows(`
+      INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, at)
+      SELECT 'carol', 'user', 'test', 'at ' || second, 'shop', '', '2100-01-01Z'::timestamptz + second * interval '1 s'
+        FROM unnest(ARRAY[3, 1, 2]) second`);
+    const targetsOf = async (filter: AuditFilter) => {
+      const page = await db.journal.listAudit(memberOf('shop'), filter, { limit: 10, after: null });
+      return page.items.map(({ target }) => target);
+    };
+    expect(await targetsOf({ user: 'bob' })).toEqual(['bob in shop']);
+    expect(await targetsOf({ target: 'bob in shop' })).toEqual(['bob in shop']);
+    expect(await targetsOf({ target: 'bob in shop', user: 'alice' })).toEqual([]);
+    expect(await targetsOf({ target: 'bob in blog' })).toEqual([]);
+    expect(await targetsOf({ since: new Date('2100-01-01T00:00:02Z') })).toEqual(['at 2', 'at 3']);
+    expect(await targetsOf({ since: new Date('2100-01-01T00:00:04Z') })).toEqual([]);
+  });
+
   it('reads few rows, even if nearly all are in other namespaces', async () => {
     await db.rows(`
       INSERT INTO audit_log (user_id, role, action, target, namespace, outcome)
       SELECT 'pipeline', 'user', 'test', repeat('x', 250), (ARRAY['busy', 'b', 'c'])[n % 3 + 1], ''
         FROM generate_series(1, 10000) n`);
+    const since = new Date('2200-01-01T00:00:00Z');
+    await db.rows(
+      `INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, at)
+       VALUES ('pipeline', 'user', 'test', 'newest', 'busy', '', $1)`,
+      [since],
+    );
+    const filters = [{ user: 'bob' }, { target: 'newest', user: 'pipeline' }, { since }];
     await db.rows('ANALYZE audit_log');
     const single = await connectForTest(db.url, 1);
     try {
@@ -62,8 +88,11 @@ describe('a list', () => {
       for (const mode of ['force_custom_plan', 'force_generic_plan']) {
         await single.pool.query(`SET plan_cache_mode = ${mode}`);
         for (const scope of [memberOf('shop', 'blog'), pipeline, { userId: null }]) {
-          await journal.listAudit(scope, { limit: 10, after: null });
-          await journal.listAudit(scope, { limit: 10, after: { after: '99', id: '99' } });
+          await journal.listAudit(scope, {}, { limit: 10, after: null });
+          await journal.listAudit(scope, {}, { limit: 10, after: { after: '99', id: '99' } });
+          for (const filter of filters) {
+            await journal.listAudit(scope, filter, { limit: 10, after: null });
+          }
         }
       }
       const { rows } = await single.pool.query<{ readonly read: number }>(`

@@ -67,7 +67,7 @@ describe('dead letters', () => {
     expect(await db.store.getDeadLetter(mine, letter.id)).toMatchObject({ replayedRevision: 2 });
     await expect(letterOf('replay')).rejects.toThrow('no letter');
     expect(await db.rows(`SELECT 1 FROM outbox WHERE identifier = 'replay'`)).toHaveLength(2);
-    const { items } = await db.journal.listAudit(mine, firstPage);
+    const { items } = await db.journal.listAudit(mine, {}, firstPage);
     expect(items[0]).toMatchObject({ action: 'dead-letter.replay', target: 'replay', revision: 2 });
     await finish(db.store, 'replay');
   });
@@ -120,7 +120,7 @@ describe('dead letters', () => {
     expect(await db.store.replayDeadLetter(mine, letter.id, alice)).toEqual({
       kind: 'already-ended',
     });
-    const { items } = await db.journal.listAudit(mine, firstPage);
+    const { items } = await db.journal.listAudit(mine, {}, firstPage);
     expect(items[0]).toMatchObject({ action: 'dead-letter.drop', target: 'dropped', revision: 1 });
   });
 
@@ -137,7 +137,9 @@ describe('dead letters', () => {
       kind: 'not-replayable',
     });
     expect(await db.store.dropDeadLetter(everything, id, admin)).toBe(true);
-    expect((await db.journal.listAudit({ userId: 'root' }, firstPage)).items[0]?.target).toBe(id);
+    expect((await db.journal.listAudit({ userId: 'root' }, {}, firstPage)).items[0]?.target).toBe(
+      id,
+    );
   });
 
   it('of the same message are stored once, and get their owner later', async () => {

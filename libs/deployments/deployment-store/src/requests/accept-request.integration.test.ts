@@ -59,7 +59,7 @@ describe('acceptRequest', () => {
     ).toEqual([
       { identifier: 'all', revision: '1', traceparent: input.traceparent, sent_at: null },
     ]);
-    const { items } = await db.journal.listAudit({ userId: 'alice' }, firstPage);
+    const { items } = await db.journal.listAudit({ userId: 'alice' }, {}, firstPage);
     expect(items).toMatchObject([
       {
         userId: 'alice',

@@ -184,7 +184,7 @@ describe('changeRequest', () => {
     const asAdmin = scaling('hidden', 2, { scope: { userId: null }, actor: admin });
     const changed = await change(db.store, asAdmin);
     expect(changed.userId).toBe('alice');
-    const { items } = await db.journal.listAudit({ userId: 'root' }, firstPage);
+    const { items } = await db.journal.listAudit({ userId: 'root' }, {}, firstPage);
     expect(items).toMatchObject([{ role: 'admin', action: 'request.scale', target: 'hidden' }]);
   });
 

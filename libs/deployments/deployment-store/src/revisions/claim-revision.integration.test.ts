@@ -401,7 +401,7 @@ describe('reopenRevision', () => {
       revision: 3,
       spec: { replicas: 3 },
     });
-    const { items } = await db.journal.listAudit({ userId: 'windlass' }, firstPage);
+    const { items } = await db.journal.listAudit({ userId: 'windlass' }, {}, firstPage);
     expect(items.filter(({ target }) => target === 'reopen')).toMatchObject([
       { action: 'request.reopen', revision: 3 },
     ]);

@@ -6771,6 +6771,12 @@ export interface operations {
     listAudit: {
         parameters: {
             query?: {
+                /** @description Only what this user did. Only admins, viewers and members of teams can select other users. */
+                user?: string;
+                /** @description Only entries with this target, such as the name of a deployment. */
+                target?: string;
+                /** @description Only entries from this time on, such as 2026-01-05T10:00:00Z. */
+                since?: string;
                 /** @description Items per page. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
@@ -6802,6 +6808,15 @@ export interface operations {
             };
             /** @description unauthenticated: No valid user. */
             401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -75,8 +75,19 @@ export type OutboxRow = {
   readonly createdAt: Date;
 };
 
+export type AuditFilter = {
+  readonly user?: string;
+  readonly target?: string;
+  /** Inclusive. */
+  readonly since?: Date;
+};
+
 export type Journal = {
-  readonly listAudit: (scope: Scope, page: PageInput) => Promise<Page<AuditRecord>>;
+  readonly listAudit: (
+    scope: Scope,
+    filter: AuditFilter,
+    page: PageInput,
+  ) => Promise<Page<AuditRecord>>;
   /** Adds actions that changed no row here, such as refusals and reads of logs. */
   readonly audit: (entry: Omit<AuditRecord, 'id' | 'at'>) => Promise<void>;
   /** The feed after an ID, oldest first. Null = from now on: this only returns the newest ID. */

@@ -5,17 +5,28 @@ import type { Postgres } from '../connect.ts';
 import type { Page, PageInput, Role, Scope } from '../contract.ts';
 import { listInScope, type ScopedList } from '../list-in-scope.ts';
 import { afterNumber, pageOf } from '../pages.ts';
-import type { AuditRecord } from './contract.ts';
+import { queryOne, type Statement } from '../query.ts';
+import type { AuditFilter, AuditRecord } from './contract.ts';
 
 const roles = { user: 'user', admin: 'admin' } as const satisfies Record<Role, Role>;
 
 export async function listAudit(
   { pool }: Postgres,
   scope: Scope,
+  filter: AuditFilter,
   page: PageInput,
 ): Promise<Page<AuditRecord>> {
+  const { user, since } = filter;
+  const after = afterNumber(page);
+  const first =
+    since && (await queryOne<{ readonly id: string | null }>(pool, firstIdStatement, [since]));
+  if (first?.id === null) return { items: [], next: null };
   const rows = await listInScope<AuditRow>(pool, auditList, scope, {
-    after: afterNumber(page),
+    // Hidden from the planner by coalesce: other indexes would have to read and sort all matches.
+    equal: { 'coalesce(a.user_id)': user },
+    atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
+    indexed: indexFor(filter),
+    after,
     limit: page.limit + 1,
   });
   return pageOf(
@@ -29,6 +40,26 @@ export async function listAudit(
     ({ id }) => id,
   );
 }
+
+/** A target usually has fewer entries than a user. */
+function indexFor({ user, target }: AuditFilter) {
+  if (target !== undefined) return { column: 'target', value: target };
+  return user === undefined ? undefined : { column: 'user_id', value: user };
+}
+
+/** Far more entries than are ever written at the same moment. */
+const unorderedEntriesMax = 10_000;
+
+/**
+ * The lowest ID since a time. Without this bound, the last page would read all older entries. `at`
+ * is the start of a transaction, so concurrent entries can have their IDs in another order.
+ */
+const firstIdStatement: Statement = {
+  name: 'first_audit_id',
+  text: `
+SELECT min(id) AS id
+  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT ${unorderedEntriesMax}) earliest`,
+};
 
 type AuditRow = Omit<AuditRecord, 'role' | 'revision'> & {
   readonly role: string;
