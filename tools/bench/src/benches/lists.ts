@@ -21,7 +21,23 @@ const lists = {
   requests: '/api/v1/deployments/requests',
   audit: '/api/v1/audit',
 } as const;
-const parts = ['deployments', 'requests', 'audit'] as const;
+const parts = ['deployments', 'requests', 'audit', 'filters'] as const;
+
+/** The worst case: few rows match, or none, so the page is never full. */
+const filters = [
+  'deployments?search=app-9999',
+  'deployments?health=Degraded&health=Missing',
+  'deployments?health=Degraded&health=Healthy&search=app-9999',
+  'deployments?namespace=team-0&search=app-9999',
+  'deployments?user=nobody',
+  'databases?search=db-9999',
+  'databases?health=degraded&health=unknown',
+  'audit?user=nobody',
+  'audit?target=app-0',
+  'audit?since=2000-01-01T00:00:00Z',
+];
+/** Filters get fewer calls, because there are many of them. */
+const callsPerFilterCall = 10;
 const options = {
   calls: { default: '2000', min: 1, max: 1_000_000 },
   clients: { default: '4', min: 1, max: 256 },
@@ -46,20 +62,22 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
     await fill(api.url, database);
     const measure = async (list: string, caller: string, url: string, callOf: CallOf) => {
       await checkPage(url, callOf(0));
-      // The warm-up.
-      await httpLoad(url, Math.ceil(calls / 2), clients, callOf);
-      return { list, caller, ...figuresOf(await httpLoad(url, calls, clients, callOf), 200) };
+      return { list, caller, ...(await warmFigures(url, calls, clients, callOf)) };
     };
     const peer = await measure('deployments', 'peer', bare.url, (index) =>
       get('admin', `/list?namespace=${teamOf(index)}`),
     );
     const rows = [];
-    for (const list of read.value.parts) {
+    for (const list of read.value.parts.filter((part) => part !== 'filters')) {
       for (const [caller, callOf] of Object.entries(callersOf(list))) {
         rows.push(await measure(list, caller, api.url, callOf));
       }
     }
     printTable(`Pages of 50 with ${clients} in flight, ${calls} calls each`, [peer, ...rows]);
+    if (read.value.parts.includes('filters')) {
+      await measureFilters(api.url, Math.ceil(calls / callsPerFilterCall), clients);
+    }
+    if (rows.length === 0) return;
     const slowestMs = Math.max(...rows.map(({ p99Ms }) => p99Ms));
     printResult({ name: 'lists.p99Ms', ours: slowestMs, peer: peer.p99Ms });
   } finally {
@@ -70,6 +88,22 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
 }
 
 type CallOf = (index: number) => HttpCall;
+
+async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
+  const rows = [];
+  for (const filter of filters) {
+    for (const [caller, userOf] of Object.entries({ member: developerOf, admin: () => 'admin' })) {
+      const callOf: CallOf = (index) => get(userOf(index), `/api/v1/${filter}`);
+      rows.push({ filter, caller, ...(await warmFigures(url, calls, clients, callOf)) });
+    }
+  }
+  printTable(`Filters with ${clients} in flight, ${calls} calls each`, rows);
+}
+
+async function warmFigures(url: string, calls: number, clients: number, callOf: CallOf) {
+  await httpLoad(url, Math.ceil(calls / 2), clients, callOf);
+  return figuresOf(await httpLoad(url, calls, clients, callOf), 200);
+}
 
 const teamOf = (index: number) => `team-${index % teams}`;
 const developerOf = (index: number) => `developer-${index % teams}`;
@@ -112,6 +146,17 @@ SELECT identifier, namespace, user_id, request_id, request_id, 1, 1, 1, 1, 'ngin
        '{"app.kubernetes.io/managed-by": "windlass"}', now(), 1, false
   FROM identifiers`;
 
+const databaseRows = `
+WITH reading AS (
+  INSERT INTO cluster_readings VALUES ('postgres', 'kubedb', now(), 86400000)
+)
+INSERT INTO databases
+       (id, name, namespace, resource_name, user_id, engine, operator, spec, status, storage_bytes,
+        health, resource_version)
+SELECT request_id, replace(identifier, 'app', 'db'), namespace, identifier, user_id, 'postgres',
+       'kubedb', '{}', 'present', 0, 'healthy', 1
+  FROM identifiers`;
+
 async function fill(url: string, database: Pool): Promise<void> {
   const outcome = await httpLoad(url, deployments, 64, (index) => {
     const call = createCall(`app-${index}`);
@@ -123,6 +168,7 @@ async function fill(url: string, database: Pool): Promise<void> {
   });
   figuresOf(outcome, 202);
   await database.query(deploymentRows);
+  await database.query(databaseRows);
   await database.query(`UPDATE revisions SET status = 'SUCCESS', ended_at = now()`);
   // The relay of the outbox, and then autovacuum, would run during the first measurement.
   await eventually(
