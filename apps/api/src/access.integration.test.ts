@@ -142,17 +142,19 @@ describe('nobody reads or changes what is out of the scope', () => {
   it('a viewer reads all but credentials, and changes no more than a stranger', async () => {
     const resources = await createdEarlier('owner', 'shop', 'viewed');
     expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
-    for (const route of routes.filter((each) => each.includes('{id}'))) {
-      const [id = ''] = resources.names[kindOf(route)];
-      if (mayCreate(route)) await expectTaken('viewer', route, resources);
-      else if (!route.startsWith('GET ') || route.endsWith('/credentials')) {
-        await expectMissing('viewer', route, resources);
-        const { text } = await answerFor('viewer', route, resources, id);
-        expect(text).toContain('viewers only see what they or their teams own');
-      } else {
-        const { status } = await answerFor('root', route, resources, id);
-        expect(await answerFor('viewer', route, resources, id)).toMatchObject({ route, status });
-      }
+    const withId = routes.filter((each) => each.includes('{id}'));
+    const ask = (user: string, route: string) =>
+      answerFor(user, route, resources, resources.names[kindOf(route)][0] ?? '');
+    const isRead = (route: string) => route.startsWith('GET ') && !route.endsWith('/credentials');
+    for (const route of withId.filter(isRead)) {
+      const { status } = await ask('root', route);
+      expect(await ask('viewer', route)).toMatchObject({ route, status });
+    }
+    for (const route of withId.filter(mayCreate)) await expectTaken('viewer', route, resources);
+    for (const route of withId.filter((each) => !isRead(each) && !mayCreate(each))) {
+      await expectMissing('viewer', route, resources);
+      const { text } = await ask('viewer', route);
+      expect(text).toContain('viewers only see what they or their teams own');
     }
   });
 
