@@ -69,7 +69,9 @@ describe('GET /deployments', () => {
     const tag = first.headers.get('etag') ?? '';
     const headers = { 'if-none-match': tag };
     expect((await api.call('alice', 'GET', path, { headers })).status).toBe(304);
-    await showDeployment(api, request, { readyReplicas: 0, health: 'Progressing' });
+    // Only its pods have changed.
+    const { resourceVersion } = first.body;
+    await showDeployment(api, request, { resourceVersion, health: 'Degraded' });
     const moved = await api.call('alice', 'GET', path, { headers });
     expect(moved.status).toBe(200);
     await api.call('alice', 'POST', `${path}/pause`);

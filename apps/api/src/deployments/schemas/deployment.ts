@@ -117,12 +117,13 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
   };
 }
 
-/** The ETag also changes when the health becomes unknown. */
+/** The ETag also changes when only the pods change the health, and when it becomes unknown. */
 export function deploymentTag(
   requestVersion: number,
-  { resourceVersion, unreadSince }: DeploymentRecord,
+  { resourceVersion, healthVersion, unreadSince }: DeploymentRecord,
 ): string {
-  return entityTag(requestVersion, unreadSince?.getTime() ?? resourceVersion);
+  const newest = BigInt(healthVersion) > BigInt(resourceVersion) ? healthVersion : resourceVersion;
+  return entityTag(requestVersion, unreadSince?.getTime() ?? newest);
 }
 
 function presentHealth({
