@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 
 it('the lag of a shard grows while nothing is stored, and disappears with its lease', async () => {
   const { meters, seconds } = metersAndReading();
-  meters.observe({ kind: 'lease-taken', shardId, reason: 'unowned' });
+  meters.observe({ kind: 'lease-taken', shardId, from: null, reason: 'unowned' });
   expect(await seconds('stream_lag_seconds')).toBeNull();
   const read = { records: 1, bytes: 1, behindMs: 2_000 };
   meters.observe({ kind: 'processed', shardId, ...read });

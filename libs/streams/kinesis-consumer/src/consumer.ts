@@ -18,7 +18,7 @@ import { KclDuties } from './kcl/duties.ts';
 import { KclPresence } from './kcl/presence.ts';
 import { leave } from './leave.ts';
 import type { ConsumerPorts } from './ports/index.ts';
-import { Rebalancer } from './rebalance.ts';
+import { type LeaseSurvey, Rebalancer } from './rebalance.ts';
 import { type ConsumerSettings, shutdownStepMsOf } from './settings.ts';
 
 /** How often to check for leases that are due for renewal, or have expired. */
@@ -86,6 +86,11 @@ export class StreamConsumer {
   /** What this worker reads now. */
   get holdings(): readonly Holding[] {
     return this.#parts.heldLeases.all();
+  }
+
+  /** Who reads which shard, as this worker last saw it. null before its first scan. */
+  get survey(): LeaseSurvey | null {
+    return this.#parts.rebalancer.survey;
   }
 
   /** The maximum that the workers have agreed on. null before the first time. */

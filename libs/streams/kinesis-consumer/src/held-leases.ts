@@ -158,7 +158,8 @@ export class HeldLeases {
       initialPosition: settings.initialPosition,
       beganMs: this.#parts.coordinator.createdMs,
     });
-    ports.observe({ kind: 'lease-taken', shardId: lease.leaseKey, reason });
+    const from = currentOwner(lease);
+    ports.observe({ kind: 'lease-taken', shardId: lease.leaseKey, from, reason });
     this.#startWork(held, work, sentMs);
     return true;
   }

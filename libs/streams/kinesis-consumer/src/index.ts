@@ -25,6 +25,7 @@ export type {
   ShardContext,
   ShardProcessor,
 } from './ports/index.ts';
+export type { LeaseSurvey } from './rebalance.ts';
 export { type ConsumerSettings, defaultSettings } from './settings.ts';
 export {
   type FencedLog,

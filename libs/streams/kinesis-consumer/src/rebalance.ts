@@ -38,6 +38,14 @@ const pauseMsMin = 100;
 /** So that a dead worker is noticed soon after the failover time. */
 const roundsPerFailoverMin = 4;
 
+/** Who reads which shard, according to the last scan of the lease table. */
+export type LeaseSurvey = {
+  /** When the scan was sent: monotonic milliseconds. */
+  readonly readMs: number;
+  /** The shards that can be read now. `owner` is null if there is none, or its lease has expired. */
+  readonly shards: readonly { readonly shardId: string; readonly owner: string | null }[];
+};
+
 type RebalancerParts = {
   readonly ports: ConsumerPorts;
   readonly settings: ConsumerSettings;
@@ -62,6 +70,7 @@ export class Rebalancer {
   readonly #listWake: Wake;
   /** When the last successful read of both tables was sent. */
   #readMs = 0;
+  #hasRead = false;
   /** Failed reads in a row. */
   #failures = 0;
   /** `shardSync.listCount` when the leases were last created and deleted. */
@@ -72,6 +81,18 @@ export class Rebalancer {
   constructor(parts: RebalancerParts) {
     this.#parts = parts;
     this.#listWake = new Wake(parts.ports.time);
+  }
+
+  /** null before the first scan. */
+  get survey(): LeaseSurvey | null {
+    if (!this.#hasRead) return null;
+    const { view } = this.#parts;
+    const readMs = this.#readMs;
+    const shards = view.readable.map((lease) => ({
+      shardId: lease.leaseKey,
+      owner: view.isExpired(lease, readMs) ? null : currentOwner(lease),
+    }));
+    return { readMs, shards };
   }
 
   /** @throws if a table was deleted, or another process has this worker's name */
@@ -169,6 +190,7 @@ export class Rebalancer {
     if (!fleet.ok) return this.#readFailed(fleet.error);
     this.#failures = 0;
     this.#readMs = sentMs;
+    this.#hasRead = true;
     const nowMs = ports.time.monotonicMs();
     const { kcl, leases } = table.value;
     view.sawLeases(leases, nowMs);

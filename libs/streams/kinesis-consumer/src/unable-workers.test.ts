@@ -35,6 +35,21 @@ describe.each(['stream', 'output'] as const)('a worker that cannot reach the %s'
   });
 });
 
+it('a worker that cannot reach the tables keeps its last survey, and others take from it', async () => {
+  const { fleet, workers } = await balanced('lease');
+  const [cut] = workers;
+  const ownersFor = ({ consumer }: FleetWorker) =>
+    new Set(consumer.survey?.shards.map(({ owner }) => owner));
+  await fleet.time.pass(failoverMs);
+  cut.links.tables.trouble.isCut = true;
+  await fleet.time.pass(3 * failoverMs);
+  expect(workers.map((worker) => ownersFor(worker).has(cut.name))).toEqual([true, false, false]);
+  expect(ownersFor(cut)).not.toContain(null);
+  expect(workers.flatMap(({ events }) => events)).toContainEqual(
+    expect.objectContaining({ kind: 'lease-taken', from: cut.name, reason: 'expired' }),
+  );
+});
+
 function movesOf(workers: readonly FleetWorker[]): readonly unknown[] {
   const events = workers.flatMap((worker) => worker.events);
   return events.filter(({ kind }) => kind === 'lease-handed-over' || kind === 'lease-lost');

@@ -2,7 +2,13 @@
 import type { Checkpoint, Coordination } from '@windlass/stream-model';
 
 export type ConsumerEvent =
-  | { readonly kind: 'lease-taken'; readonly shardId: string; readonly reason: string }
+  | {
+      readonly kind: 'lease-taken';
+      readonly shardId: string;
+      /** Its owner in the table before; null: none. After a handover, that is this worker. */
+      readonly from: string | null;
+      readonly reason: string;
+    }
   | {
       readonly kind: 'lease-handed-over';
       readonly shardId: string;
