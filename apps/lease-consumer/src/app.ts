@@ -8,6 +8,7 @@ import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { streamNameOf } from '@windlass/kinesis';
 import {
+  type ConsumerSettings,
   fencedProcessor,
   fixedReplicas,
   openKinesisConsumer,
@@ -28,6 +29,8 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { drainMsOf, handoverMsOf, type LeaseConsumerSettings } from './config.ts';
 import { natsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
+import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
+import type { StatusTracker } from './fleet/status-tracker.ts';
 import { createMeters } from './meters.ts';
 import { ensureStream } from './new-stream.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
@@ -48,14 +51,92 @@ export type LeaseConsumerDeps = {
 
 /** Resolves when the worker has saved its row, and consumes records. */
 export async function startLeaseConsumer(deps: LeaseConsumerDeps): Promise<StreamConsumer> {
+  const worker = deps.settings.workerId ?? hostname();
+  const status = publishStatus(deps, worker);
+  // The last status says why the process ends.
+  const fail = (error: unknown) => {
+    status.tracker.failed(error);
+    deps.scope.fail(error);
+  };
+  try {
+    return await startWorker({ ...deps, scope: { ...deps.scope, fail } }, worker, status);
+  } catch (error) {
+    status.tracker.failed(error);
+    throw error;
+  }
+}
+
+async function startWorker(
+  deps: LeaseConsumerDeps,
+  worker: string,
+  status: StatusPublisher,
+): Promise<StreamConsumer> {
   const { bus, health, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
-  const streamName = streamNameOf(settings.streamName);
-  const worker = settings.workerId ?? hostname();
   const meters = createMeters(metrics, log);
   const replicas = await replicasOf(deps);
   const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   scope.onStop('hints', hints.stop);
+  const output = startOutput(deps, status.tracker);
+  const aws = {
+    ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
+    ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
+  };
+  await ensureStream(settings, aws, scope.signal);
+  const watch = watchAws(health, systemClock, settings);
+  const opened = await openKinesisConsumer({
+    application: applicationName,
+    streamName: settings.streamName,
+    worker,
+    aws,
+    retrieval: retrievalOf(settings),
+    settings: consumerSettingsOf(settings),
+    version: metrics.build.version,
+    processorOf: (shardId) =>
+      fencedProcessor(jetstreamLog(output, shardId), systemClock, meters.output),
+    reachesOutput: () => answers(bus.ping),
+    replicas,
+    hints,
+    observe: (event) => {
+      watch.observe(event);
+      meters.observe(event);
+      status.tracker.observe(event, systemClock.monotonicMs());
+    },
+    onDynamodbCall: (report) => {
+      watch.dynamodb(report);
+      meters.dynamodb(report);
+    },
+    onRetention: (retentionMs) => {
+      meters.retention(retentionMs);
+      status.tracker.retentionMs = retentionMs;
+    },
+    failed: scope.fail,
+    signal: scope.signal,
+  });
+  if (!opened.ok) {
+    const { state, tableName } = opened.error;
+    throw new WindlassError('unavailable', `${tableName}: ${state}`);
+  }
+  const { close, consumer } = opened.value;
+  scope.onStop('aws', close);
+  meters.follow(consumer);
+  status.follow(consumer);
+  health.readiness('leases', () => {
+    if (scope.signal.aborted) throw new Error('the worker is stopping');
+    if (!consumer.isReady) throw new Error('the worker has no row in the metadata table yet');
+  });
+  scope.onStop('consumer', () => consumer.stop());
+  // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
+  // A shutdown ends the wait.
+  await Promise.race([consumer.start(), aborted(scope.signal)]);
+  return consumer;
+}
+
+/** Keeps room in the JetStream stream, and returns where the records go. */
+function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
+  const { bus, log, metrics, scope, settings } = deps;
+  const { applicationName, natsSubjectPrefix } = settings;
+  const streamName = streamNameOf(settings.streamName);
   const output = {
     bus,
     clock: systemClock,
@@ -71,67 +152,11 @@ export async function startLeaseConsumer(deps: LeaseConsumerDeps): Promise<Strea
   };
   tellLargeRecords(bus, output.largeRecords.bucket, log);
   const space = { bus, stream: output.stream, maxAgeMs: settings.outputMaxAgeMs, log, metrics };
-  keepOutputSpace({ ...space, signal: scope.signal }).catch(scope.fail);
-  const aws = {
-    ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
-    ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
+  const onUsed = (ratio: number) => {
+    tracker.outputRatio = ratio;
   };
-  await ensureStream(settings, aws, scope.signal);
-  const watch = watchAws(health, systemClock, settings);
-  const opened = await openKinesisConsumer({
-    application: applicationName,
-    streamName: settings.streamName,
-    worker,
-    aws,
-    retrieval: retrievalOf(settings),
-    settings: {
-      initialPosition: initialPositionOf(settings),
-      failoverMs: settings.failoverMs,
-      surveyMs: settings.surveyMs,
-      shardSyncMs: settings.shardSyncMs,
-      handoverMs: handoverMsOf(settings),
-      drainMs: drainMsOf(settings),
-      renewal: settings.leaseRenewal,
-      checkpointMs: settings.checkpointMs,
-      policy: settings.leasePolicy,
-      swapHotShards: settings.swapHotShards,
-      maxLeases: settings.enableDynamicMaxLeases ? 'dynamic' : settings.maxLeasesPerWorker,
-      bufferBytesMax: settings.bufferBytesMax,
-    },
-    version: metrics.build.version,
-    processorOf: (shardId) =>
-      fencedProcessor(jetstreamLog(output, shardId), systemClock, meters.output),
-    reachesOutput: () => answers(bus.ping),
-    replicas,
-    hints,
-    observe: (event) => {
-      watch.observe(event);
-      meters.observe(event);
-    },
-    onDynamodbCall: (report) => {
-      watch.dynamodb(report);
-      meters.dynamodb(report);
-    },
-    onRetention: meters.retention,
-    failed: scope.fail,
-    signal: scope.signal,
-  });
-  if (!opened.ok) {
-    const { state, tableName } = opened.error;
-    throw new WindlassError('unavailable', `${tableName}: ${state}`);
-  }
-  const { close, consumer } = opened.value;
-  scope.onStop('aws', close);
-  meters.follow(consumer);
-  health.readiness('leases', () => {
-    if (scope.signal.aborted) throw new Error('the worker is stopping');
-    if (!consumer.isReady) throw new Error('the worker has no row in the metadata table yet');
-  });
-  scope.onStop('consumer', () => consumer.stop());
-  // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
-  // A shutdown ends the wait.
-  await Promise.race([consumer.start(), aborted(scope.signal)]);
-  return consumer;
+  keepOutputSpace({ ...space, onUsed, signal: scope.signal }).catch(scope.fail);
+  return output;
 }
 
 /** Warns at startup, before the first large record arrives. */
@@ -175,6 +200,23 @@ async function replicasOf(deps: LeaseConsumerDeps): Promise<Replicas> {
   replicas.stopped.catch(scope.fail);
   scope.onStop('replicas', () => replicas.stopped);
   return replicas;
+}
+
+function consumerSettingsOf(settings: LeaseConsumerSettings): Partial<ConsumerSettings> {
+  return {
+    initialPosition: initialPositionOf(settings),
+    failoverMs: settings.failoverMs,
+    surveyMs: settings.surveyMs,
+    shardSyncMs: settings.shardSyncMs,
+    handoverMs: handoverMsOf(settings),
+    drainMs: drainMsOf(settings),
+    renewal: settings.leaseRenewal,
+    checkpointMs: settings.checkpointMs,
+    policy: settings.leasePolicy,
+    swapHotShards: settings.swapHotShards,
+    maxLeases: settings.enableDynamicMaxLeases ? 'dynamic' : settings.maxLeasesPerWorker,
+    bufferBytesMax: settings.bufferBytesMax,
+  };
 }
 
 function initialPositionOf(settings: LeaseConsumerSettings): InitialPosition {

@@ -27,6 +27,8 @@ export type OutputSpaceParts = {
   readonly maxAgeMs: number;
   readonly log: Log;
   readonly metrics: Metrics;
+  /** Called after each look, with a number from 0 to 1. */
+  readonly onUsed: (ratio: number) => void;
   readonly signal: AbortSignal;
 };
 
@@ -47,6 +49,7 @@ export async function keepOutputSpace(parts: OutputSpaceParts): Promise<void> {
       bytesMax.set(space.bytesMax ?? 0);
       foretell(space);
       const usedRatio = usedRatioOf(space);
+      parts.onUsed(usedRatio);
       const used = { stream, used_percent: Math.round(100 * usedRatio) };
       if (!isFilling && usedRatio >= alarmRatio) {
         log.error('output_filling', { ...used, hint: hintOf(space) });

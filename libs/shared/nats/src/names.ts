@@ -78,17 +78,21 @@ export const subjects = {
   /** Wakes the lease consumers of an application. Core NATS, not stored. */
   leases: (prefix: string, application: string) =>
     `${checkedPrefix(prefix)}.streams.leases.${awsToken(application)}`,
+  /** Tells the API how a lease consumer of an application is doing. Core NATS, not stored. */
+  workerStatus: (prefix: string, application: string) =>
+    `${checkedPrefix(prefix)}.streams.status.${awsToken(application)}`,
   /** Wakes the readers of the activity feed. Core NATS, not stored. */
   activity: (prefix: string) => `${checkedPrefix(prefix)}.activity`,
 } as const;
 
-/** Subject patterns that the streams capture. */
+/** Subject patterns that the streams capture, or that are subscribed to. */
 export const patterns = {
   revisions: (prefix: string) => `${checkedPrefix(prefix)}.deployments.revisions.*`,
   sync: (prefix: string) => `${checkedPrefix(prefix)}.deployments.sync.*.*`,
   databases: (prefix: string) => `${checkedPrefix(prefix)}.databases.wake.*`,
   records: (prefix: string, application: string, kinesisStream: string) =>
     `${recordsOf(prefix, application, kinesisStream)}.*`,
+  workerStatuses: (prefix: string) => `${checkedPrefix(prefix)}.streams.status.*`,
   deadLetters: (prefix: string) => `${checkedPrefix(prefix)}.deadletters.>`,
   /** The server's advisories about messages that reached their maximum number of deliveries. */
   maxDeliveries: (stream: string) => `$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.${stream}.>`,

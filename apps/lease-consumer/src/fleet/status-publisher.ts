@@ -1,0 +1,55 @@
+/** Tells the API how this worker is doing, over core NATS. Reading never depends on it. */
+import { newUuid, systemClock } from '@windlass/base';
+import { streamNameOf } from '@windlass/kinesis';
+import type { StreamConsumer } from '@windlass/kinesis-consumer';
+import type { Scope } from '@windlass/lifecycle';
+import { type Bus, encodeMessage, publishCore, subjects } from '@windlass/nats';
+import { WorkerPhase, WorkerStatusSchema } from '@windlass/proto/stream/v1/status';
+import type { LeaseConsumerSettings } from '../config.ts';
+import { StatusTracker } from './status-tracker.ts';
+
+/** The API calls a worker silent after it has missed two messages. */
+const statusMs = 5_000;
+/** All changes within this time cause only one message. */
+const checkMs = 1_000;
+
+export type StatusPublisher = {
+  readonly tracker: StatusTracker;
+  readonly follow: (consumer: Pick<StreamConsumer, 'survey'>) => void;
+};
+
+/** Start it before the consumer, so that its last message comes after the last handover. */
+export function publishStatus(
+  { bus, scope, settings }: { bus: Bus; scope: Scope; settings: LeaseConsumerSettings },
+  worker: string,
+): StatusPublisher {
+  const { applicationName: application, natsSubjectPrefix, streamName } = settings;
+  const subject = subjects.workerStatus(natsSubjectPrefix, application);
+  const sender = { application, stream: streamNameOf(streamName), worker, incarnation: newUuid() };
+  const tracker = new StatusTracker(worker, settings.failoverMs);
+  let consumer: Pick<StreamConsumer, 'survey'> | null = null;
+  let dueMs = systemClock.monotonicMs() + statusMs;
+
+  function send(last?: { readonly phase: WorkerPhase }): void {
+    const nowMs = systemClock.monotonicMs();
+    const status = { ...tracker.status(consumer?.survey ?? null, nowMs), ...sender, ...last };
+    const isSent = publishCore(bus, { subject, ...encodeMessage(WorkerStatusSchema, status) });
+    // Half a check early, so that a timer's jitter doesn't delay it by a whole check.
+    dueMs = isSent ? nowMs + statusMs - checkMs / 2 : nowMs;
+  }
+
+  const timer = setInterval(() => {
+    if (tracker.hasNews || systemClock.monotonicMs() >= dueMs) send();
+  }, checkMs);
+  scope.signal.addEventListener('abort', () => tracker.stopping(), { once: true });
+  scope.onStop('status', () => {
+    clearInterval(timer);
+    send({ phase: WorkerPhase.STOPPED });
+  });
+  return {
+    tracker,
+    follow: (opened) => {
+      consumer = opened;
+    },
+  };
+}

@@ -1,0 +1,252 @@
+/**
+ * Follows the events of the worker, and says how it is doing. No I/O, and no clock of its own: all
+ * times are monotonic milliseconds. Read next: status-publisher.ts, and status.proto.
+ */
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import type { ConsumerEvent, LeaseSurvey } from '@windlass/kinesis-consumer';
+import { WorkerPhase, type WorkerStatusSchema } from '@windlass/proto/stream/v1/status';
+
+const movesMax = 20;
+/** These limits keep a message below 1 MiB, which is the default `max_payload` of NATS. */
+const shardsMax = 10_000;
+const ownersMax = 1_000;
+const shardErrorsMax = 20;
+const errorLengthMax = 300;
+/** The lag is compared with that of this long ago. */
+const historyMs = 300_000;
+const sampleMs = 15_000;
+
+/** What the worker can't do, by the `what` of the event `unavailable`. */
+const needs = new Map([
+  ['shards', "can't list the shards"],
+  ['stream', "can't check its tables"],
+  ['metadata', "can't read the metadata table"],
+  ['coordinator', "can't write the metadata table"],
+  ['heartbeat', "can't write the metadata table"],
+  ['tables', "can't read its tables"],
+]);
+
+type Status = MessageInitShape<typeof WorkerStatusSchema>;
+type Sample = { readonly atMs: number; readonly lagMs: number };
+
+type Shard = {
+  readonly takenMs: number;
+  successMs: number;
+  /** At the last success; null: nothing has been read yet. */
+  behindMs: number | null;
+  error: string;
+  /** Oldest first. Only the first one can be older than `historyMs`. */
+  readonly samples: Sample[];
+};
+
+type Move = {
+  readonly shardId: string;
+  readonly from: string;
+  readonly to: string;
+  readonly reason: string;
+  readonly isLost: boolean;
+};
+
+export class StatusTracker {
+  /** The stream's retention; 0: unknown. */
+  retentionMs = 0;
+  /** How full the JetStream stream is, from 0 to 1. */
+  outputRatio = 0;
+  /** Something has happened since the last `status` that shouldn't wait for the next one. */
+  hasNews = false;
+
+  readonly #worker: string;
+  readonly #failoverMs: number;
+  readonly #shards = new Map<string, Shard>();
+  readonly #moves: (Move & { readonly atMs: number; readonly calmMs: number })[] = [];
+  /** The last error for each key of `needs`, and the last of them all. */
+  readonly #errors = new Map<string, string>();
+  #lastError = '';
+  #failure = '';
+  #errorSinceMs: number | null = null;
+  #away: readonly string[] = [];
+  #moveCount = 0;
+  #unreadSinceMs = new Map<string, number>();
+  #shardCount = 0;
+  #leasesPerWorkerMax = 0;
+  /** When workers or shards last changed. Leases are expected to move after that. */
+  #changedMs = 0;
+  #over = { leases: 0, recommended: 0, sinceMs: 0 };
+  #loss: { readonly shardId: string; readonly atMs: number } | null = null;
+  #isStopping = false;
+
+  constructor(worker: string, failoverMs: number) {
+    this.#worker = worker;
+    this.#failoverMs = failoverMs;
+  }
+
+  /** The worker ends because of this error, unless it is stopping anyway. */
+  failed(error: unknown): void {
+    if (!this.#isStopping) this.#failure ||= textOf(error);
+  }
+
+  stopping(): void {
+    this.#isStopping = true;
+  }
+
+  observe(event: ConsumerEvent, nowMs: number): void {
+    if ('shardId' in event) this.#observeShard(event, nowMs);
+    else if (event.kind === 'unavailable') this.#unavailable(event.what, event.reason);
+    else if (event.kind === 'shards-incomplete') this.#unavailable('shards', event.reason);
+    else if (event.kind === 'over-capacity') {
+      const sinceMs = this.#over.leases > 0 ? this.#over.sinceMs : nowMs;
+      this.#over = { leases: event.leasesOver, recommended: event.recommendedReplicas, sinceMs };
+    } else {
+      if (event.kind === 'ability-changed') this.#away = event.away;
+      if (event.kind === 'coordination-changed') {
+        this.#leasesPerWorkerMax = event.coordination.maxLeasesPerWorker;
+      }
+      this.#changedMs = nowMs;
+      this.hasNews = true;
+    }
+  }
+
+  /**
+   * Call it every few seconds: it also takes the samples of the lag.
+   * @param survey null until the worker has read the lease table
+   */
+  status(survey: LeaseSurvey | null, nowMs: number): Status {
+    this.hasNews = false;
+    const error = this.#errorOf(survey, nowMs);
+    // Without the tables, reading ends when the leases expire.
+    const beganMs = Math.min(nowMs, (survey?.readMs ?? nowMs) + this.#failoverMs);
+    this.#errorSinceMs = error === '' ? null : (this.#errorSinceMs ?? beganMs);
+    const loss = this.#loss;
+    return {
+      phase: survey === null ? WorkerPhase.STARTING : WorkerPhase.RUNNING,
+      error,
+      errorSeconds: seconds(nowMs - (this.#errorSinceMs ?? nowMs)),
+      shards: this.#shardsAt(nowMs),
+      ...(survey === null || this.#isStopping ? {} : { fleet: this.#fleetOf(survey, nowMs) }),
+      moves: this.#moves.map(({ atMs, calmMs, ...move }) => ({
+        ...move,
+        ageSeconds: seconds(nowMs - atMs),
+        calmSeconds: seconds(calmMs),
+      })),
+      moveCount: this.#moveCount,
+      ...(loss && { loss: { shardId: loss.shardId, ageSeconds: seconds(nowMs - loss.atMs) } }),
+    };
+  }
+
+  #observeShard(event: Extract<ConsumerEvent, { shardId: string }>, nowMs: number): void {
+    const { shardId } = event;
+    const shard = this.#shards.get(shardId);
+    const own = { shardId, from: this.#worker, to: this.#worker, isLost: false };
+    if (event.kind === 'processed' && shard !== undefined) {
+      shard.successMs = nowMs;
+      shard.behindMs = event.behindMs;
+      shard.error = '';
+    } else if (event.kind === 'processing-failed' && shard !== undefined) {
+      shard.error = textOf(event.error);
+    } else if (event.kind === 'lease-taken') {
+      const taken = { takenMs: nowMs, successMs: nowMs, behindMs: null, error: '', samples: [] };
+      this.#shards.set(shardId, taken);
+      this.hasNews = true;
+      // The other worker reports a handover.
+      if (event.reason === 'adopted') return;
+      this.#moved({ ...own, from: event.from ?? '', reason: event.reason }, nowMs);
+    } else if (event.kind === 'lease-handed-over') {
+      this.#shards.delete(shardId);
+      this.#moved({ ...own, to: event.to, reason: event.reason }, nowMs);
+    } else if (event.kind === 'lease-lost') {
+      this.#shards.delete(shardId);
+      this.#moved({ ...own, to: '', reason: event.reason, isLost: !this.#isStopping }, nowMs);
+    } else if (event.kind === 'shard-finished') {
+      this.#shards.delete(shardId);
+      this.#changedMs = nowMs;
+      this.hasNews = true;
+    } else if (event.kind === 'records-lost') this.#loss = { shardId, atMs: nowMs };
+  }
+
+  #moved(move: Move, atMs: number): void {
+    this.#moves.push({ ...move, atMs, calmMs: atMs - this.#changedMs });
+    if (this.#moves.length > movesMax) this.#moves.shift();
+    this.#moveCount += 1;
+    this.hasNews = true;
+  }
+
+  #unavailable(what: string, reason: string): void {
+    const shard = this.#shards.get(what);
+    if (shard !== undefined) shard.error = textOf(reason);
+    const need = needs.get(what);
+    if (need === undefined) return;
+    this.hasNews ||= this.#lastError === '';
+    this.#lastError = textOf(`${need}: ${reason}`);
+    this.#errors.set(what, this.#lastError);
+  }
+
+  /** Once the worker runs, single failed calls don't count. */
+  #errorOf(survey: LeaseSurvey | null, nowMs: number): string {
+    if (this.#isStopping || this.#failure !== '') return this.#failure;
+    if (survey === null) return this.#lastError;
+    if (this.#away.includes('stream')) return this.#errors.get('shards') ?? "can't reach Kinesis";
+    if (this.#away.includes('output')) return "can't reach NATS";
+    // A round that takes many leases delays the next scan.
+    if (nowMs - survey.readMs < 2 * this.#failoverMs) return '';
+    return this.#errors.get('tables') ?? "can't reach DynamoDB";
+  }
+
+  #shardsAt(nowMs: number) {
+    let errors = 0;
+    return [...this.#shards].slice(0, shardsMax).map(([shardId, shard]) => {
+      const { behindMs, error, samples, successMs, takenMs } = shard;
+      const lagMs = (behindMs ?? 0) + nowMs - successMs;
+      const isDue = nowMs - (samples.at(-1)?.atMs ?? -Infinity) >= sampleMs;
+      // Before the first read, the lag is only a lower bound. A backlog would seem to grow.
+      if (isDue && behindMs !== null) samples.push({ atMs: nowMs, lagMs });
+      const isOld = ({ atMs }: Sample) => nowMs - atMs >= historyMs;
+      samples.splice(0, Math.max(0, samples.findLastIndex(isOld)));
+      const before = samples.find(isOld);
+      if (error !== '') errors += 1;
+      return {
+        shardId,
+        lagSeconds: seconds(lagMs),
+        ...(before && { lagBeforeSeconds: seconds(before.lagMs) }),
+        sinceSuccessSeconds: seconds(nowMs - successMs),
+        heldSeconds: seconds(nowMs - takenMs),
+        error: errors <= shardErrorsMax ? error : '',
+      };
+    });
+  }
+
+  #fleetOf({ shards }: LeaseSurvey, nowMs: number) {
+    if (shards.length !== this.#shardCount) this.#changedMs = nowMs;
+    this.#shardCount = shards.length;
+    // The table may still name this worker for a lease that it couldn't renew.
+    const unread = shards.filter(
+      ({ owner, shardId }) =>
+        (owner ?? this.#worker) === this.#worker && !this.#shards.has(shardId),
+    );
+    this.#unreadSinceMs = new Map(
+      unread.map(({ shardId }) => [shardId, this.#unreadSinceMs.get(shardId) ?? nowMs]),
+    );
+    const { leases, recommended, sinceMs } = this.#over;
+    return {
+      shardCount: shards.length,
+      leasesPerWorkerMax: this.#leasesPerWorkerMax,
+      owners: [...new Set(shards.flatMap(({ owner }) => owner ?? []))].slice(0, ownersMax),
+      unread: [...this.#unreadSinceMs]
+        .slice(0, shardsMax)
+        .map(([shardId, atMs]) => ({ shardId, unreadSeconds: seconds(nowMs - atMs) })),
+      leasesOver: leases,
+      overSeconds: leases === 0 ? 0 : seconds(nowMs - sinceMs),
+      recommendedWorkers: recommended,
+      retentionSeconds: seconds(this.retentionMs),
+      outputPercent: Math.floor(100 * this.outputRatio),
+    };
+  }
+}
+
+function seconds(ms: number): number {
+  return Math.floor(Math.max(0, ms) / 1_000);
+}
+
+function textOf(error: unknown): string {
+  const text = error instanceof Error ? error.message : String(error);
+  return text.slice(0, errorLengthMax) || 'unknown error';
+}
