@@ -42,6 +42,7 @@ import {
   type OverviewSources,
 } from './overview/sources.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
+import { createStreamMonitor, type StreamMonitor } from './streams/monitor.ts';
 import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
 
 export type ApiParts = {
@@ -87,12 +88,14 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   scope.onStop('refusals', refusals.stop);
   const feed = createActivityFeed({ journal, log });
   scope.onStop('activity-feed', feed.stop);
+  const streams = startStreamMonitor(parts);
   const messaging = startMessaging({
     journal,
     connectBus: parts.connectBus,
     subjectPrefix: settings.natsSubjectPrefix,
     streamReplicas: settings.natsStreamReplicas,
     onActivity: feed.wake,
+    onConnected: streams.listen,
     log,
     metrics,
   });
@@ -100,7 +103,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   health.optional('nats', messaging.ping);
   const housekeeping = startHousekeeping({ journal, settings, log, metrics });
   scope.onStop('housekeeping', housekeeping.stop);
-  const streams = createEventStreams({
+  const events = createEventStreams({
     journal,
     feed,
     streamsMax: settings.eventStreamsMax,
@@ -111,7 +114,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     log,
     metrics,
   });
-  scope.onStop('event-streams', streams.stop);
+  scope.onStop('event-streams', events.stop);
 
   const waits = createWaitPlaces({
     feed,
@@ -128,14 +131,15 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   const teams = startTeams(parts);
   const server = createServer(parts);
   // Streams never end by themselves, and the server waits for open ones.
-  server.addHook('preClose', async () => streams.stop());
+  server.addHook('preClose', async () => events.stop());
   await addApi(server, {
     ...dependenciesOfJobs(parts, { waits, onCommitted }),
     streams,
+    events,
     overview: overviewOf(parts, {
       pingNats: messaging.ping,
       locks: { isConnected: false, report: null as never },
-      streams: { isConnected: () => false, report: null as never, diagnose: () => [] },
+      streams,
     }),
     journal,
     nowMs: systemClock.nowMs,
@@ -150,6 +154,13 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   scope.onStop('http-server', () => closeHttpServer(server, settings.shutdownGraceMs * closeShare));
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
   return { ...listening, readTeams: teams.read };
+}
+
+function startStreamMonitor({ settings, scope, log, metrics }: ApiParts): StreamMonitor {
+  const subjectPrefix = settings.natsSubjectPrefix;
+  const monitor = createStreamMonitor({ subjectPrefix, clock: systemClock, log, metrics });
+  scope.onStop('stream-monitor', monitor.stop);
+  return monitor;
 }
 
 function startTeams({ settings, teams: store, scope, health, log }: ApiParts): TeamDirectory {

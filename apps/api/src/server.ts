@@ -30,13 +30,17 @@ import { serveSwaggerUi } from './openapi/swagger-ui.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
+import type { StreamDependencies } from './streams/monitor.ts';
+import { getStreamsRoute } from './streams/route.ts';
+import { schemasOfStreams } from './streams/schemas.ts';
 import type { TeamDirectory } from './teams/directory.ts';
 import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 
 export type ApiServerOptions = {
   readonly deployments: DeploymentDependencies;
   readonly databases: DatabaseDependencies;
-  readonly streams: EventStreams;
+  readonly streams: StreamDependencies;
+  readonly events: EventStreams;
   readonly overview: OverviewReader;
   readonly journal: Journal;
   readonly nowMs: () => number;
@@ -58,6 +62,7 @@ const namedSchemas = new Set([
   ...schemasOfDeployments,
   ...auditSchemas,
   ...schemasOfDatabases,
+  ...schemasOfStreams,
   meSchema,
   ...overviewSchemas,
 ]);
@@ -82,10 +87,11 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
 function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   const { deployments, databases } = options;
   for (const addRoute of deploymentRoutes) addRoute(server, deployments);
-  streamEventsRoute(server, options.streams, deployments.requests);
+  streamEventsRoute(server, options.events, deployments.requests);
   for (const addRoute of deadLetterRoutes) addRoute(server, deployments);
   listAuditRoute(server, options.journal);
   for (const addRoute of databaseRoutes) addRoute(server, databases);
+  getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, options.overview.connectedJobs);
   overviewRoutes(server, options.overview);
 }

@@ -38,6 +38,8 @@ export function startMessaging(options: {
   readonly streamReplicas: number;
   /** Called when another process has added to the feed. */
   readonly onActivity: () => void;
+  /** Called once, when NATS is first reached. */
+  readonly onConnected: (bus: Bus) => void;
   readonly log: Log;
   readonly metrics: Metrics;
 }): Messaging {
@@ -72,7 +74,10 @@ export function startMessaging(options: {
   };
 
   async function goOn(signal: AbortSignal): Promise<void> {
-    bus ??= await options.connectBus();
+    if (bus === null) {
+      bus = await options.connectBus();
+      options.onConnected(bus);
+    }
     activity ??= createActivityPublisher(bus, subjectPrefix);
     if (relay === null) {
       const streams = workerStreams(subjectPrefix, options.streamReplicas);

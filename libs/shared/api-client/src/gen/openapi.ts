@@ -736,6 +736,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/streams": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the workers, shards, lag and moves of all streams
+         * @description For viewers and admins. Lease consumers report every 5 s.
+         */
+        get: operations["getStreams"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/me": {
         parameters: {
             query?: never;
@@ -3564,35 +3584,6 @@ export interface components {
                 reason: string;
             }[];
         };
-        /** @description The caller, as the API sees it. */
-        Me: {
-            /** @description Your user ID, as `windlass.dev/users` must name it. */
-            userId: string;
-            /**
-             * @description Your role.
-             * @enum {string}
-             */
-            role: "user" | "viewer" | "admin";
-            /** @description Your groups, as `windlass.dev/groups` must name them. */
-            groups: string[];
-            /** @description You are in too many groups, so some or all are missing, and give no access. */
-            groupsOmitted: boolean;
-            /** @description The teams in which you are a member. */
-            teams: string[];
-            /** @description Where you can create deployments and databases. */
-            namespaces: {
-                /** @description For shared namespaces, `*` is a wildcard. */
-                name: string;
-                /** @description Null: a shared namespace, in which you only see your own. */
-                team: string | null;
-                /** @description Host names that `ingress` can use. */
-                hosts: string[];
-            }[];
-            /** @description The jobs that are connected to this API. Streams are, once a consumer has reported. */
-            jobs: ("deployments" | "databases" | "locks" | "streams")[];
-            /** @description Used if a request names no namespace. */
-            defaultNamespace: string;
-        };
         /** @description Something that the reader can do next. */
         NextStep: {
             /**
@@ -3642,6 +3633,153 @@ export interface components {
             stillWorks: string | null;
             /** @description In the order in which to try them. */
             next: components["schemas"]["NextStep"][];
+        };
+        /** @description The workers that read one stream together. */
+        StreamApplication: {
+            name: string;
+            /** @description The Kinesis stream that it reads. */
+            stream: string;
+            /** @description Such as `30 shards, 3 workers, at most 10 each`. */
+            summary: string;
+            diagnosis: components["schemas"]["Diagnosis"];
+            /** @description Shards that can be read now; null: no worker knows yet. */
+            shardCount: number | null;
+            /** @description Workers that send messages. */
+            workerCount: number;
+            /** @description The maximum that the workers have agreed on. */
+            shardsPerWorkerMax: number | null;
+            /** @description How long the stream keeps its records; null: unknown. */
+            retentionSeconds: number | null;
+            /** @description Sorted by name. */
+            workers: {
+                name: string;
+                /**
+                 * @description unable: it runs, but can't read. failed: it ended with an error. silent: no message for 12 s.
+                 * @enum {string}
+                 */
+                state: "starting" | "running" | "unable" | "stopped" | "failed" | "silent";
+                /** @description Such as `silent for 12 s: its 10 shards are taken over`. */
+                summary: string;
+                /**
+                 * Format: date-time
+                 * @description When its last message arrived.
+                 */
+                heardAt: string;
+                /** @description Sorted by ID. Each shard has only one worker. */
+                shards: {
+                    /** @description Such as `shardId-000000000017`. */
+                    id: string;
+                    /** @description Such as `shard 17`. */
+                    name: string;
+                    /** @description How far it is behind. It keeps growing if the shard is stuck. */
+                    lagSeconds: number;
+                    /** @description The same, 5 minutes ago; null: it has moved since then. */
+                    lagBeforeSeconds: number | null;
+                    /**
+                     * @description seconds: up to 1 minute. minutes: up to 30. long: more.
+                     * @enum {string}
+                     */
+                    lag: "seconds" | "minutes" | "long";
+                }[];
+            }[];
+            /** @description Workers that have leases, but that the API hasn't heard of, such as KCL's. */
+            otherWorkers: string[];
+            /** @description Shards that nobody reads, sorted by ID. */
+            unread: {
+                /** @description Such as `shardId-000000000017`. */
+                id: string;
+                /** @description Such as `shard 17`. */
+                name: string;
+                /**
+                 * Format: date-time
+                 * @description At least since then.
+                 */
+                since: string;
+            }[];
+            /** @description Shards that are more than a minute behind. */
+            behindCount: number;
+            /** @description The worst 20 of them, the worst first. */
+            behind: {
+                /** @description Such as `shardId-000000000017`. */
+                id: string;
+                /** @description Such as `shard 17`. */
+                name: string;
+                /** @description How far it is behind. It keeps growing if the shard is stuck. */
+                lagSeconds: number;
+                /** @description The same, 5 minutes ago; null: it has moved since then. */
+                lagBeforeSeconds: number | null;
+                worker: string;
+                /** @description Until records expire, if no more are read; null: the retention is unknown. */
+                lostInSeconds: number | null;
+                /** @description Why the last attempt to read or store it failed. */
+                error: string | null;
+                /** @description Such as `shard 17 is 41 min behind and growing; records are lost in 23 h`. */
+                summary: string;
+            }[];
+            /** @description The last 20, newest first. */
+            moves: {
+                /** @description Such as `shardId-000000000017`. */
+                id: string;
+                /** @description Such as `shard 17`. */
+                name: string;
+                /**
+                 * Format: date-time
+                 * @description When it moved.
+                 */
+                at: string;
+                /** @description Null: it had no owner. */
+                from: string | null;
+                /** @description Null: it was released or lost. */
+                to: string | null;
+                /** @description Such as `balance`, `expired` or `not renewed in time`. */
+                reason: string;
+            }[];
+        };
+        /** @description What the lease consumers of this region report. */
+        Streams: {
+            /**
+             * @description starting: the API has only listened for some seconds, so workers can be missing. stale: it has no connection to NATS.
+             * @enum {string}
+             */
+            state: "current" | "starting" | "stale";
+            /** @description Such as `30 shards on 3 workers, 1 behind`. */
+            summary: string;
+            /**
+             * Format: date-time
+             * @description The time that all this describes; null: NATS was never reached.
+             */
+            asOf: string | null;
+            /** @description Sorted by name. */
+            applications: components["schemas"]["StreamApplication"][];
+        };
+        /** @description The caller, as the API sees it. */
+        Me: {
+            /** @description Your user ID, as `windlass.dev/users` must name it. */
+            userId: string;
+            /**
+             * @description Your role.
+             * @enum {string}
+             */
+            role: "user" | "viewer" | "admin";
+            /** @description Your groups, as `windlass.dev/groups` must name them. */
+            groups: string[];
+            /** @description You are in too many groups, so some or all are missing, and give no access. */
+            groupsOmitted: boolean;
+            /** @description The teams in which you are a member. */
+            teams: string[];
+            /** @description Where you can create deployments and databases. */
+            namespaces: {
+                /** @description For shared namespaces, `*` is a wildcard. */
+                name: string;
+                /** @description Null: a shared namespace, in which you only see your own. */
+                team: string | null;
+                /** @description Host names that `ingress` can use. */
+                hosts: string[];
+            }[];
+            /** @description The jobs that are connected to this API. Streams are, once a consumer has reported. */
+            jobs: ("deployments" | "databases" | "locks" | "streams")[];
+            /** @description Used if a request names no namespace. */
+            defaultNamespace: string;
         };
         /** @description What is wrong in this region, as far as the caller may see it. */
         Overview: {
@@ -8453,6 +8591,71 @@ export interface operations {
             };
             /** @description conflict: Not possible in the current state. */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getStreams: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What the consumers have reported. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Streams"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,0 +1,203 @@
+/**
+ * What the API remembers of one application: each worker's last message, and what follows from
+ * earlier ones. Pure. All times are milliseconds of the API's monotonic clock.
+ *
+ *   starting ──► running ◄──► unable        (it sends messages)
+ *   any of them ──► stopped, failed, silent (it doesn't) ──► forgotten
+ */
+import {
+  type FleetStatus,
+  type LeaseMove,
+  type ShardStatus,
+  WorkerPhase,
+  type WorkerStatus,
+} from '@windlass/proto/stream/v1/status';
+
+/** Workers send a message every 5 s. One can get lost, and the next can be late. */
+export const silentAfterMs = 12_000;
+/** A worker that is gone, and isn't missed, is still shown for this long. */
+const shownMs = 600_000;
+/** A worker that nobody has replaced stays a problem for this long, also over a long weekend. */
+const missedMs = 7 * 86_400_000;
+/** More than are shown, so that lost leases aren't pushed out by the moves that follow them. */
+const movesKeptMax = 100;
+
+export const workerStates = [
+  'starting',
+  'running',
+  'unable',
+  'stopped',
+  'failed',
+  'silent',
+] as const;
+export type WorkerState = (typeof workerStates)[number];
+
+export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> & {
+  readonly name: string;
+  readonly state: WorkerState;
+  readonly heardMs: number;
+  readonly errorSinceMs: number;
+  /** If it is silent: those that no other worker has taken yet. */
+  readonly shards: readonly ShardStatus[];
+  /** Number of shards in its last message. */
+  readonly shardCount: number;
+  /** It is silent or has failed, and other workers have all its shards. */
+  readonly isReplaced: boolean;
+};
+
+export type Move = LeaseMove & { readonly atMs: number };
+
+export type Application = {
+  readonly name: string;
+  readonly stream: string;
+  readonly workers: readonly Worker[];
+  /** The newest one that can be trusted. Null: no worker has read the lease table. */
+  readonly fleet: (FleetStatus & { readonly heardMs: number }) | null;
+  /** The shards that nobody reads, and since when. */
+  readonly unreadSinceMs: ReadonlyMap<string, number>;
+  /** Newest first. They are kept here, because a restarted worker doesn't know its earlier ones. */
+  readonly moves: readonly Move[];
+  readonly loss: { readonly shardId: string; readonly atMs: number } | null;
+};
+
+/** Whether it still sends messages. */
+export function isAlive({ state }: Worker): boolean {
+  return state === 'starting' || state === 'running' || state === 'unable';
+}
+
+/** Whether it is gone without a clean stop, and nobody does its work. */
+export function isMissed({ isReplaced, state }: Worker): boolean {
+  return (state === 'silent' || state === 'failed') && !isReplaced;
+}
+
+/** @param known undefined for the application's first message */
+export function afterStatus(
+  known: Application | undefined,
+  status: WorkerStatus,
+  nowMs: number,
+): Application {
+  const application = known ?? emptyApplication(status);
+  const before = application.workers.find(({ name }) => name === status.worker);
+  // The last words of a process can arrive after the first ones of its successor.
+  if (before && isAlive(before) && status.incarnation < before.incarnation) return application;
+  const worker = workerOf(status, before, nowMs);
+  const others = application.workers.filter((each) => each !== before);
+  const isRunning = worker.state === 'running';
+  // A worker with an error may have an old scan of the table.
+  const isTrusted = isRunning || !others.some(({ state }) => state === 'running');
+  const seenMoves = before?.incarnation === status.incarnation ? before.moveCount : 0;
+  const lossMs = nowMs - 1_000 * (status.loss?.ageSeconds ?? 0);
+  const isNewLoss = lossMs > (application.loss?.atMs ?? -Infinity);
+  const { fleet } = status;
+  return afterTakeovers({
+    ...application,
+    ...(fleet && isTrusted && withFleet(application.unreadSinceMs, { fleet, isRunning }, nowMs)),
+    ...(status.loss && isNewLoss && { loss: { shardId: status.loss.shardId, atMs: lossMs } }),
+    workers: [worker, ...others],
+    moves: withMoves(application.moves, status, seenMoves, nowMs),
+  });
+}
+
+/**
+ * Notices silent workers, and forgets old ones. Null: nothing is left of the application.
+ * @param listened the time in which the API has certainly missed no message
+ */
+export function afterListening(
+  application: Application,
+  listened: { readonly sinceMs: number; readonly untilMs: number },
+): Application | null {
+  const { sinceMs, untilMs } = listened;
+  const workers = application.workers.flatMap((worker): Worker[] => {
+    if (isAlive(worker)) {
+      const isSilent = untilMs - Math.max(worker.heardMs, sinceMs) >= silentAfterMs;
+      return [isSilent ? { ...worker, state: 'silent' } : worker];
+    }
+    // If it has never read anything, its settings may have named the wrong stream.
+    const keptMs = isMissed(worker) && application.fleet !== null ? missedMs : shownMs;
+    return untilMs - worker.heardMs < keptMs ? [worker] : [];
+  });
+  return workers.length === 0 ? null : afterTakeovers({ ...application, workers });
+}
+
+/** A measure of the memory that it needs. */
+export function itemCountOf({ fleet, unreadSinceMs, workers }: Application): number {
+  const ofFleet = unreadSinceMs.size + (fleet?.owners.length ?? 0);
+  return workers.reduce((sum, { shards }) => sum + 1 + shards.length, ofFleet);
+}
+
+function emptyApplication({ application: name, stream }: WorkerStatus): Application {
+  const unreadSinceMs = new Map<string, number>();
+  return { name, stream, workers: [], fleet: null, unreadSinceMs, moves: [], loss: null };
+}
+
+function workerOf(status: WorkerStatus, before: Worker | undefined, nowMs: number): Worker {
+  const { incarnation, moveCount, phase, worker: name } = status;
+  // In a crash loop, the error holds until a start succeeds.
+  const hadError = before !== undefined && before.error !== '';
+  const error = status.error || (phase === WorkerPhase.STARTING && hadError ? before.error : '');
+  const shards = phase === WorkerPhase.STOPPED ? [] : status.shards;
+  return {
+    name,
+    incarnation,
+    moveCount,
+    state: stateOf(phase, error),
+    heardMs: nowMs,
+    error,
+    errorSinceMs: hadError ? before.errorSinceMs : nowMs - 1_000 * status.errorSeconds,
+    shards,
+    shardCount: shards.length,
+    isReplaced: false,
+  };
+}
+
+function stateOf(phase: WorkerPhase, error: string): WorkerState {
+  if (phase === WorkerPhase.STOPPED) return error === '' ? 'stopped' : 'failed';
+  if (error !== '') return 'unable';
+  return phase === WorkerPhase.STARTING ? 'starting' : 'running';
+}
+
+/** Also asks the lease table, because a shard can end, or go to a KCL worker. */
+function afterTakeovers(application: Application): Application {
+  const { fleet, unreadSinceMs, workers } = application;
+  const running = workers.filter(({ state }) => state === 'running');
+  if (fleet === null || running.length === 0 || !workers.some(isMissed)) return application;
+  const takenIds = new Set(running.flatMap(({ shards }) => shards.map(({ shardId }) => shardId)));
+  const after = workers.map((worker) => {
+    if (!isMissed(worker) || fleet.heardMs < worker.heardMs) return worker;
+    const hasLeases = fleet.owners.includes(worker.name);
+    const shards = worker.shards.filter(
+      ({ shardId }) => !takenIds.has(shardId) && (hasLeases || unreadSinceMs.has(shardId)),
+    );
+    return { ...worker, shards, isReplaced: shards.length === 0 };
+  });
+  return { ...application, workers: after };
+}
+
+/** @param known since when shards have been unread. A new worker doesn't know that. */
+function withFleet(
+  known: ReadonlyMap<string, number>,
+  sender: { readonly fleet: FleetStatus; readonly isRunning: boolean },
+  nowMs: number,
+) {
+  const { fleet, isRunning } = sender;
+  // A worker that can't read the table only knows of the shards that it has lost itself.
+  const unreadSinceMs = new Map(isRunning ? [] : known);
+  for (const { shardId, unreadSeconds } of fleet.unread) {
+    const sinceMs = nowMs - 1_000 * unreadSeconds;
+    unreadSinceMs.set(shardId, Math.min(sinceMs, known.get(shardId) ?? sinceMs));
+  }
+  return { fleet: { ...fleet, heardMs: nowMs }, unreadSinceMs };
+}
+
+function withMoves(
+  known: readonly Move[],
+  { moveCount, moves }: WorkerStatus,
+  seenCount: number,
+  nowMs: number,
+): readonly Move[] {
+  const added = moves
+    .toReversed()
+    .slice(0, Math.max(0, moveCount - seenCount))
+    .map((move) => ({ ...move, atMs: nowMs - 1_000 * move.ageSeconds }));
+  return [...added, ...known].sort((left, right) => right.atMs - left.atMs).slice(0, movesKeptMax);
+}

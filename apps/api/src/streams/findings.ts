@@ -1,0 +1,221 @@
+/** What is wrong with an application, by the thresholds of docs/runbooks/stream-*.md. Pure. */
+import { formatAge, formatCount } from '@windlass/base';
+import { type Application, isAlive, isMissed, type Worker } from './application.ts';
+import {
+  describeLag,
+  describeLoss,
+  isStuck,
+  lagsForLong,
+  type Shards,
+  shardName,
+  shardsBehind,
+} from './shards.ts';
+
+/** Unread shards, too many shards, and handovers are normal for this long after a change. */
+const settleMs = 60_000;
+const thrashWindowMs = 300_000;
+const lossWindowMs = 3_600_000;
+const retentionShareMax = 0.5;
+const outputPercentMax = 80;
+
+export type Finding = {
+  readonly severity: 'critical' | 'warning';
+  readonly state: string;
+  /** Null: unknown. */
+  readonly sinceMs: number | null;
+  readonly summary: string;
+  readonly causes: readonly string[];
+  readonly runbook: 'stream-lag-grows' | 'stream-leases-thrash' | 'stream-overflow';
+};
+
+export type Situation = {
+  readonly application: Application;
+  readonly shards: Shards;
+  readonly nowMs: number;
+  /** False in the first seconds: there may be workers that the API hasn't heard of. */
+  readonly isComplete: boolean;
+};
+
+/** The worst first. */
+export function findingsOf(situation: Situation): readonly Finding[] {
+  const outage = nobodyReads(situation);
+  const isRead = situation.application.workers.some(isAlive);
+  // Without workers, the rest is out of date, or only a consequence.
+  const checks =
+    outage === null && isRead
+      ? [unread, lag, recordsLost, workerTrouble, overflow, outputFilling, thrash]
+      : [recordsLost];
+  const all = [outage, ...checks.map((check) => check(situation))].filter((each) => each !== null);
+  return ['critical', 'warning'].flatMap((worst) => all.filter((each) => each.severity === worst));
+}
+
+/** Follows the worker's name. @param shardCount how many it reads */
+export function describeWorker(worker: Worker, shardCount: number, nowMs: number): string {
+  const age = formatAge(nowMs - worker.heardMs);
+  switch (worker.state) {
+    case 'starting':
+      return 'starting';
+    case 'running':
+      return `reads ${formatCount(shardCount, 'shard')}`;
+    case 'unable':
+      return worker.error;
+    case 'stopped':
+      return `stopped ${age} ago`;
+    case 'failed':
+      return `failed ${age} ago: ${worker.error}`;
+    case 'silent': {
+      if (worker.shardCount === 0) return `silent for ${age}: it had no shards`;
+      const left = worker.shards.length;
+      const shards = formatCount(left === 0 ? worker.shardCount : left, 'shard is', 'shards are');
+      return `silent for ${age}: ${left === 0 ? `its ${shards} taken over` : `${shards} not taken over yet`}`;
+    }
+    default:
+      return worker.state satisfies never;
+  }
+}
+
+function nobodyReads({ application, isComplete, nowMs, shards }: Situation): Finding | null {
+  const { fleet, workers } = application;
+  if (!isComplete || workers.some(({ state }) => state === 'running')) return null;
+  const broken = workers.filter((worker) => isMissed(worker) || worker.state === 'unable');
+  if (broken.length === 0) return null;
+  const sinceMs = Math.max(
+    ...broken.map(({ error, errorSinceMs, heardMs }) => (error === '' ? heardMs : errorSinceMs)),
+  );
+  const age = formatAge(nowMs - sinceMs);
+  const error = broken.find((worker) => worker.error !== '' && worker.state !== 'silent')?.error;
+  const lagSeconds = shards.held.reduce(
+    (worst, shard) => Math.max(worst, shard.lagSeconds),
+    Math.floor((nowMs - sinceMs) / 1_000),
+  );
+  const loss = describeLoss(fleet?.retentionSeconds ? fleet.retentionSeconds - lagSeconds : null);
+  const who = broken.length === 1 ? 'its worker is' : `all ${broken.length} workers are`;
+  return {
+    severity: 'critical',
+    state: error === undefined ? 'silent' : 'unable',
+    sinceMs,
+    summary:
+      error === undefined
+        ? `${who} silent for ${age}${loss}`
+        : `not read for ${age}: ${error}${loss}`,
+    causes: error === undefined ? ["the workers have crashed, or can't reach NATS"] : [],
+    runbook: 'stream-lag-grows',
+  };
+}
+
+function unread({ application: { fleet }, nowMs, shards }: Situation): Finding | null {
+  const overdue = shards.unread
+    .filter(({ sinceMs }) => nowMs - sinceMs > settleMs)
+    .sort((left, right) => left.sinceMs - right.sinceMs);
+  const [oldest] = overdue;
+  if (oldest === undefined || fleet === null) return null;
+  const which = overdue.length === 1 ? shardName(oldest.id) : formatCount(overdue.length, 'shard');
+  const ageMs = nowMs - oldest.sinceMs;
+  const { leasesOver, retentionSeconds } = fleet;
+  const loss = describeLoss(retentionSeconds ? retentionSeconds - Math.floor(ageMs / 1_000) : null);
+  return {
+    severity: 'critical',
+    state: 'unread',
+    sinceMs: oldest.sinceMs,
+    summary: `nobody has read ${which} for ${formatAge(ageMs)}${loss}`,
+    causes: [],
+    runbook: leasesOver > 0 ? 'stream-overflow' : 'stream-lag-grows',
+  };
+}
+
+function lag({ application: { fleet }, nowMs, shards }: Situation): Finding | null {
+  const behind = shardsBehind(shards).filter((shard) => isStuck(shard) || lagsForLong(shard));
+  const [furthest] = behind;
+  if (furthest === undefined) return null;
+  const isUrgent = furthest.lagSeconds > retentionShareMax * (fleet?.retentionSeconds || Infinity);
+  const worst = isUrgent ? furthest : (behind.find(isStuck) ?? furthest);
+  const error = worst.error || behind.find((shard) => shard.error !== '')?.error;
+  const more = formatCount(behind.length - 1, 'more shard is', 'more shards are');
+  return {
+    severity: isUrgent || isStuck(worst) ? 'critical' : 'warning',
+    state: isStuck(worst) ? 'stuck' : 'behind',
+    sinceMs: isStuck(worst) ? nowMs - 1_000 * worst.sinceSuccessSeconds : null,
+    summary: describeLag(worst),
+    causes: [
+      ...(error === undefined ? [] : [`last error: ${error}`]),
+      ...(behind.length > 1 ? [`${more} behind`] : []),
+    ],
+    runbook: 'stream-lag-grows',
+  };
+}
+
+function recordsLost({ application: { loss }, nowMs }: Situation): Finding | null {
+  if (loss === null || nowMs - loss.atMs >= lossWindowMs) return null;
+  const age = formatAge(nowMs - loss.atMs);
+  return {
+    severity: 'critical',
+    state: 'records-lost',
+    sinceMs: loss.atMs,
+    summary: `${shardName(loss.shardId)} lost records ${age} ago: they expired before they were read`,
+    causes: [],
+    runbook: 'stream-lag-grows',
+  };
+}
+
+function workerTrouble({ application: { workers }, nowMs }: Situation): Finding | null {
+  const troubled = workers
+    .filter(({ shards, state }) => state === 'unable' || (state === 'silent' && shards.length > 0))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+  const [first] = troubled;
+  if (first === undefined) return null;
+  const isSilent = first.state === 'silent';
+  const more = formatCount(troubled.length - 1, 'more worker is', 'more workers are');
+  return {
+    severity: 'warning',
+    state: isSilent ? 'worker-silent' : 'worker-unable',
+    sinceMs: isSilent ? first.heardMs : first.errorSinceMs,
+    summary: `${first.name}${isSilent ? ' is' : ':'} ${describeWorker(first, 0, nowMs)}`,
+    causes: troubled.length > 1 ? [`${more} silent or can't read`] : [],
+    runbook: 'stream-lag-grows',
+  };
+}
+
+function overflow({ application: { fleet } }: Situation): Finding | null {
+  if (fleet === null || fleet.leasesOver === 0 || 1_000 * fleet.overSeconds < settleMs) return null;
+  const over = formatCount(fleet.leasesOver, 'shard');
+  const needed = formatCount(fleet.recommendedWorkers, 'worker is', 'workers are');
+  return {
+    severity: 'warning',
+    state: 'overflow',
+    sinceMs: fleet.heardMs - 1_000 * fleet.overSeconds,
+    summary: `${over} more than the workers may hold: ${needed} needed`,
+    causes: [],
+    runbook: 'stream-overflow',
+  };
+}
+
+function outputFilling({ application: { fleet } }: Situation): Finding | null {
+  if (fleet === null || fleet.outputPercent <= outputPercentMax) return null;
+  return {
+    severity: 'warning',
+    state: 'output-filling',
+    sinceMs: null,
+    summary: `its JetStream stream is ${fleet.outputPercent}% full; reading stops when it is full`,
+    causes: [],
+    runbook: 'stream-lag-grows',
+  };
+}
+
+function thrash({ application: { moves }, nowMs }: Situation): Finding | null {
+  const needless = moves.filter(
+    ({ atMs, calmSeconds, isLost, reason }) =>
+      nowMs - atMs < thrashWindowMs &&
+      (isLost || (reason === 'balance' && 1_000 * calmSeconds > settleMs)),
+  );
+  const [last] = needless;
+  if (last === undefined) return null;
+  const what = `${shardName(last.shardId)} was ${last.isLost ? 'lost' : 'handed over'} by ${last.from}`;
+  return {
+    severity: 'warning',
+    state: 'leases-moving',
+    sinceMs: null,
+    summary: `${formatCount(needless.length, 'lease')} moved unexpectedly in the last 5 min`,
+    causes: [`${what} ${formatAge(nowMs - last.atMs)} ago: ${last.reason}`],
+    runbook: 'stream-leases-thrash',
+  };
+}

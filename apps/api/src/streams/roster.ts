@@ -1,0 +1,73 @@
+/** All applications that this process has heard of, within limits. No I/O, and no clock. */
+import type { CoreMessage } from '@windlass/nats';
+import { type Application, afterListening, afterStatus, itemCountOf } from './application.ts';
+import type { Knowledge } from './present.ts';
+import { readStatus } from './read-status.ts';
+
+const applicationsMax = 100;
+/** Per application. With 80 shards each, far more than the largest stream needs. */
+const workersMax = 1_000;
+/** Workers and shards of all applications together: some tens of megabytes. */
+const itemsMax = 100_000;
+
+export class Roster {
+  readonly #startedMs: number;
+  /** By name and stream, with the result of `itemCountOf`. */
+  readonly #entries = new Map<
+    string,
+    { readonly application: Application; readonly items: number }
+  >();
+  #listened: Knowledge['listened'] = null;
+  /** No message has been missed since then. Null: some may be missed right now. */
+  #gaplessSinceMs: number | null = null;
+
+  constructor(startedMs: number) {
+    this.#startedMs = startedMs;
+  }
+
+  /** Returns null, or why the message has changed nothing. */
+  receive(message: Pick<CoreMessage, 'payload' | 'type'>, nowMs: number): string | null {
+    const read = readStatus(message);
+    if (!read.ok) return read.error;
+    const key = `${read.value.application}/${read.value.stream}`;
+    const known = this.#entries.get(key);
+    if (known === undefined && this.#entries.size >= applicationsMax) {
+      return `more than ${applicationsMax} applications`;
+    }
+    const application = afterStatus(known?.application, read.value, nowMs);
+    if (application.workers.length > workersMax) return `more than ${workersMax} workers in ${key}`;
+    const items = itemCountOf(application);
+    const total = [...this.#entries.values()].reduce((sum, entry) => sum + entry.items, items);
+    if (total - (known?.items ?? 0) > itemsMax) return `more than ${itemsMax} workers and shards`;
+    this.#entries.set(key, { application, items });
+    return null;
+  }
+
+  /** NATS has answered a ping that was sent at this time, so all earlier messages have arrived. */
+  listenedUntil(untilMs: number): void {
+    this.#gaplessSinceMs ??= untilMs;
+    this.#listened = { firstMs: this.#listened?.firstMs ?? untilMs, lastMs: untilMs };
+    const listened = { sinceMs: this.#gaplessSinceMs, untilMs };
+    for (const [key, entry] of this.#entries) {
+      const application = afterListening(entry.application, listened);
+      if (application === null) this.#entries.delete(key);
+      else this.#entries.set(key, { application, items: itemCountOf(application) });
+    }
+  }
+
+  /** Messages may have been missed. Each worker gets the full time again before it is silent. */
+  interrupted(): void {
+    this.#gaplessSinceMs = null;
+  }
+
+  /** @param epochMs the same time as `nowMs`, in milliseconds since 1970 */
+  knowledge(nowMs: number, epochMs: number): Knowledge {
+    return {
+      applications: [...this.#entries.values()].map(({ application }) => application),
+      listened: this.#listened,
+      startedMs: this.#startedMs,
+      nowMs,
+      epochOffsetMs: epochMs - nowMs,
+    };
+  }
+}

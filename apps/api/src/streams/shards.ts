@@ -1,0 +1,112 @@
+/** Who has which shard of an application, and how far behind it is. Pure. */
+import { formatAge } from '@windlass/base';
+import type { ShardStatus } from '@windlass/proto/stream/v1/status';
+import { type Application, isAlive, type Worker } from './application.ts';
+
+/** From docs/runbooks/stream-lag-grows.md, like the other thresholds. */
+export const lagSecondsMax = 60;
+/** The time between `lagBeforeSeconds` and `lagSeconds`. */
+const historySeconds = 300;
+const stuckSeconds = 60;
+/** Smaller changes of the lag are noise. */
+const trendSecondsMin = 10;
+
+export type Shard = {
+  readonly id: string;
+  readonly worker: Worker;
+  readonly lagSeconds: number;
+  readonly lagBeforeSeconds: number | null;
+  readonly sinceSuccessSeconds: number;
+  /** Until its oldest unread record expires, if no more are read. Null: unknown retention. */
+  readonly lostInSeconds: number | null;
+  readonly error: string;
+};
+
+export type Shards = {
+  /** Sorted by ID. No shard is here twice, or also in `unread`. */
+  readonly held: readonly Shard[];
+  /** Sorted by ID. */
+  readonly unread: readonly { readonly id: string; readonly sinceMs: number }[];
+};
+
+export function shardsOf(application: Application, nowMs: number): Shards {
+  const { fleet, unreadSinceMs, workers } = application;
+  const claims = workers
+    .flatMap((worker) => worker.shards.map((status) => ({ worker, status })))
+    .filter(({ status, worker }) => isAlive(worker) || !unreadSinceMs.has(status.shardId))
+    .sort((left, right) => takenMsOf(left) - takenMsOf(right));
+  // During a handover, two messages name the shard. The later claim replaces the earlier one.
+  const byId = new Map(claims.map((claim) => [claim.status.shardId, claim]));
+  const retentionSeconds = fleet?.retentionSeconds ?? 0;
+  const held = [...byId.values()].map(({ status, worker }): Shard => {
+    const silentSeconds = isAlive(worker) ? 0 : Math.floor((nowMs - worker.heardMs) / 1_000);
+    const lagSeconds = status.lagSeconds + silentSeconds;
+    return {
+      id: status.shardId,
+      worker,
+      lagSeconds,
+      lagBeforeSeconds: isAlive(worker) ? (status.lagBeforeSeconds ?? null) : null,
+      sinceSuccessSeconds: status.sinceSuccessSeconds + silentSeconds,
+      lostInSeconds: retentionSeconds === 0 ? null : Math.max(0, retentionSeconds - lagSeconds),
+      error: status.error,
+    };
+  });
+  const unread = [...unreadSinceMs]
+    .filter(([id]) => !byId.has(id))
+    .map(([id, sinceMs]) => ({ id, sinceMs }));
+  return { held: held.sort(compareIds), unread: unread.sort(compareIds) };
+}
+
+/** Nothing of it is read or stored. */
+export function isStuck({ sinceSuccessSeconds }: Shard): boolean {
+  return sinceSuccessSeconds > stuckSeconds;
+}
+
+/**
+ * It is too far behind, and was 5 minutes ago. A lag grows by at most a second per second, so a
+ * large one needs no history, which a shard loses when it moves.
+ */
+export function lagsForLong({ lagBeforeSeconds, lagSeconds }: Shard): boolean {
+  const beforeSeconds = lagBeforeSeconds ?? lagSeconds - historySeconds;
+  return Math.min(lagSeconds, beforeSeconds) > lagSecondsMax;
+}
+
+/** Those that are more than a minute behind, the worst first. */
+export function shardsBehind({ held }: Shards): readonly Shard[] {
+  return held
+    .filter(({ lagSeconds }) => lagSeconds > lagSecondsMax)
+    .sort((left, right) => right.lagSeconds - left.lagSeconds);
+}
+
+/** Such as `shard 17`. */
+export function shardName(id: string): string {
+  return id.replace(/^shardId-0*(?=\d)/, 'shard ');
+}
+
+/** Such as `shard 17 is 41 min behind and growing; records are lost in 23 h`. */
+export function describeLag(shard: Shard): string {
+  const { id, lagBeforeSeconds, lagSeconds, lostInSeconds } = shard;
+  const behind = `${shardName(id)} is ${formatAge(1_000 * lagSeconds)} behind`;
+  const loss = describeLoss(lostInSeconds);
+  if (isStuck(shard)) return `${behind} and stuck${loss}`;
+  const growthSeconds = lagSeconds - (lagBeforeSeconds ?? lagSeconds);
+  if (growthSeconds >= trendSecondsMin) return `${behind} and growing${loss}`;
+  return growthSeconds <= -trendSecondsMin ? `${behind} and catching up` : behind;
+}
+
+/** The end of a sentence; empty if the retention is unknown. */
+export function describeLoss(lostInSeconds: number | null): string {
+  if (lostInSeconds === null) return '';
+  if (lostInSeconds <= 0) return '; records are being lost';
+  // It is an estimate, so minutes only matter near the end.
+  const seconds = lostInSeconds < 7_200 ? lostInSeconds : lostInSeconds - (lostInSeconds % 3_600);
+  return `; records are lost in ${formatAge(1_000 * seconds)}`;
+}
+
+function takenMsOf({ status, worker }: { status: ShardStatus; worker: Worker }): number {
+  return worker.heardMs - 1_000 * status.heldSeconds;
+}
+
+function compareIds(left: { readonly id: string }, right: { readonly id: string }): number {
+  return left.id < right.id ? -1 : 1;
+}
