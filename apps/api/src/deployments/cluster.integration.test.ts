@@ -6,7 +6,7 @@ import { deployments, events, pods } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, showDeployment } from '../testing/worker-stand-in.ts';
+import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
@@ -351,6 +351,31 @@ describe('what the cluster shows of a deployment', () => {
     );
     expect(reads).toHaveLength(3);
     expect(reads[0].target).toBe('logging');
+  });
+});
+
+/** Creates a database, and records that an operator runs it. Returns the name of its resource. */
+async function runningDatabase(user: string, name: string, more: object = {}): Promise<string> {
+  const body = { name, engine: 'postgres', ...more };
+  const made = await api.call(user, 'POST', '/api/v1/databases', { body });
+  await endOldestOperation(api, made.body.database.resourceName);
+  return made.body.database.resourceName;
+}
+
+describe('what the cluster shows of a database', () => {
+  it('its own pods', async () => {
+    const resourceName = await runningDatabase('alice', 'stock');
+    for (const instance of [resourceName, 'another']) {
+      const labels = { 'app.kubernetes.io/instance': instance };
+      const pod = {
+        metadata: { name: `${instance}-0`, namespace: api.namespace, labels },
+        spec: { containers: [{ name: 'postgres', image: 'postgres:17' }] },
+      };
+      await api.kube().create(pods, pod, { fieldManager });
+    }
+    const path = '/api/v1/databases/stock';
+    const { items } = (await api.call('alice', 'GET', `${path}/pods`)).body;
+    expect(items).toMatchObject([{ name: `${resourceName}-0`, revision: null }]);
   });
 });
 

@@ -1,4 +1,4 @@
-/** The events and logs of a database's pods. */
+/** The pods of a database, their events and their logs. */
 import type { DatabaseRecord } from '@windlass/database-store';
 import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
@@ -10,7 +10,7 @@ import {
 } from '../../cluster/connection.ts';
 import { eventsOfAll, eventsRateLimit } from '../../cluster/events.ts';
 import { readLog } from '../../cluster/logs.ts';
-import { listPods } from '../../cluster/pods.ts';
+import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses, textResponse } from '../../http/schemas/responses.ts';
@@ -19,7 +19,7 @@ import type { DatabaseDependencies } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
-export const observeDatabaseRoutes = [databaseEventsRoute, databaseLogsRoute];
+export const observeDatabaseRoutes = [databasePodsRoute, databaseEventsRoute, databaseLogsRoute];
 
 const logLinesMax = 10_000;
 const logLinesDefault = 500;
@@ -39,6 +39,35 @@ const logQuery = Type.Object(
   },
   { additionalProperties: false },
 );
+
+function databasePodsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+  server.route({
+    method: 'GET',
+    url: `${databasesPath}/:id/pods`,
+    config: { action: 'database.pods', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'listDatabasePods',
+      summary: 'List the pods of a database',
+      description: 'Read from the cluster, newest first.',
+      tags: ['databases'],
+      params: databaseParams,
+      querystring: noQuery,
+      response: {
+        200: jsonResponse('The pods.', 'PodList'),
+        ...problemResponses('not-found', 'conflict'),
+      },
+    },
+    handler: async (request, reply) => {
+      const { database } = await findRunning(deps, request, request.params.id);
+      const pods = await listPods(
+        requireKube(deps.kube),
+        database.namespace,
+        podSelector(database),
+      );
+      return reply.send({ items: pods.map((pod) => presentPod(pod)), nextCursor: null });
+    },
+  });
+}
 
 function databaseEventsRoute(server: ApiServer, deps: DatabaseDependencies): void {
   server.route({
