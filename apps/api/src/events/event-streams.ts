@@ -17,6 +17,7 @@ import {
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, scopeOf } from '../http/caller.ts';
+import { createPlaces } from '../http/places.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
 
@@ -64,8 +65,7 @@ type EventStreamOptions = {
 export function createEventStreams(options: EventStreamOptions): EventStreams {
   const { feed, log } = options;
   const open = new Set<PassThrough>();
-  const perUser = new Map<string, number>();
-  let reserved = 0;
+  const places = createPlaces({ max: options.streamsMax, perUserMax: options.streamsPerUserMax });
   let stopped = false;
   const ended = options.metrics.counter(
     'event_streams_ended_total',
@@ -126,21 +126,12 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
   };
 
   function reserve(userId: string): () => void {
-    const own = perUser.get(userId) ?? 0;
-    if (own >= options.streamsPerUserMax || reserved >= options.streamsMax) {
-      const whose = own >= options.streamsPerUserMax ? 'You have' : 'The server has';
-      throw new WindlassError('rate-limited', `${whose} too many event streams open.`, {
-        retryAfterMs: 5_000,
-      });
-    }
-    reserved += 1;
-    perUser.set(userId, own + 1);
-    return () => {
-      reserved -= 1;
-      const left = (perUser.get(userId) ?? 1) - 1;
-      if (left === 0) perUser.delete(userId);
-      else perUser.set(userId, left);
-    };
+    const place = places.take(userId);
+    if (place.ok) return place.value;
+    const whose = place.error === 'user' ? 'You have' : 'The server has';
+    throw new WindlassError('rate-limited', `${whose} too many event streams open.`, {
+      retryAfterMs: 5_000,
+    });
   }
 }
 

@@ -3,6 +3,7 @@
  * checks again after each change. The jobs decide what is waited for.
  */
 import { WindlassError } from '@windlass/errors';
+import { createPlaces } from './places.ts';
 
 /** The state is checked at least this often, because the feed may have missed something. */
 const pollMs = 1_000;
@@ -56,31 +57,22 @@ export function createWaitPlaces(options: {
   readonly monotonicMs: () => number;
 }): WaitPlaces {
   const { feed, monotonicMs } = options;
-  let places = 0;
-  const perUser = new Map<string, number>();
   /** A single user can't take all places. */
-  const perUserMax = Math.ceil(options.waitsMax / 4);
+  const places = createPlaces({
+    max: options.waitsMax,
+    perUserMax: Math.ceil(options.waitsMax / 4),
+  });
 
   return { reserve };
 
   function reserve(userId: string): WaitPlace {
-    const own = perUser.get(userId) ?? 0;
-    if (places >= options.waitsMax || own >= perUserMax) {
+    const place = places.take(userId);
+    if (!place.ok) {
       throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
         retryAfterMs: 1_000,
       });
     }
-    places += 1;
-    perUser.set(userId, own + 1);
-    let held = true;
-    const release = () => {
-      if (!held) return;
-      held = false;
-      places -= 1;
-      const left = (perUser.get(userId) ?? 1) - 1;
-      if (left === 0) perUser.delete(userId);
-      else perUser.set(userId, left);
-    };
+    const release = place.value;
     return { release, wait: (waitOptions) => wait(waitOptions).finally(release) };
   }
 
