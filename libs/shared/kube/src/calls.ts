@@ -44,6 +44,8 @@ export type LogOptions = {
   readonly timestamps?: boolean;
 };
 
+export type FollowLogOptions = Omit<LogOptions, 'limitBytes'>;
+
 /** Returns only the metadata, which is a tenth of the bytes. For lists and watches of names. */
 export const metadataListType = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
 export const metadataType = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
@@ -200,7 +202,18 @@ export function deleteRequest(
 export function podLogsRequest(key: ObjectKey, options: LogOptions): HttpRequest {
   const limitBytes = options.limitBytes ?? logBytesDefault;
   assert(limitBytes > 0 && limitBytes <= logBytesMax, `limitBytes must be 1 to ${logBytesMax}`);
-  const query = new URLSearchParams({ limitBytes: String(limitBytes) });
+  return logRequest(key, options, new URLSearchParams({ limitBytes: String(limitBytes) }));
+}
+
+export function followLogsRequest(key: ObjectKey, options: FollowLogOptions): HttpRequest {
+  return logRequest(key, options, new URLSearchParams({ follow: 'true' }));
+}
+
+function logRequest(
+  key: ObjectKey,
+  options: FollowLogOptions,
+  query: URLSearchParams,
+): HttpRequest {
   if (options.tailLines !== undefined) {
     const inBounds = options.tailLines >= 0 && options.tailLines <= logLinesMax;
     assert(inBounds, `tailLines must be 0 to ${logLinesMax}`);

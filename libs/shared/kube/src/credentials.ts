@@ -15,6 +15,7 @@ import {
   credentialsMaxAgeMs,
   credentialsReloadMs,
   idleSocketMs,
+  logSocketsMax,
   tcpKeepAliveMs,
   watchSocketsMax,
 } from './limits.ts';
@@ -33,8 +34,12 @@ export type Access = {
   readonly pools: Pools;
 };
 
-/** Watches have their own sockets, so that calls and watches can't block each other. */
-export type Pools = { readonly calls: http.Agent; readonly watches: http.Agent };
+/** Calls, watches and followed logs have their own sockets, so that they can't block each other. */
+export type Pools = {
+  readonly calls: http.Agent;
+  readonly watches: http.Agent;
+  readonly logs: http.Agent;
+};
 
 export type Credentials = {
   /** Settles within credentialsDeadlineMs. */
@@ -191,6 +196,7 @@ function makePools(server: Server, options: https.RequestOptions): Pools {
     return {
       calls: new http.Agent({ ...common, maxSockets: callSocketsMax }),
       watches: new http.Agent({ ...common, maxSockets: watchSocketsMax }),
+      logs: new http.Agent({ ...common, maxSockets: logSocketsMax }),
     };
   }
   const secure: https.AgentOptions = {
@@ -207,20 +213,20 @@ function makePools(server: Server, options: https.RequestOptions): Pools {
   return {
     calls: new https.Agent({ ...secure, maxSockets: callSocketsMax }),
     watches: new https.Agent({ ...secure, maxSockets: watchSocketsMax }),
+    logs: new https.Agent({ ...secure, maxSockets: logSocketsMax }),
   };
 }
 
 /** Closes idle sockets now, and the others when their exchange ends. */
 function retire(pools: Pools): void {
-  for (const agent of [pools.calls, pools.watches]) {
+  for (const agent of Object.values(pools)) {
     agent.maxFreeSockets = 0;
     closeIdleSockets(agent);
   }
 }
 
 function destroy(pools: Pools): void {
-  pools.calls.destroy();
-  pools.watches.destroy();
+  for (const agent of Object.values(pools)) agent.destroy();
 }
 
 /** After a silently dropped connection, the idle sockets are probably dead too. */

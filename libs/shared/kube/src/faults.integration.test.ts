@@ -147,6 +147,27 @@ describe('missing and incomplete responses', () => {
     expect(error).toMatchObject({ status: 0, reason: 'AnswerTooLarge' });
   });
 
+  it('follows a log until it is refused, aborted or cut off', async () => {
+    const follow = async (signal = new AbortController().signal) =>
+      (await proxied.client.followPodLogs({ ...absent(), signal }))[Symbol.asyncIterator]();
+    expect(await failureOf(follow())).toMatchObject({ status: 404 });
+    expect(proxy.requests.at(-1)?.url.search).toBe('?follow=true');
+
+    proxy.fault = () => ({ kind: 'answer', status: 200, body: 'größer\n', staysOpen: true });
+    const leaving = new AbortController();
+    const aborted = await follow(leaving.signal);
+    expect((await aborted.next()).value).toBe('größer\n');
+    const next = failureOf(aborted.next());
+    leaving.abort();
+    expect(await next).toMatchObject({ status: 0 });
+    await eventually(() => expect(proxy.openSockets()).toBe(0));
+
+    const cut = await follow();
+    await cut.next();
+    proxy.resetAll();
+    expect(await failureOf(cut.next())).toMatchObject({ reason: 'ConnectionFailed' });
+  });
+
   it('returns Retry-After', async () => {
     const headers = { 'retry-after': '7' };
     proxy.fault = () => ({ kind: 'answer', status: 429, body: '', headers });

@@ -11,6 +11,8 @@ import {
   type DeleteOptions,
   deleteRequest,
   discoveryRequest,
+  type FollowLogOptions,
+  followLogsRequest,
   getRequest,
   jsonPatchRequest,
   type ListSelection,
@@ -33,6 +35,7 @@ import {
   pagesMax,
 } from './limits.ts';
 import { readPage, readPages } from './list-pages.ts';
+import { openLogStream } from './log-stream.ts';
 import type { KubeconfigSource } from './login.ts';
 import type {
   JsonPatchOperation,
@@ -109,6 +112,13 @@ export type KubeClient = {
   ) => Promise<KubeObject | null>;
   readonly podLogs: (options: ObjectKey & LogOptions & CallOptions) => Promise<string>;
   /**
+   * The log in pieces, until the container ends. It is only read as fast as the caller takes them. The
+   * deadline is for the start. Abort the signal to close it: the iteration then throws.
+   */
+  readonly followPodLogs: (
+    options: ObjectKey & FollowLogOptions & CallOptions & { readonly signal: AbortSignal },
+  ) => Promise<AsyncIterable<string>>;
+  /**
    * Whether the cluster has this kind, and we may list it: in this namespace, or in all. Custom
    * resources may be missing, and be installed later.
    */
@@ -146,6 +156,8 @@ export async function connectKube(options: KubeClientOptions): Promise<KubeClien
   return {
     ...reads(transport),
     ...writes(transport),
+    followPodLogs: (call) =>
+      openLogStream(transport, followLogsRequest(call, call), limitsOf(call)),
     close: (credentials satisfies Credentials).close,
     internals: { transport, metrics, log: options.log, clock: systemClock },
   };

@@ -4,6 +4,8 @@
 export const callSocketsMax = 32;
 /** Sockets for watches: one per list-and-watch (two per database engine), and its successor. */
 export const watchSocketsMax = 32;
+/** Sockets for followed logs, one per container. The API follows 100 logs with 10 pods each. */
+export const logSocketsMax = 1_000;
 /** Idle sockets are closed after this. The API server's own limit is 90 s, many proxies' 60 s. */
 export const idleSocketMs = 30_000;
 /** First TCP keep-alive probe on a quiet socket. The kernel gives up about 10 s later. */
@@ -13,6 +15,8 @@ export const tcpKeepAliveMs = 5_000;
 export const callDeadlineDefaultMs = 15_000;
 /** Maximum size of a response. 500 Deployments with their managed fields have about 3 MiB. */
 export const answerBytesMax = 64 * 1024 * 1024;
+/** Maximum size of the error response to a watch or a followed log. */
+export const refusalBytesMax = 64 * 1024;
 /** Maximum length of a message from Kubernetes or a proxy. It is stored, and sent to users. */
 export const errorMessageCharactersMax = 2_048;
 /** Maximum number of causes of an error. An invalid object rarely has more invalid fields. */

@@ -4,7 +4,7 @@ import { type Access, closeIdleSockets } from './credentials.ts';
 import { classifyKubeError } from './error-table.ts';
 import { asKubeError, type HttpRequest, openRequest, readAnswer } from './http-exchange.ts';
 import { errorFromAnswer, errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
-import { watchGraceMs, watchOpenMs } from './limits.ts';
+import { refusalBytesMax, watchGraceMs, watchOpenMs } from './limits.ts';
 import { type Transport, withTraceparent } from './transport.ts';
 import { createLineSplitter, parseWatchLine, type WatchEvent } from './watch-lines.ts';
 
@@ -21,9 +21,6 @@ export type WatchLimits = {
   readonly timeoutSeconds: number;
   readonly signal: AbortSignal;
 };
-
-/** Maximum size of an error response. */
-const refusalBytesMax = 64 * 1024;
 
 /** Never throws for failures of the network or the API server. The result says what happened. */
 export async function runWatch(

@@ -19,6 +19,8 @@ export type Fault =
       readonly status: number;
       readonly body: string;
       readonly headers?: Readonly<Record<string, string>>;
+      /** The response doesn't end after the body. */
+      readonly staysOpen?: boolean;
     }
   /** Sends RST instead of a response. */
   | { readonly kind: 'reset' }
@@ -81,7 +83,8 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
         return;
       case 'answer':
         response.writeHead(fault.status, { 'content-type': 'application/json', ...fault.headers });
-        response.end(fault.body);
+        if (fault.staysOpen === true) response.write(fault.body);
+        else response.end(fault.body);
         return;
       default:
     }
