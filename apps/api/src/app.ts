@@ -25,6 +25,7 @@ import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRefusalAudit } from './audit/refusals.ts';
 import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
+import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
@@ -133,7 +134,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   // Streams never end by themselves, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   await addApi(server, {
-    ...dependenciesOfJobs(parts, { waits, onCommitted }),
+    ...dependenciesOfJobs(parts, { waits, logStreams: logStreamsOf(parts), onCommitted }),
     streams,
     events,
     overview: overviewOf(parts, {
@@ -171,6 +172,11 @@ function startTeams({ settings, teams: store, scope, health, log }: ApiParts): T
   return teams;
 }
 
+function logStreamsOf({ settings, scope, log }: ApiParts): LogStreams {
+  const heartbeatMs = settings.eventHeartbeatMs;
+  return createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs: systemClock.nowMs, log });
+}
+
 function createServer({ settings, log, metrics, health }: ApiParts): FastifyInstance {
   return createHttpServer({
     app: 'api',
@@ -191,7 +197,7 @@ function createServer({ settings, log, metrics, health }: ApiParts): FastifyInst
 /** The endpoints of each job only get what they need. `readDatabaseOwners` is their only link. */
 function dependenciesOfJobs(
   { settings, requests, deadLetters, installation, databases, journal, kube }: ApiParts,
-  running: Pick<DeploymentDependencies, 'waits' | 'onCommitted'>,
+  running: Pick<DeploymentDependencies, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases'> {
   const policy = safetyPolicyOf(settings);
   const shared = { ...running, journal, kube, defaultNamespace: settings.defaultNamespace };

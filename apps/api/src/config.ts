@@ -298,7 +298,8 @@ const streamSettings = {
     default: 15_000,
     min: 50,
     max: 300_000,
-    description: 'Interval of comments on event streams, so that proxies keep them open.',
+    description:
+      'Interval of comments on event streams and followed logs, so that proxies keep them open.',
   }),
   activityRetentionMs: setting.durationMs({
     env: 'ACTIVITY_RETENTION_MS',

@@ -1,6 +1,18 @@
-import type { KubeClient, Pod } from '@windlass/kube';
-import { expect, it } from 'vitest';
-import { readLog } from './logs.ts';
+import { once } from 'node:events';
+import type { PassThrough } from 'node:stream';
+import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
+import type { Log } from '@windlass/telemetry';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { testCaller } from '../testing/teams.ts';
+import { chooseLogs, type LogChoice } from './choose-logs.ts';
+import {
+  accessCheckMs,
+  createLogStreams,
+  type Follow,
+  followMaxMs,
+  logStreamLimits,
+} from './log-streams.ts';
+import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
 import { presentPod } from './pods.ts';
 
 const waiting = (name: string, reason: string, restartCount = 0) => {
@@ -30,18 +42,192 @@ it('shows the init container that a pod waits for', () => {
   });
 });
 
-it('reads its log by default, and that of other init containers by name', async () => {
-  const kube = { podLogs: async () => '' };
-  const options = {
-    pod: null,
-    tailLines: 1,
-    sinceSeconds: null,
-    previous: false,
-    timestamps: false,
+it('reads its log by default, and that of other init containers by name', () => {
+  expect(chooseLogs([pod], {})).toEqual([{ pod: 'web-1', container: 'migrate' }]);
+  expect(chooseLogs([pod], { container: 'done' })).toMatchObject([{ container: 'done' }]);
+  expect(chooseLogs([pod], { container: 'other' })).toEqual([]);
+});
+
+function podOf(name: string, ready: boolean, restartCount = 0, more: object = {}): Pod {
+  return {
+    metadata: { name, ...more },
+    spec: { containers: [{ name: 'web' }, { name: 'proxy' }] },
+    status: {
+      phase: 'Running',
+      conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
+      containerStatuses: [{ name: 'web', ready, restartCount }],
+    },
   };
-  const read = (container: string | null) =>
-    readLog(kube as unknown as KubeClient, 'shop', [pod], { ...options, container });
-  expect(await read(null)).toMatchObject({ container: 'migrate' });
-  expect(await read('done')).toMatchObject({ container: 'done' });
-  await expect(read('other')).rejects.toMatchObject({ code: 'not-found' });
+}
+
+describe('the choice of pods', () => {
+  const pods = [
+    podOf('leaving', false, 1, { deletionTimestamp: '2026-01-01T00:00:00Z' }),
+    { ...podOf('evicted', false), status: { phase: 'Failed', reason: 'Evicted' } },
+    podOf('fine', true),
+    podOf('between-crashes', true, 2),
+    podOf('starting', false),
+    podOf('crashed', false, 9),
+  ];
+  const chosen = (choice: LogChoice) => chooseLogs(pods, choice).map((target) => target.pod);
+
+  it('begins with the one that is in trouble', () => {
+    expect(chosen({})).toEqual(['crashed']);
+    expect(chosen({ pod: 'fine' })).toEqual(['fine']);
+    const last = ['fine', 'leaving', 'evicted'];
+    expect(chosen({ allPods: true })).toEqual(['crashed', 'starting', 'between-crashes', ...last]);
+    expect(chosen({ allPods: true, previous: true })[1]).toBe('between-crashes');
+    expect(chooseLogs([...pods, ...pods], { allPods: true })).toHaveLength(10);
+  });
+
+  it('takes a sidecar if only that has crashed', () => {
+    const containerStatuses = [waiting('proxy', 'CrashLoopBackOff', 4)];
+    const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
+    expect(chooseLogs([crashed], {})).toMatchObject([{ container: 'proxy' }]);
+  });
+});
+
+const noKubelet = new KubeError({
+  operation: 'logs',
+  status: 500,
+  reason: '',
+  message: 'no route',
+});
+const unavailable = (name: string) => `The log of pod ${name} is not available: no route`;
+
+function readOf(names: readonly string[], kube: Partial<KubeClient>): LogRead {
+  const targets = names.map((name) => ({ pod: name, container: 'web' }));
+  return { kube: kube as KubeClient, namespace: 'shop', targets, options: {}, namesPods: true };
+}
+
+it('names the pod in each line, and only fails if all pods do', async () => {
+  const texts: Record<string, string> = { a: 'one\n\ntwo\r\n', quiet: '', b: 'cut' };
+  const kube: Partial<KubeClient> = {
+    podLogs: async ({ name }) => texts[name] ?? Promise.reject(noKubelet),
+  };
+  expect(await readLogs(readOf(['a', 'quiet', 'lost', 'b'], kube))).toBe(
+    `a one\na \na two\nlost windlass: ${unavailable('lost')}\nb cut\n`,
+  );
+  await expect(readLogs(readOf(['lost'], kube))).rejects.toMatchObject({ code: 'unavailable' });
+});
+
+describe('a followed log', () => {
+  beforeEach(
+    () =>
+      void vi.useFakeTimers({
+        toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'],
+      }),
+  );
+  afterEach(() => void vi.useRealTimers());
+
+  function setUp() {
+    const stopping = new AbortController();
+    const log = { warn: () => undefined } as unknown as Log;
+    const options = { heartbeatMs: 15_000, stopping: stopping.signal, nowMs: () => 0, log };
+    const streams = createLogStreams(options);
+    const state = { signals: [] as AbortSignal[], piecesRead: 0 };
+    const logs: Record<string, (signal: AbortSignal) => AsyncGenerator<string>> = {
+      async *short() {
+        yield* ['on', 'e\r', '\ntwo\revent: end\n', 'x'.repeat(lineLengthMax + 1)];
+      },
+      async *broken() {
+        yield 'last words\n';
+        throw noKubelet;
+      },
+      async *silent(signal) {
+        yield 'started\n';
+        if (!signal.aborted) await once(signal, 'abort');
+      },
+      async *endless(signal) {
+        for (; !signal.aborted; state.piecesRead += 1) yield `${'x'.repeat(10_000)}\n`;
+      },
+    };
+    const followPodLogs: KubeClient['followPodLogs'] = async ({ name, signal }) => {
+      state.signals.push(signal);
+      return logs[name]?.(signal) ?? Promise.reject(noKubelet);
+    };
+    const open = (names: readonly string[], more: Partial<Follow> = {}, who: object = {}) => {
+      const caller = { ...testCaller('ada'), ...who };
+      const { signal } = new AbortController();
+      const read = readOf(names, { followPodLogs });
+      return streams.open({ caller, read, isVisible: async () => true, signal, ...more });
+    };
+    return { open, stopping, state };
+  }
+
+  const textOf = async (stream: PassThrough) => (await stream.toArray()).join('');
+  const reasonOf = (text: string) => /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
+
+  it('has whole lines, and goes on if other pods fail', async () => {
+    const text = await textOf(await setUp().open(['lost', 'broken', 'short']));
+    const lines = text.split('\n').filter((line) => line.startsWith('data: short '));
+    const long = 'x'.repeat(lineLengthMax);
+    expect(lines.map((line) => line.slice(12))).toEqual(['one', 'two', 'event: end', long, 'x']);
+    for (const name of ['lost', 'broken']) {
+      const warning = JSON.stringify({ pod: name, message: unavailable(name) });
+      expect(text).toContain(`event: warning\ndata: ${warning}\n\n`);
+    }
+    expect(reasonOf(text)).toBe('finished');
+  });
+
+  it.each([
+    ['time-limit', followMaxMs, {}, {}],
+    ['token-expired', 60_000, {}, { expiresAtMs: 60_000 }],
+    ['unavailable', accessCheckMs, { isVisible: () => Promise.reject(new Error('away')) }, {}],
+  ])('ends with %s', async (reason, afterMs, more, who) => {
+    const { open, state } = setUp();
+    const text = textOf(await open(['silent'], more, who));
+    vi.advanceTimersByTime(afterMs - 1);
+    expect(state.signals[0]?.aborted).toBe(false);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(reasonOf(await text)).toBe(reason);
+    expect(state.signals[0]?.aborted).toBe(true);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
+  it('ends when the caller leaves the team', async () => {
+    let users = ['ada'];
+    const caller = testCaller('ada', () => [{ namespace: 'shop', team: 'shop', users }]);
+    const isVisible: Follow['isVisible'] = async ({ teams }) =>
+      teams?.own.includes('shop') === true;
+    const stream = await setUp().open(['silent'], { caller, isVisible });
+    await vi.advanceTimersByTimeAsync(accessCheckMs);
+    expect(stream.writable).toBe(true);
+    users = [];
+    await vi.advanceTimersByTimeAsync(accessCheckMs);
+    expect(reasonOf(await textOf(stream))).toBe('access-lost');
+  });
+
+  it('has heartbeats, and ends when the process stops', async () => {
+    const { open, stopping } = setUp();
+    const text = textOf(await open(['silent']));
+    await vi.advanceTimersByTimeAsync(30_000);
+    stopping.abort();
+    expect((await text).match(/^: keep-alive$/gm)).toHaveLength(3);
+    expect(reasonOf(await text)).toBe('unavailable');
+  });
+
+  it('is only read as fast as the client reads', async () => {
+    const { open, state } = setUp();
+    const stream = await open(['endless']);
+    await vi.advanceTimersByTimeAsync(60_000);
+    const before = state.piecesRead;
+    expect(before).toBeLessThan(20);
+    for await (const _ of stream) if (state.piecesRead > before + 20) break;
+  });
+
+  it('needs a place, which is free again if it fails or the client leaves', async () => {
+    const { open, state } = setUp();
+    await expect(open(['lost', 'lost'])).rejects.toMatchObject({ detail: unavailable('lost') });
+    await vi.advanceTimersByTimeAsync(0);
+    const leaving = new AbortController();
+    const first = await open(['silent'], { signal: leaving.signal });
+    for (let count = 1; count < logStreamLimits.perUserMax; count += 1) await open(['silent']);
+    await expect(open(['silent'])).rejects.toMatchObject({ code: 'rate-limited' });
+    await open(['silent'], {}, { userId: 'bob' });
+    leaving.abort();
+    await once(first, 'close');
+    expect(state.signals[2]?.aborted).toBe(true);
+    await open(['silent']);
+  });
 });

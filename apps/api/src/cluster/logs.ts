@@ -1,71 +1,88 @@
-/** Reads the log of one container of a deployment or database. */
+/** Reads the logs of containers from the cluster: once, or as they are written. */
 import { WindlassError } from '@windlass/errors';
-import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
+import { type KubeClient, KubeError, type LogOptions } from '@windlass/kube';
+import type { LogTarget } from './choose-logs.ts';
 import { clusterDeadlineMs, clusterFailure } from './connection.ts';
-import { blockingInitContainer, isReady } from './pods.ts';
 
-type LogSelection = {
-  /** Null: the newest pod that isn't ready, or else the newest. */
-  readonly pod: string | null;
-  /** Null: the init container that the pod waits for, or else the main container. */
-  readonly container: string | null;
-  /** Default: the first one. */
-  readonly mainContainer?: string;
-  readonly tailLines: number;
-  readonly sinceSeconds: number | null;
-  readonly previous: boolean;
-  readonly timestamps: boolean;
+/** Longer lines of a followed log are split, so that a log without line breaks can't fill the memory. */
+export const lineLengthMax = 65_536;
+
+export type LogRead = {
+  readonly kube: KubeClient;
+  readonly namespace: string;
+  /** At least one. */
+  readonly targets: readonly LogTarget[];
+  readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'previous' | 'timestamps'>;
+  /** Whether each line begins with its pod. */
+  readonly namesPods: boolean;
 };
 
-type PodLog = { readonly pod: string; readonly container: string; readonly text: string };
+/** One pod after the other. Only fails if no log can be read. */
+export async function readLogs(read: LogRead): Promise<string> {
+  const logs = await Promise.all(
+    read.targets.map(async (target) => {
+      const log = await read.kube
+        .podLogs(callOf(read, target))
+        .catch((error: unknown) => logFailure(target, error));
+      return { target, log };
+    }),
+  );
+  if (logs.every(({ log }) => log instanceof WindlassError)) throw logs[0]?.log;
+  const texts = logs.map(({ target, log }) => {
+    const text = typeof log === 'string' ? log : `windlass: ${log.detail}`;
+    if (!read.namesPods || text === '') return text;
+    return `${linesOf(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
+  });
+  return texts.join('');
+}
 
-/** @param pods those that the caller may read, newest first. Other names return 404 */
-export async function readLog(
-  kube: KubeClient,
-  namespace: string,
-  pods: readonly Pod[],
-  selection: LogSelection,
-): Promise<PodLog> {
-  const pod = choosePod(pods, selection.pod);
-  const name = pod?.metadata.name;
-  const container = pod === undefined ? undefined : chooseContainer(pod, selection);
-  if (name === undefined || container === undefined) {
-    throw new WindlassError('not-found', 'There is no such pod or container.');
-  }
-  try {
-    const text = await kube.podLogs({
-      namespace,
-      name,
-      container,
-      tailLines: selection.tailLines,
-      previous: selection.previous,
-      timestamps: selection.timestamps,
-      deadlineMs: clusterDeadlineMs,
-      ...(selection.sinceSeconds === null ? {} : { sinceSeconds: selection.sinceSeconds }),
-    });
-    return { pod: name, container, text };
-  } catch (error) {
-    // The API server is available, but the kubelet isn't.
-    if (error instanceof KubeError && error.status >= 500) {
-      const message = `The log of pod ${name} is not available: ${error.message}`;
-      throw new WindlassError('unavailable', message, { cause: error });
+/**
+ * Opens the log of one container. It yields the lines that have arrived together.
+ *
+ * @throws KubeError now or later; see `logFailure`
+ */
+export async function followLog(
+  read: LogRead,
+  target: LogTarget,
+  signal: AbortSignal,
+): Promise<AsyncIterable<readonly string[]>> {
+  const pieces = await read.kube.followPodLogs({ ...callOf(read, target), signal });
+  return completeLines(pieces, (text) => linesOf(read, target, text));
+}
+
+/** The error for the client. Errors other than KubeError are bugs, and are thrown. */
+export function logFailure({ pod }: LogTarget, error: unknown): WindlassError {
+  const failure = clusterFailure(error);
+  if (!(error instanceof KubeError && failure instanceof WindlassError)) throw error;
+  if (error.status < 500) return failure;
+  // The API server is available, but the kubelet isn't.
+  const message = `The log of pod ${pod} is not available: ${error.message}`;
+  return new WindlassError('unavailable', message, { cause: error });
+}
+
+function callOf({ namespace, options }: LogRead, { pod, container }: LogTarget) {
+  return { namespace, name: pod, container, ...options, deadlineMs: clusterDeadlineMs };
+}
+
+/** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
+function linesOf({ namesPods }: LogRead, { pod }: LogTarget, text: string): readonly string[] {
+  const lines = text.replace(/\r$/, '').split(/\r\n|\r|\n/);
+  return namesPods ? lines.map((line) => `${pod} ${line}`) : lines;
+}
+
+async function* completeLines(
+  pieces: AsyncIterable<string>,
+  split: (text: string) => readonly string[],
+): AsyncGenerator<readonly string[]> {
+  let rest = '';
+  for await (const piece of pieces) {
+    rest += piece;
+    const end = rest.lastIndexOf('\n');
+    if (end >= 0) yield split(rest.slice(0, end));
+    rest = rest.slice(end + 1);
+    for (; rest.length > lineLengthMax; rest = rest.slice(lineLengthMax)) {
+      yield split(rest.slice(0, lineLengthMax));
     }
-    throw clusterFailure(error);
   }
-}
-
-/** @param pods newest first */
-function choosePod(pods: readonly Pod[], name: string | null): Pod | undefined {
-  if (name !== null) return pods.find((pod) => pod.metadata.name === name);
-  return pods.find((pod) => !isReady(pod)) ?? pods[0];
-}
-
-function chooseContainer(
-  pod: Pod,
-  { container: name, mainContainer }: LogSelection,
-): string | undefined {
-  const { containers = [], initContainers = [] } = pod.spec ?? {};
-  const main = containers.find((each) => each.name === mainContainer) ?? containers[0];
-  if (name === null) return (blockingInitContainer(pod) ?? main)?.name;
-  return [...containers, ...initContainers].find((each) => each.name === name)?.name;
+  if (rest !== '') yield split(rest);
 }

@@ -3,6 +3,7 @@ import type { DatabaseStore, OperationInput } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal } from '@windlass/postgres';
 import type { NamespaceAdmission } from '../auth/namespaces.ts';
+import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
 
 export type DatabaseDependencies = {
@@ -11,6 +12,7 @@ export type DatabaseDependencies = {
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitPlaces;
+  readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (name: string) => void;
   readonly namespaceAdmission: NamespaceAdmission;

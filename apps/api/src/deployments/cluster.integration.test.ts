@@ -1,12 +1,18 @@
 /** Dry runs, pods, events and logs, against a real API server with KWOK nodes. */
 import { hash } from 'node:crypto';
+import { once } from 'node:events';
 import { required, userLabelValue } from '@windlass/base';
 import { toDeployment } from '@windlass/deployment-model';
 import { deployments, events, pods } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
+import {
+  endOldest,
+  endOldestOperation,
+  hideDeployment,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
@@ -352,6 +358,44 @@ describe('what the cluster shows of a deployment', () => {
     expect(reads).toHaveLength(3);
     expect(reads[0].target).toBe('logging');
   });
+
+  it('followed logs, until the client leaves or the deployment is gone', async () => {
+    await running('followed', { replicas: 2 });
+    await eventually(
+      async () => {
+        const { items } = (await api.call('alice', 'GET', `${deploymentsPath}/followed/pods`)).body;
+        expect(items).toHaveLength(2);
+      },
+      { deadlineMs: rolloutDeadlineMs },
+    );
+    // KWOK's pods have no logs.
+    const open = new Set<object>();
+    const standIn = vi.spyOn(api.kube(), 'followPodLogs').mockImplementation(async (call) => {
+      open.add(call);
+      const closed = once(call.signal, 'abort').then(() => open.delete(call));
+      return (async function* () {
+        yield 'hello\n';
+        await closed;
+      })();
+    });
+    onTestFinished(() => standIn.mockRestore());
+    const url = `${api.url}${deploymentsPath}/followed/logs?follow=true&allPods=true`;
+    const follow = () => fetch(url, { headers: { 'x-user-id': 'alice' } });
+
+    const left = await follow();
+    expect(left.headers.get('content-type')).toMatch(/^text\/event-stream/);
+    expect(open.size).toBe(2);
+    await left.body?.cancel();
+    await eventually(() => expect(open.size).toBe(0));
+
+    const lost = await follow();
+    await api.call('alice', 'DELETE', `${deploymentsPath}/followed`);
+    await endOldest(api, 'followed');
+    await hideDeployment(api, api.namespace, 'followed');
+    const text = await lost.text();
+    expect(text.match(/^data: followed-\S+ hello$/gm)).toHaveLength(2);
+    expect(text).toContain('"reason":"access-lost"');
+  });
 });
 
 /** Creates a database, and records that an operator runs it. Returns the name of its resource. */
@@ -363,7 +407,7 @@ async function runningDatabase(user: string, name: string, more: object = {}): P
 }
 
 describe('what the cluster shows of a database', () => {
-  it('its own pods', async () => {
+  it('its own pods, and their logs', async () => {
     const resourceName = await runningDatabase('alice', 'stock');
     for (const instance of [resourceName, 'another']) {
       const labels = { 'app.kubernetes.io/instance': instance };
@@ -376,6 +420,13 @@ describe('what the cluster shows of a database', () => {
     const path = '/api/v1/databases/stock';
     const { items } = (await api.call('alice', 'GET', `${path}/pods`)).body;
     expect(items).toMatchObject([{ name: `${resourceName}-0`, revision: null }]);
+    const podLogs = vi.spyOn(api.kube(), 'podLogs').mockResolvedValue('ready\n');
+    onTestFinished(() => podLogs.mockRestore());
+    const logs = await api.call('alice', 'GET', `${path}/logs?allPods=true&previous=true`);
+    expect(logs.body).toBe(`${resourceName}-0 ready\n`);
+    expect(podLogs.mock.calls).toMatchObject([[{ previous: true, tailLines: 500 }]]);
+    const both = await api.call('alice', 'GET', `${path}/logs?allPods=true&pod=a`);
+    expect(both.body.errors).toMatchObject([{ field: 'query.allPods' }]);
   });
 });
 

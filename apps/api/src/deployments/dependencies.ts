@@ -4,6 +4,7 @@ import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-
 import type { KubeClient } from '@windlass/kube';
 import type { Journal } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
+import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
 import type { Admission } from './policy.ts';
 
@@ -16,6 +17,7 @@ export type DeploymentDependencies = {
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitPlaces;
+  readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;
   readonly admission: Admission;

@@ -1,6 +1,5 @@
 /** The pods of a database, their events and their logs. */
 import type { DatabaseRecord } from '@windlass/database-store';
-import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
 import {
   clusterDeadlineMs,
@@ -9,11 +8,11 @@ import {
   requireKube,
 } from '../../cluster/connection.ts';
 import { eventsOfAll, eventsRateLimit } from '../../cluster/events.ts';
-import { readLog } from '../../cluster/logs.ts';
+import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
 import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses, textResponse } from '../../http/schemas/responses.ts';
+import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import type { DatabaseDependencies } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
@@ -21,24 +20,7 @@ import { databaseParams } from '../schemas/parameters.ts';
 
 export const observeDatabaseRoutes = [databasePodsRoute, databaseEventsRoute, databaseLogsRoute];
 
-const logLinesMax = 10_000;
-const logLinesDefault = 500;
-
-const logQuery = Type.Object(
-  {
-    pod: Type.Optional(
-      Type.String({
-        description:
-          'Name of the pod. Default: the newest one that is not ready, or else the newest.',
-        maxLength: 253,
-      }),
-    ),
-    tailLines: Type.Optional(
-      Type.Integer({ minimum: 1, maximum: logLinesMax, default: logLinesDefault }),
-    ),
-  },
-  { additionalProperties: false },
-);
+const tailLinesDefault = 500;
 
 function databasePodsRoute(server: ApiServer, deps: DatabaseDependencies): void {
   server.route({
@@ -106,17 +88,16 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDependencies): void 
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/logs`,
+    exposeHeadRoute: false,
     config: { action: 'database.logs', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseLogs',
-      summary: "Read a pod's log",
+      summary: 'Get or follow the logs of a database',
+      description: logDescription,
       tags: ['databases'],
       params: databaseParams,
-      querystring: logQuery,
-      response: {
-        200: textResponse('The log.', 'text/plain'),
-        ...problemResponses('not-found', 'conflict'),
-      },
+      querystring: logQuery(tailLinesDefault),
+      response: logResponses,
     },
     handler: async (request, reply) => {
       const { query } = request;
@@ -124,15 +105,13 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDependencies): void 
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'database.logs', database.name, database.namespace);
       const pods = await listPods(kube, database.namespace, podSelector(database));
-      const log = await readLog(kube, database.namespace, pods, {
-        pod: query.pod ?? null,
-        container: null,
-        tailLines: query.tailLines ?? logLinesDefault,
-        sinceSeconds: null,
-        previous: false,
-        timestamps: false,
+      return sendLogs(deps.logStreams, reply, query, {
+        kube,
+        namespace: database.namespace,
+        pods,
+        isVisible: async (scope) =>
+          (await deps.databases.getDatabase(scope, database.name))?.id === database.id,
       });
-      return reply.header('x-pod', log.pod).type('text/plain; charset=utf-8').send(log.text);
     },
   });
 }

@@ -181,8 +181,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Get the log of a pod
-         * @description At most 256 KiB. Each read is in the audit trail.
+         * Get or follow the logs of a deployment
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -706,7 +706,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read a pod's log */
+        /**
+         * Get or follow the logs of a database
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
+         */
         get: operations["getDatabaseLogs"];
         put?: never;
         post?: never;
@@ -5164,11 +5167,13 @@ export interface operations {
     getDeploymentLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the newest one that is not ready, or else the newest. */
+                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
                 pod?: string;
-                /** @description Name of the container. Default: the init container that the pod waits for, or else the one that the spec describes. */
+                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                allPods?: boolean;
+                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
                 container?: string;
-                /** @description Number of lines from the end. */
+                /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
                 /** @description Only lines from the last seconds. */
                 sinceSeconds?: number;
@@ -5176,6 +5181,8 @@ export interface operations {
                 previous?: boolean;
                 /** @description Adds the time to each line. */
                 timestamps?: boolean;
+                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                follow?: boolean;
             };
             header?: never;
             path: {
@@ -5189,14 +5196,17 @@ export interface operations {
             /** @description The log. */
             200: {
                 headers: {
-                    /** @description The pod that was read. */
+                    /** @description The pods that were read, separated by commas. */
                     "X-Pod"?: string;
-                    /** @description The container that was read. */
+                    /** @description The container that was read in each of them. */
                     "X-Container"?: string;
+                    /** @description The number of all pods, also those that were not read. */
+                    "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
                 content: {
                     "text/plain": string;
+                    "text/event-stream": string;
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -8483,9 +8493,22 @@ export interface operations {
     getDatabaseLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the newest one that is not ready, or else the newest. */
+                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
                 pod?: string;
+                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                allPods?: boolean;
+                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
+                container?: string;
+                /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
+                /** @description Only lines from the last seconds. */
+                sinceSeconds?: number;
+                /** @description Returns the log of the container before its last restart. */
+                previous?: boolean;
+                /** @description Adds the time to each line. */
+                timestamps?: boolean;
+                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                follow?: boolean;
             };
             header?: never;
             path: {
@@ -8499,10 +8522,17 @@ export interface operations {
             /** @description The log. */
             200: {
                 headers: {
+                    /** @description The pods that were read, separated by commas. */
+                    "X-Pod"?: string;
+                    /** @description The container that was read in each of them. */
+                    "X-Container"?: string;
+                    /** @description The number of all pods, also those that were not read. */
+                    "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
                 content: {
                     "text/plain": string;
+                    "text/event-stream": string;
                 };
             };
             /** @description validation-failed: The request is not valid. */

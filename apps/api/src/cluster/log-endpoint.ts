@@ -1,0 +1,110 @@
+/** What the log endpoints of deployments and databases share: query, responses, and the handler's end. */
+import { WindlassError } from '@windlass/errors';
+import type { KubeClient, Pod } from '@windlass/kube';
+import type { FastifyReply } from 'fastify';
+import { type Static, Type } from 'typebox';
+import { integer, label, subdomain } from '../http/schemas/primitives.ts';
+import { problemResponses, responseHeader } from '../http/schemas/responses.ts';
+import { allPodsMax, chooseLogs } from './choose-logs.ts';
+import type { Follow, LogStreams } from './log-streams.ts';
+import { readLogs } from './logs.ts';
+
+const tailLinesMax = 10_000;
+
+const flag = (description: string) => Type.Optional(Type.Boolean({ description, default: false }));
+
+export function logQuery(tailLinesDefault: number) {
+  return Type.Object(
+    {
+      pod: Type.Optional(
+        subdomain('Name of the pod. Default: the one that is in trouble, or else the newest.'),
+      ),
+      allPods: flag(
+        `Reads up to ${allPodsMax} pods, those in trouble first. Each line begins with its pod and a space.`,
+      ),
+      container: Type.Optional(
+        label('Name of the container. Default: the one that is in trouble, or else the main one.'),
+      ),
+      tailLines: Type.Optional(
+        Type.Integer({
+          description: 'Number of lines from the end, for each pod.',
+          minimum: 1,
+          maximum: tailLinesMax,
+          default: tailLinesDefault,
+        }),
+      ),
+      sinceSeconds: Type.Optional(integer('Only lines from the last seconds.', 1, 31_536_000)),
+      previous: flag('Returns the log of the container before its last restart.'),
+      timestamps: flag('Adds the time to each line.'),
+      follow: flag('Also sends new lines, for at most an hour, as server-sent events.'),
+    },
+    { additionalProperties: false },
+  );
+}
+type LogQuery = Static<ReturnType<typeof logQuery>>;
+
+export const logDescription =
+  'At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.';
+
+export const logResponses = {
+  200: {
+    description: 'The log.',
+    headers: {
+      'X-Pod': responseHeader('The pods that were read, separated by commas.'),
+      'X-Container': responseHeader('The container that was read in each of them.'),
+      'X-Pod-Count': responseHeader('The number of all pods, also those that were not read.'),
+    },
+    content: {
+      'text/plain': { schema: { type: 'string' } },
+      'text/event-stream': { schema: { type: 'string' } },
+    },
+  },
+  ...problemResponses('not-found', 'conflict'),
+};
+
+type LogSource = Pick<Follow, 'isVisible'> & {
+  readonly kube: KubeClient;
+  readonly namespace: string;
+  /** Those that the caller may read, newest first. Other names return 404. */
+  readonly pods: readonly Pod[];
+  readonly mainContainer?: string;
+};
+
+export async function sendLogs(
+  streams: LogStreams,
+  reply: FastifyReply,
+  query: LogQuery,
+  { kube, namespace, pods, mainContainer, isVisible }: LogSource,
+): Promise<FastifyReply> {
+  const { pod, allPods = false, container: _container, follow = false, ...options } = query;
+  if (pod !== undefined && allPods) {
+    throw new WindlassError('validation-failed', 'Ask for one pod, or for all of them.', {
+      fields: [{ field: 'query.allPods', message: 'must not be set together with pod' }],
+    });
+  }
+  const targets = chooseLogs(pods, query, mainContainer);
+  if (targets.length === 0) {
+    throw new WindlassError('not-found', 'There is no such pod or container.');
+  }
+  const read = { kube, namespace, targets, options, namesPods: allPods };
+  const { caller } = reply.request;
+  const body = follow
+    ? await streams.open({ caller, read, isVisible, signal: whenClosed(reply) })
+    : await readLogs(read);
+  // Otherwise, buffering proxies would delay the lines.
+  if (follow) reply.header('x-accel-buffering', 'no');
+  return reply
+    .header('x-pod', targets.map((target) => target.pod).join(','))
+    .header('x-container', targets.map((target) => target.container).join(','))
+    .header('x-pod-count', pods.length)
+    .type(`${follow ? 'text/event-stream' : 'text/plain'}; charset=utf-8`)
+    .send(body);
+}
+
+/** Unlike `request.signal`, this also notices a client that has already left. */
+function whenClosed({ raw }: FastifyReply): AbortSignal {
+  if (raw.destroyed) return AbortSignal.abort();
+  const closed = new AbortController();
+  raw.once('close', () => closed.abort());
+  return closed.signal;
+}

@@ -1,0 +1,185 @@
+/**
+ * Followed logs, as server-sent events. Plain text would have no room for heartbeats, without which
+ * this server, proxies and fetch all close a silent response. And it couldn't say why it ends.
+ *
+ * Nothing is queued: while the client doesn't read, the logs aren't read either.
+ */
+import { PassThrough } from 'node:stream';
+import { pause, required } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
+import type { Scope } from '@windlass/postgres';
+import type { Log } from '@windlass/telemetry';
+import { heartbeatFrame } from '../events/frames.ts';
+import { type Caller, scopeOf } from '../http/caller.ts';
+import { createPlaces } from '../http/places.ts';
+import type { LogTarget } from './choose-logs.ts';
+import { followLog, type LogRead, logFailure } from './logs.ts';
+
+/** Each stream has up to 10 connections to the cluster. */
+export const logStreamLimits = { max: 100, perUserMax: 5 } as const;
+/** So that a forgotten terminal doesn't keep its place, and long reads are audited again. */
+export const followMaxMs = 3_600_000;
+/** How long a caller who has lost access still gets lines. Each check is one query. */
+export const accessCheckMs = 5_000;
+
+const endMessages = {
+  finished: 'The log has ended.',
+  'time-limit': 'A log can be followed for at most an hour.',
+  'token-expired': 'Your token has expired.',
+  'access-lost': 'It was deleted, or you can no longer see it.',
+  unavailable: 'The server is shutting down, or has an outage. Try again.',
+} as const;
+type EndReason = keyof typeof endMessages;
+
+export type Follow = {
+  readonly caller: Caller;
+  readonly read: LogRead;
+  /** Whether the deployment or database still exists in this scope. */
+  readonly isVisible: (scope: Scope) => Promise<boolean>;
+  /** Aborts when the client leaves. */
+  readonly signal: AbortSignal;
+};
+
+export type LogStreams = {
+  /**
+   * Resolves as soon as one of the logs is open.
+   *
+   * @throws WindlassError `rate-limited` if too many streams are open; or why no log could be opened
+   */
+  readonly open: (follow: Follow) => Promise<PassThrough>;
+};
+
+type LogStreamOptions = {
+  readonly heartbeatMs: number;
+  /** Aborts when the process stops. */
+  readonly stopping: AbortSignal;
+  readonly nowMs: () => number;
+  readonly log: Log;
+};
+
+export function createLogStreams(options: LogStreamOptions): LogStreams {
+  const places = createPlaces(logStreamLimits);
+  return {
+    open: async (follow) => {
+      const { caller, read } = follow;
+      const place = places.take(caller.userId);
+      if (!place.ok) throw tooMany(place.error);
+      const output = createOutput(follow.signal);
+      output.stream.once('close', place.value);
+      const fail = (error: unknown) => {
+        options.log.warn('log_stream_failed', { user_id: caller.userId, error });
+        output.end('unavailable');
+      };
+      endInTime(output, caller, options);
+      const logs = read.targets.map((target) => ({
+        target,
+        opened: followLog(read, target, output.ended),
+      }));
+      Promise.all(logs.map(({ target, opened }) => copyLog(target, opened, output))).then(
+        () => output.end('finished'),
+        fail,
+      );
+      watchAccess(follow, output).catch(fail);
+      await Promise.any(logs.map(({ opened }) => opened)).catch(({ errors }: AggregateError) => {
+        output.stream.destroy();
+        throw logFailure(required(read.targets[0], 'a log to follow'), errors[0]);
+      });
+      return output.stream;
+    },
+  };
+}
+
+function tooMany(whose: 'user' | 'process'): WindlassError {
+  const detail =
+    whose === 'user'
+      ? `You already follow ${logStreamLimits.perUserMax} logs. Close one of them.`
+      : `The server already sends ${logStreamLimits.max} followed logs.`;
+  return new WindlassError('rate-limited', detail, { retryAfterMs: 5_000 });
+}
+
+type Output = {
+  readonly stream: PassThrough;
+  /** Aborts after `end`, and when the client leaves. */
+  readonly ended: AbortSignal;
+  /** Resolves when the client can take more. Does nothing after the end. */
+  readonly send: (frames: string) => Promise<void>;
+  readonly end: (reason: EndReason) => void;
+};
+
+function createOutput(left: AbortSignal): Output {
+  const stream = new PassThrough();
+  const ending = new AbortController();
+  let drained = Promise.withResolvers<void>();
+  stream.on('drain', () => {
+    drained.resolve();
+    drained = Promise.withResolvers();
+  });
+  ending.signal.addEventListener('abort', () => drained.resolve());
+  stream.once('close', () => ending.abort());
+  // The response's headers only go out with its first bytes.
+  stream.write(heartbeatFrame);
+  if (left.aborted) stream.destroy();
+  else left.addEventListener('abort', () => stream.destroy());
+  return {
+    stream,
+    ended: ending.signal,
+    send: async (frames) => {
+      if (stream.writable && !stream.write(frames)) await drained.promise;
+    },
+    end: (reason) => {
+      if (stream.writable) stream.end(eventFrame('end', { reason, message: endMessages[reason] }));
+      ending.abort();
+    },
+  };
+}
+
+/** Sends heartbeats until the time is over, the token expires, or the process stops. */
+function endInTime(output: Output, caller: Caller, options: LogStreamOptions): void {
+  const { stream } = output;
+  const tokenMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
+  const limit = setTimeout(
+    () => output.end(tokenMs < followMaxMs ? 'token-expired' : 'time-limit'),
+    Math.max(0, Math.min(tokenMs, followMaxMs)),
+  );
+  // A client that doesn't read gets none, so the server's idle timeout closes its connection.
+  const heartbeat = setInterval(() => {
+    if (stream.writable && !stream.writableNeedDrain) stream.write(heartbeatFrame);
+  }, options.heartbeatMs);
+  const stop = () => output.end('unavailable');
+  options.stopping.addEventListener('abort', stop);
+  output.ended.addEventListener('abort', () => {
+    clearTimeout(limit);
+    clearInterval(heartbeat);
+    options.stopping.removeEventListener('abort', stop);
+  });
+  if (options.stopping.aborted) stop();
+}
+
+async function watchAccess({ caller, isVisible }: Follow, output: Output): Promise<void> {
+  for (;;) {
+    await pause(accessCheckMs, output.ended);
+    if (output.ended.aborted) return;
+    const scope = scopeOf({ ...caller, teams: caller.teams.latest() });
+    if (!(await isVisible(scope))) output.end('access-lost');
+  }
+}
+
+/** A log that fails only causes a warning, so that the others go on. */
+async function copyLog(
+  target: LogTarget,
+  opened: Promise<AsyncIterable<readonly string[]>>,
+  output: Output,
+): Promise<void> {
+  try {
+    for await (const lines of await opened) {
+      await output.send(lines.map((line) => `data: ${line}\n\n`).join(''));
+    }
+  } catch (error) {
+    const message = logFailure(target, error).detail;
+    await output.send(eventFrame('warning', { pod: target.pod, message }));
+  }
+}
+
+function eventFrame(event: string, data: object): string {
+  return `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`;
+}
