@@ -11,6 +11,7 @@ import {
   unadoptDeployment,
 } from './deployments.ts';
 import { type ApiEvent, type EventsOptions, streamEvents } from './events.ts';
+import { type FollowLogsOptions, followLogs, type LogEvent, type LogOwner } from './follow-logs.ts';
 import { type ListArguments, type ListItem, type ListPath, listItems } from './list.ts';
 import type { WaitOptions } from './long-poll.ts';
 import { createSend } from './send.ts';
@@ -89,6 +90,11 @@ export type ApiClient = Calls & {
   ) => AsyncGenerator<ListItem<Path>, void, undefined>;
   /** Follows events, and reconnects if necessary. To close the stream, leave the loop. */
   readonly events: (options?: EventsOptions) => AsyncGenerator<ApiEvent, void, undefined>;
+  /** Follows the logs of a deployment or database, for at most an hour. To stop, leave the loop. */
+  readonly followLogs: (
+    owner: LogOwner,
+    options?: FollowLogsOptions,
+  ) => AsyncGenerator<LogEvent, void, undefined>;
 };
 
 /**
@@ -131,6 +137,7 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
     waitForOperation: (id, settings) => waitForOperation(calls, surroundings, id, settings),
     list: (path, ...settings) => listItems(calls, path, ...settings),
     events: (settings) => streamEvents(source, settings),
+    followLogs: (owner, settings) => followLogs(source, owner, settings),
   };
 }
 

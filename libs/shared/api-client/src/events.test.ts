@@ -108,3 +108,42 @@ describe('events', () => {
     expect(first.value).toMatchObject({ kind: 'ready' });
   });
 });
+
+describe('followed logs', () => {
+  async function followed(body: string, status = 200) {
+    const urls: string[] = [];
+    const headers = { 'content-type': 'text/event-stream', 'x-pod': 'a,b', 'x-pod-count': '12' };
+    const fetch = async ({ url }: Request) => {
+      urls.push(url);
+      return new Response(body, { status, headers });
+    };
+    const api = createApiClient({ baseUrl: 'http://api', fetch });
+    const seen: object[] = [];
+    for await (const event of api.followLogs({ database: 'orders' }, { allPods: true }))
+      seen.push(event);
+    return { urls, seen };
+  }
+
+  it('have lines, warnings and an end', async () => {
+    const { urls, seen } = await followed(
+      ': keep-alive\n\ndata:   indented\n\ndata: \n\nevent: new\ndata: x\n\n' +
+        'event: warning\ndata: {"pod":"b","message":"W"}\n\n' +
+        'event: end\ndata: {"reason":"finished","message":"E"}\n\n',
+    );
+    expect(urls).toEqual(['http://api/api/v1/databases/orders/logs?follow=true&allPods=true']);
+    expect(seen).toEqual([
+      { kind: 'ready', pods: ['a', 'b'], podCount: 12 },
+      { kind: 'line', text: '  indented' },
+      { kind: 'line', text: '' },
+      { kind: 'warning', pod: 'b', message: 'W' },
+      { kind: 'end', reason: 'finished', message: 'E' },
+    ]);
+  });
+
+  it('throw if they are refused, or break off', async () => {
+    await expect(followed('{"code":"not-found"}', 404)).rejects.toMatchObject({
+      code: 'not-found',
+    });
+    await expect(followed('data: one\n\n')).rejects.toMatchObject({ name: 'ApiUnreachable' });
+  });
+});

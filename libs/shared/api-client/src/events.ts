@@ -6,19 +6,14 @@
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import { isPassing } from './long-poll.ts';
 import { type ApiProblem, ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
-import { createSseParser, type SseEvent } from './sse-parser.ts';
+import { EVENT_STREAM, type EventReader, readEvents, SILENCE_MS_DEFAULT } from './read-events.ts';
+import type { SseEvent } from './sse-parser.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** Three heartbeats of the API. By default, it sends one every 15 s. */
-const SILENCE_MS_DEFAULT = 45_000;
 /** Longer than a rollout of the API takes. */
 const GIVE_UP_AFTER_MS_DEFAULT = 300_000;
 /** The first delay is about what the API asks for. The longest one spares a failing API. */
 const backoff: BackoffPolicy = { initialMs: 1_000, maxMs: 15_000 };
-/** Much larger than the API's largest event. Anything longer isn't an event. */
-const EVENT_CHARS_MAX = 1_048_576;
-
-const EVENT_STREAM = 'text/event-stream';
 
 export type ApiEvent =
   /** The client is connected, and gets new events from now on. Sent after each connection. */
@@ -83,7 +78,7 @@ export async function* streamEvents(
         for await (const event of connection.events()) {
           failures = 0;
           lastEventId = event.id ?? lastEventId;
-          yield event;
+          yield apiEventOf(event);
         }
       } finally {
         connection.close();
@@ -103,14 +98,7 @@ export async function* streamEvents(
 }
 
 type Connection =
-  | {
-      readonly kind: 'open';
-      /** Ends when the stream ends, for any reason. */
-      readonly events: () => AsyncGenerator<ApiEvent, void, undefined>;
-      readonly retryMs: () => number | null;
-      readonly cause: () => unknown;
-      readonly close: () => void;
-    }
+  | ({ readonly kind: 'open' } & EventReader)
   | { readonly kind: 'refused'; readonly error: ApiProblem }
   | { readonly kind: 'lost'; readonly cause: () => unknown };
 
@@ -138,62 +126,13 @@ async function connect(
     if (!response.ok || response.body === null || !contentType.startsWith(EVENT_STREAM)) {
       return { kind: 'refused', error: await problemOf(response, clock.nowMs()) };
     }
-    return openConnection(response.body, signal, options.silenceMs ?? SILENCE_MS_DEFAULT);
+    const silenceMs = options.silenceMs ?? SILENCE_MS_DEFAULT;
+    return { kind: 'open', ...readEvents(response.body, signal, silenceMs) };
   } catch (error) {
     return { kind: 'lost', cause: () => error };
   } finally {
     clearTimeout(timer);
   }
-}
-
-function openConnection(
-  body: ReadableStream<Uint8Array>,
-  signal: AbortSignal,
-  silenceMs: number,
-): Connection {
-  const parser = createSseParser(EVENT_CHARS_MAX);
-  const reader = body.getReader();
-  const decoder = new TextDecoder();
-  let cause: unknown = null;
-  // Cancels the reader instead of aborting the request: fetch ignores the request's signal once the
-  // request is garbage-collected.
-  const close = () => {
-    signal.removeEventListener('abort', close);
-    reader.cancel().catch(() => undefined);
-  };
-  signal.addEventListener('abort', close);
-  if (signal.aborted) close();
-
-  /** Returns the next piece of text. null if the stream has ended. */
-  async function read(): Promise<string | null> {
-    // Runs only while waiting for data, not while the caller handles an event.
-    const silence = setTimeout(() => {
-      cause = new Error(`no data for ${silenceMs} ms`);
-      close();
-    }, silenceMs);
-    try {
-      const { done, value } = await reader.read();
-      return done ? null : decoder.decode(value, { stream: true });
-    } catch (error) {
-      // The stream broke. The caller reconnects, and reports the cause if it gives up.
-      cause = error;
-      return null;
-    } finally {
-      clearTimeout(silence);
-    }
-  }
-
-  return {
-    kind: 'open',
-    retryMs: parser.retryMs,
-    cause: () => cause,
-    close,
-    events: async function* () {
-      for (let text = await read(); text !== null; text = await read()) {
-        for (const event of parser.push(text)) yield apiEventOf(event);
-      }
-    },
-  };
 }
 
 function eventsUrl(baseUrl: string, { request, deployment }: EventsOptions): URL {

@@ -5,6 +5,7 @@ export { type ApiClient, type ApiClientOptions, createApiClient } from './client
 export type { ChangedDatabase } from './databases.ts';
 export type { ChangedRequest, CreatedRequest } from './deployments.ts';
 export type { ApiEvent, EventsOptions } from './events.ts';
+export type { FollowLogsOptions, LogEvent, LogOwner } from './follow-logs.ts';
 export type { components, operations, paths } from './gen/openapi.ts';
 export type { ListItem, ListOptions, ListPath } from './list.ts';
 export type { WaitOptions } from './long-poll.ts';

@@ -1,0 +1,66 @@
+/** Reads the server-sent events of one response. Events and followed logs use it. */
+import { createSseParser, type SseEvent } from './sse-parser.ts';
+
+/** Three heartbeats of the API. By default, it sends one every 15 s. */
+export const SILENCE_MS_DEFAULT = 45_000;
+/** Much larger than the API's largest event. Anything longer isn't an event. */
+const EVENT_CHARS_MAX = 1_048_576;
+
+export const EVENT_STREAM = 'text/event-stream';
+
+export type EventReader = {
+  /** Ends when the stream ends, for any reason. */
+  readonly events: () => AsyncGenerator<SseEvent, void, undefined>;
+  readonly retryMs: () => number | null;
+  readonly cause: () => unknown;
+  readonly close: () => void;
+};
+
+export function readEvents(
+  body: ReadableStream<Uint8Array>,
+  signal: AbortSignal,
+  silenceMs: number,
+): EventReader {
+  const parser = createSseParser(EVENT_CHARS_MAX);
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let cause: unknown = null;
+  // Cancels the reader instead of aborting the request: fetch ignores the request's signal once the
+  // request is garbage-collected.
+  const close = () => {
+    signal.removeEventListener('abort', close);
+    reader.cancel().catch(() => undefined);
+  };
+  signal.addEventListener('abort', close);
+  if (signal.aborted) close();
+
+  /** Returns the next piece of text. null if the stream has ended. */
+  async function read(): Promise<string | null> {
+    // Runs only while waiting for data, not while the caller handles an event.
+    const silence = setTimeout(() => {
+      cause = new Error(`no data for ${silenceMs} ms`);
+      close();
+    }, silenceMs);
+    try {
+      const { done, value } = await reader.read();
+      return done ? null : decoder.decode(value, { stream: true });
+    } catch (error) {
+      // The stream broke. The caller decides whether to report the cause.
+      cause = error;
+      return null;
+    } finally {
+      clearTimeout(silence);
+    }
+  }
+
+  return {
+    retryMs: parser.retryMs,
+    cause: () => cause,
+    close,
+    events: async function* () {
+      for (let text = await read(); text !== null; text = await read()) {
+        yield* parser.push(text);
+      }
+    },
+  };
+}
