@@ -4,6 +4,7 @@ import { applyMergePatch, type DeploymentSpec, mergeSpec, toDeployment } from '.
 import { formerTemplate } from './former-template.ts';
 import type { ClusterState, LiveObject } from './objects.ts';
 import { planDeletion } from './plan-change.ts';
+import { podRevision } from './pod-revision.ts';
 import { type Change, identity, live, plan, spec } from './testing/plan.ts';
 
 function container(fields: object): object {
@@ -396,4 +397,11 @@ describe('an obstacle', () => {
     expect(plan({ patch: { replicas: 3 } }, { deployment: held })).toMatchObject(obstacle);
     expect(planDeletion(deleting, held)).toMatchObject(obstacle);
   });
+});
+
+it('only knows the revision of replica sets that have the annotations of this request', () => {
+  const { metadata } = toDeployment(spec, { ...identity, revision: 40 });
+  expect(podRevision({ metadata }, identity.requestId)).toBe(40);
+  expect(podRevision({ metadata }, 'adopted-again')).toBeNull();
+  expect(podRevision({ metadata: {} }, identity.requestId)).toBeNull();
 });
