@@ -27,6 +27,7 @@ import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
+import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
 import type { DeploymentDependencies } from './deployments/dependencies.ts';
@@ -194,7 +195,7 @@ function createServer({ settings, log, metrics, health }: ApiParts): FastifyInst
   });
 }
 
-/** The endpoints of each job only get what they need. `readDatabaseOwners` is their only link. */
+/** The endpoints of each job only get what they need. The two `readDatabase…` functions are their only link. */
 function dependenciesOfJobs(
   { settings, requests, deadLetters, installation, databases, journal, kube }: ApiParts,
   running: Pick<DeploymentDependencies, 'waits' | 'logStreams' | 'onCommitted'>,
@@ -210,6 +211,7 @@ function dependenciesOfJobs(
       admission: createAdmission(policy),
       policy,
       readDatabaseOwners: (names, transaction) => ownersOfObjects(databases, names, transaction),
+      readDatabaseConnections: (scope, names) => connectionsOfDatabases(databases, scope, names),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,

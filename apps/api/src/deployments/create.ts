@@ -10,6 +10,7 @@ import { actorOf, type Caller, scopeOf } from '../http/caller.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { answerRequest, sendDryRun } from './answer.ts';
+import { fillVariables } from './database-variables.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { dryRunCreate } from './dry-run.ts';
 import { ownersSeenBy } from './policy.ts';
@@ -33,13 +34,28 @@ export async function createDeployment(
     return sendDryRun(reply, await tryCreation(deps, caller, creation));
   }
   const { identifier, refusal } = creation;
-  if (refusal !== null) throw refusal;
+  if (refusal !== null && !(await isKeyUsed(deps, request))) throw refusal;
   return answerRequest(deps, request, reply, { scope: scopeOf(caller), query }, async () => {
     const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);
     return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
   });
+}
+
+/**
+ * A retry gets its request, even if the body would now be refused, for example because its database is
+ * gone. The store never accepts a second request with the same key.
+ */
+async function isKeyUsed(
+  { requests }: DeploymentDependencies,
+  { caller, headers }: FastifyRequest,
+): Promise<boolean> {
+  const key = idempotencyKeyOf(headers);
+  if (key === null) return false;
+  const { userId } = caller;
+  const found = await requests.getRequest({ ...scopeOf(caller), userId }, key);
+  return found?.requestId === key && found.userId === userId;
 }
 
 type Creation = {
@@ -59,11 +75,12 @@ export async function checkCreation(
 ): Promise<Creation> {
   const { identifier } = body;
   const namespace = body.namespace ?? deps.defaultNamespace;
-  const spec = specOfBody(body);
+  const { filled: spec, refusalIn } = await fillVariables(deps, caller, specOfBody(body));
   const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
   const databaseOwners = ownersSeenBy(caller.userId, owners);
   const context = { ...namespaceContextOf(caller, namespace), databaseOwners, present: [] };
   const refusal =
+    refusalIn(namespace) ??
     deps.admission(spec, identifier, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(identifier) ? identifierTaken(null) : null);

@@ -1,8 +1,8 @@
 /** Everything that the endpoints of deployments use from outside. app.ts provides it. */
-import type { SafetyPolicy } from '@windlass/deployment-model';
+import type { DatabaseConnections, SafetyPolicy } from '@windlass/deployment-model';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal } from '@windlass/postgres';
+import type { Journal, Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
@@ -24,13 +24,18 @@ export type DeploymentDependencies = {
   /** For what `admission` can't see: the namespace and the whole pod of an adoption. */
   readonly policy: Pick<SafetyPolicy, 'podSecurity' | 'ownNamespace'>;
   /**
-   * The only link to databases: the users whose databases these Secrets, accounts or Services belong
+   * One of two links to databases: the users whose databases these Secrets, accounts or Services belong
    * to. A deployment must not use those of another user, and must not take a Service's name.
    */
   readonly readDatabaseOwners: (
     objectNames: readonly string[],
     transaction?: Queryable,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
+  /** The other link: how to connect to those of these databases that are in the scope. No passwords. */
+  readonly readDatabaseConnections: (
+    scope: Scope,
+    names: readonly string[],
+  ) => Promise<DatabaseConnections>;
   readonly defaultNamespace: string;
   readonly quota: Quota;
   readonly openRevisionsMax: number;

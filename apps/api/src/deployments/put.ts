@@ -11,6 +11,7 @@ import { payloadHash } from '../http/payload-hash.ts';
 import { answerRequest, sendDryRun } from './answer.ts';
 import { admitChange, callOf, dryRunOutcome, noVersion } from './change.ts';
 import { acceptCreation, checkCreation, tryCreation } from './create.ts';
+import { fillVariables } from './database-variables.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { identifierTaken, refusalOf } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
@@ -27,7 +28,8 @@ export async function putDeployment(
   query: ChangeQuery,
   { identifier, body }: { readonly identifier: string; readonly body: PutBody },
 ): Promise<FastifyReply> {
-  const { namespace = null, ...spec } = body;
+  const { filled, refusalIn } = await fillVariables(deps, request.caller, body);
+  const { namespace = null, ...spec } = filled;
   const call = await callOf(deps, request, { identifier });
   const update: PutInput = {
     ...call,
@@ -36,7 +38,8 @@ export async function putDeployment(
     spec,
     namespace,
     readOwners: (transaction) => deps.readDatabaseOwners(secretNames(spec), transaction),
-    admit: (current, wanted, owners) => admitChange(deps, request.caller, current, wanted, owners),
+    admit: (current, wanted, owners) =>
+      refusalIn(current.namespace) ?? admitChange(deps, request.caller, current, wanted, owners),
   };
   const put = { update, creation: { ...body, identifier } };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));

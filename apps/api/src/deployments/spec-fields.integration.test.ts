@@ -1,7 +1,8 @@
-/** The policy for envFrom, init containers, tolerations and ingress, on each way into a spec. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+/** The rules for envFrom, init containers, tolerations, ingress and databases in env, on each way into a spec. */
+import { nobody, readRunningFields, toDeployment } from '@windlass/deployment-model';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Answer, startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest } from '../testing/worker-stand-in.ts';
+import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
 
 const requests = '/api/v1/deployments/requests';
 const image = 'nginx:1.27';
@@ -44,6 +45,106 @@ it("refuses another user's database, other images, privileges and the control pl
   expect(refusedFields(await create({ identifier: 'attack', ...attack }))).toEqual(fields);
   const harmless = await create({ identifier: 'harmless' });
   expect(refusedFields(await patch(harmless.body.id, attack))).toEqual(fields);
+});
+
+describe('a variable that names a database', () => {
+  const deployments = '/api/v1/deployments';
+  const variablesOf = (name: string) => [
+    { name: 'PGHOST', database: { name, key: 'host' } },
+    { name: 'PGPASSWORD', database: { name, key: 'password' } },
+  ];
+
+  /** The variables as they are sent, and as they come back. */
+  async function createDatabase(name: string) {
+    const body = { name, engine: 'postgres' };
+    const made = await api.call('mallory', 'POST', '/api/v1/databases', { body });
+    const { resourceName } = made.body.database;
+    await endOldestOperation(api, resourceName);
+    const env = variablesOf(name);
+    const filled = [
+      { ...env[0], value: `${resourceName}.${api.namespace}.svc` },
+      { ...env[1], secretKeyRef: { name: `${resourceName}-auth`, key: 'password' } },
+    ] as const;
+    return { env, filled };
+  }
+
+  it('is filled in by a creation, a PUT, a PATCH and a dry run', async () => {
+    const { env, filled } = await createDatabase('filled');
+    const put = (body: object) => api.call('mallory', 'PUT', `${deployments}/filled`, { body });
+    const tried = await create({ identifier: 'filled', env }, '?dryRun=server');
+    expect(tried.body.manifest.spec.template.spec.containers[0].env[0].value).toBe(filled[0].value);
+    const made = await create({ identifier: 'filled', env });
+    expect(made.body.spec.env).toEqual(filled);
+    for (const body of [{ image, env }, made.body.spec]) expect((await put(body)).status).toBe(200);
+    const initContainers = [{ name: 'migrate', image, env }];
+    const patched = await patch(made.body.id, { env: null, initContainers });
+    expect(patched.body.spec.initContainers[0].env).toEqual(filled);
+    expect(await put({ image, env })).toMatchObject({
+      status: 202,
+      body: { spec: { env: filled } },
+    });
+  });
+
+  it('is refused for databases of others, and for Secrets in another namespace', async () => {
+    const { env } = await createDatabase('refused');
+    const fieldsOf = async (user: string, identifier: string, namespace: string) => {
+      const call = (method: string, path: string, body: object) =>
+        api.call(user, method, path, { body });
+      const own = await call('PUT', `${deployments}/${identifier}`, { image, namespace });
+      const answers = [
+        await call('POST', `${requests}/create`, { identifier: 'no', image, namespace, env }),
+        await call('PUT', `${deployments}/no`, { image, namespace, env }),
+        await call('PUT', `${deployments}/${identifier}`, { image, env }),
+        await call('PATCH', `${requests}/${own.body.id}`, { env }),
+      ];
+      return [...new Set(answers.map((answer) => String(refusedFields(answer))))];
+    };
+    const [host, password] = ['env[0].database.name', 'env[1].database.name'];
+    expect(await fieldsOf('bob', 'stranger', api.namespace)).toEqual([`${host},${password}`]);
+    expect(await fieldsOf('mallory', 'elsewhere', 'elsewhere')).toEqual([password]);
+    // An admin sees the database, but the policy for Secrets still applies.
+    expect(await fieldsOf('root', 'admins', api.namespace)).toEqual([password]);
+  });
+
+  it("doesn't break a retry after the database is gone", async () => {
+    const { env } = await createDatabase('retried');
+    const made = await create({ identifier: 'retried' });
+    const send = () =>
+      Promise.all(
+        (
+          [
+            ['POST', `${requests}/create`, { identifier: 'retried-new', image, env }],
+            ['PUT', `${deployments}/retried-put`, { image, env }],
+            ['PATCH', `${requests}/${made.body.id}`, { env }],
+          ] as const
+        ).map(async ([method, path, body]) => {
+          const headers = { 'x-request-id': `retried-${method}` };
+          return (await api.call('mallory', method, path, { body, headers })).status;
+        }),
+      );
+    expect(await send()).toEqual([202, 202, 202]);
+    const gone = vi.spyOn(api.databases, 'getDatabase').mockResolvedValue(null);
+    onTestFinished(() => gone.mockRestore());
+    expect(await send()).toEqual([200, 200, 200]);
+    // The ID of a request is no key that was used.
+    const body = { identifier: 'unfilled', image, env };
+    const headers = { 'x-request-id': made.body.id };
+    expect(
+      (await api.call('mallory', 'POST', `${requests}/create`, { body, headers })).status,
+    ).toBe(400);
+  });
+
+  it('still names it after a rollback to what has worked', async () => {
+    const { env, filled } = await createDatabase('undone');
+    const made = await create({ identifier: 'undone', env });
+    await endOldest(api, 'undone');
+    const { template } = toDeployment(made.body.spec, nobody).spec;
+    await showDeployment(api, made.body, { running: readRunningFields(template, '') });
+    await patch(made.body.id, { env: null });
+    await endOldest(api, 'undone');
+    const back = await api.call('mallory', 'POST', `${deployments}/undone/rollback`);
+    expect(back.body.spec.env).toEqual(filled);
+  });
 });
 
 it("accepts an ingress only for the team's hosts, and returns its url", async () => {

@@ -29,7 +29,7 @@ function connectionRoute(server: ApiServer, deps: DatabaseDependencies): void {
       operationId: 'getDatabaseConnection',
       summary: 'Get the address of a database',
       description:
-        'Host, port, and the Secret with the credentials, for the `env` of your deployments. Never contains a password.',
+        'Host, port, and the Secret with the credentials. The `env` of a deployment can name the database instead. Never contains a password.',
       tags: ['databases'],
       params: databaseParams,
       querystring: noQuery,

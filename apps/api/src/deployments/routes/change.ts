@@ -1,11 +1,12 @@
 /** Changes a deployment with a merge patch, or deletes it. */
-import { ok } from '@windlass/base';
+import { fail, ok } from '@windlass/base';
 import { Operation } from '@windlass/deployment-model';
 import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../http/api-server.ts';
 import { changeHeaders } from '../../http/schemas/parameters.ts';
 import { requestsPath } from '../answer.ts';
 import { type Change, carryOutChange } from '../change.ts';
+import { fillVariables } from '../database-variables.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
 import { patchedSpec } from '../patched-spec.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
@@ -42,14 +43,20 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDependencies): voi
     onRequest: readMergePatchAsJson,
     handler: async (request, reply) => {
       const { body } = request;
+      const { filled, refusalIn } = await fillVariables(deps, request.caller, body);
       const isShapedRight = request.compileValidationSchema(mergedSpecSchema, 'body');
       return carryOutChange(deps, request, reply, request.query, {
         target: { request: request.params.id },
         operation: Operation.Update,
         body,
         rollbackTo: null,
-        secretsIn: () => body,
-        plan: (current, _rollbackSpec, admit) => patchedSpec(current, body, isShapedRight, admit),
+        secretsIn: () => filled,
+        plan: (current, _rollbackSpec, admit) => {
+          const refusal = refusalIn(current.namespace);
+          return refusal === null
+            ? patchedSpec(current, filled, isShapedRight, admit)
+            : fail(refusal);
+        },
       });
     },
   });

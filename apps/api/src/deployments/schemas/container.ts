@@ -1,4 +1,5 @@
 /** The parts of the spec's JSON Schema that describe a container: the main one, or an init container. */
+import { databaseKeys } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import { integer, label, oneOf, subdomain, text } from '../../http/schemas/primitives.ts';
 
@@ -63,8 +64,25 @@ const environmentVariable = Type.Object(
     value: Type.Optional(text('Literal value.', valueLengthMax)),
     secretKeyRef: Type.Optional(keyReference('Secret')),
     configMapKeyRef: Type.Optional(keyReference('ConfigMap')),
+    database: Type.Optional(
+      Type.Object(
+        {
+          name: label('Name of a database of Windlass.'),
+          key: oneOf('What the variable gets.', databaseKeys),
+        },
+        {
+          ...closed,
+          description:
+            'The API fills in value or secretKeyRef from this database, and replaces those that were sent.',
+        },
+      ),
+    ),
   },
-  { ...closed, description: 'Exactly one of value, secretKeyRef and configMapKeyRef.' },
+  {
+    ...closed,
+    description:
+      'Exactly one of value, secretKeyRef, configMapKeyRef and database. In responses, database stands beside what was filled in.',
+  },
 );
 
 const quantityPattern = '^[-+.0-9A-Za-z]+$';

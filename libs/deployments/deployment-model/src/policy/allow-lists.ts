@@ -137,9 +137,10 @@ function usesOf(spec: Partial<DeploymentSpec>): readonly Use[] {
 
 function secretsOf(spec: SecretUser): readonly Use[] {
   return [
-    ...(spec.env ?? []).flatMap(({ secretKeyRef }, index) =>
-      named('secret', `env[${index}].secretKeyRef.name`, secretKeyRef?.name, secretKeyRef?.key),
-    ),
+    ...(spec.env ?? []).flatMap(({ secretKeyRef, database }, index) => {
+      const field = `env[${index}].${database === undefined ? 'secretKeyRef' : 'database'}.name`;
+      return named('secret', field, secretKeyRef?.name, secretKeyRef?.key);
+    }),
     ...(spec.envFrom ?? []).flatMap(({ secretRef }, index) =>
       named('secret', `envFrom[${index}].secretRef.name`, secretRef?.name),
     ),

@@ -4,6 +4,15 @@
  */
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
+export {
+  type DatabaseConnection,
+  type DatabaseConnections,
+  databaseNames,
+  databaseProblems,
+  fillFromDatabases,
+  type VariableUser,
+  withDatabasesOf,
+} from './database-variables.ts';
 export { toDeployment } from './deployment-manifest.ts';
 export { describeRevision, type SpecDifference, specDifferences } from './describe-change.ts';
 export { diffManifests, type ManifestDifference } from './diff-manifests.ts';

@@ -64,7 +64,12 @@ export type EnvironmentVariable = {
   readonly value?: string;
   readonly secretKeyRef?: KeyReference;
   readonly configMapKeyRef?: KeyReference;
+  /** Where the API took `value` or `secretKeyRef` from. It never reaches the cluster. */
+  readonly database?: { readonly name: string; readonly key: DatabaseKey };
 };
+
+export const databaseKeys = ['host', 'port', 'database', 'username', 'password'] as const;
+export type DatabaseKey = (typeof databaseKeys)[number];
 
 /** All keys of an object as variables. Exactly one of secretRef and configMapRef. */
 export type EnvironmentSource = {

@@ -13,7 +13,7 @@
  */
 
 /** Per request. A rollback can restore these. */
-const workingSpecsMax = 50;
+export const workingSpecsMax = 50;
 
 /** After a run of this length, the kubelet also forgets a container's crashes. */
 const provenAfterMinutes = 10;

@@ -14,6 +14,8 @@ import {
   RequestType,
   type RunningSpec,
   rollbackTarget,
+  type VariableUser,
+  withDatabasesOf,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -25,7 +27,7 @@ import {
   retryRaces,
   type Statement,
 } from '@windlass/postgres/sql';
-import { hasCrashed } from '../observed/working-specs.ts';
+import { hasCrashed, workingSpecsMax } from '../observed/working-specs.ts';
 import { checkAddress, claimAddress } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
@@ -186,7 +188,9 @@ async function rollbackSpec(
   if (newest === null) return { found: false };
   const worked = await query<RunningSpec>(client, workingSpecsStatement, [record.id]);
   const spec = rollbackTarget(newest, worked);
-  return spec === null ? { found: false } : { found: true, spec };
+  if (spec === null) return { found: false };
+  const earlier = await query<VariableUser>(client, variablesStatement, values);
+  return { found: true, spec: withDatabasesOf(spec, earlier) };
 }
 
 async function findApplied(
@@ -236,6 +240,17 @@ const workingSpecsStatement: Statement = {
 SELECT spec, pod_hash AS "podHash" FROM working_specs s
  WHERE request_id = $1 AND NOT ${hasCrashed}
  ORDER BY number DESC`,
+};
+
+/** The specs that worked have the variables of the cluster, which don't say what database they came from. */
+const variablesStatement: Statement = {
+  name: 'variables_of_revisions',
+  text: `
+SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
+ WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
+ GROUP BY 1, 2
+ ORDER BY max(revision) DESC
+ LIMIT ${workingSpecsMax}`,
 };
 
 const appliedStatement: Statement = {

@@ -628,7 +628,7 @@ export interface paths {
         };
         /**
          * Get the address of a database
-         * @description Host, port, and the Secret with the credentials, for the `env` of your deployments. Never contains a password.
+         * @description Host, port, and the Secret with the credentials. The `env` of a deployment can name the database instead. Never contains a password.
          */
         get: operations["getDatabaseConnection"];
         put?: never;
@@ -928,6 +928,16 @@ export interface components {
                     /** @description Starts the pod even if the object or the key does not exist. */
                     optional?: boolean;
                 };
+                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                database?: {
+                    /** @description Name of a database of Windlass. */
+                    name: string;
+                    /**
+                     * @description What the variable gets.
+                     * @enum {string}
+                     */
+                    key: "host" | "port" | "database" | "username" | "password";
+                };
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
@@ -1138,6 +1148,16 @@ export interface components {
                         key: string;
                         /** @description Starts the pod even if the object or the key does not exist. */
                         optional?: boolean;
+                    };
+                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                    database?: {
+                        /** @description Name of a database of Windlass. */
+                        name: string;
+                        /**
+                         * @description What the variable gets.
+                         * @enum {string}
+                         */
+                        key: "host" | "port" | "database" | "username" | "password";
                     };
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
@@ -1412,6 +1432,16 @@ export interface components {
                     /** @description Starts the pod even if the object or the key does not exist. */
                     optional?: boolean;
                 };
+                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                database?: {
+                    /** @description Name of a database of Windlass. */
+                    name: string;
+                    /**
+                     * @description What the variable gets.
+                     * @enum {string}
+                     */
+                    key: "host" | "port" | "database" | "username" | "password";
+                };
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
@@ -1622,6 +1652,16 @@ export interface components {
                         key: string;
                         /** @description Starts the pod even if the object or the key does not exist. */
                         optional?: boolean;
+                    };
+                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                    database?: {
+                        /** @description Name of a database of Windlass. */
+                        name: string;
+                        /**
+                         * @description What the variable gets.
+                         * @enum {string}
+                         */
+                        key: "host" | "port" | "database" | "username" | "password";
                     };
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
@@ -1841,6 +1881,16 @@ export interface components {
                     /** @description Starts the pod even if the object or the key does not exist. */
                     optional?: boolean;
                 };
+                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                database?: {
+                    /** @description Name of a database of Windlass. */
+                    name: string;
+                    /**
+                     * @description What the variable gets.
+                     * @enum {string}
+                     */
+                    key: "host" | "port" | "database" | "username" | "password";
+                };
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
@@ -2051,6 +2101,16 @@ export interface components {
                         key: string;
                         /** @description Starts the pod even if the object or the key does not exist. */
                         optional?: boolean;
+                    };
+                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                    database?: {
+                        /** @description Name of a database of Windlass. */
+                        name: string;
+                        /**
+                         * @description What the variable gets.
+                         * @enum {string}
+                         */
+                        key: "host" | "port" | "database" | "username" | "password";
                     };
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
@@ -2275,6 +2335,16 @@ export interface components {
                     /** @description Starts the pod even if the object or the key does not exist. */
                     optional?: boolean;
                 };
+                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                database?: {
+                    /** @description Name of a database of Windlass. */
+                    name: string;
+                    /**
+                     * @description What the variable gets.
+                     * @enum {string}
+                     */
+                    key: "host" | "port" | "database" | "username" | "password";
+                };
             }[] | null;
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
@@ -2485,6 +2555,16 @@ export interface components {
                         key: string;
                         /** @description Starts the pod even if the object or the key does not exist. */
                         optional?: boolean;
+                    };
+                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
+                    database?: {
+                        /** @description Name of a database of Windlass. */
+                        name: string;
+                        /**
+                         * @description What the variable gets.
+                         * @enum {string}
+                         */
+                        key: "host" | "port" | "database" | "username" | "password";
                     };
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */

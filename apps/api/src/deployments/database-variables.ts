@@ -1,0 +1,34 @@
+/** Fills in the variables of a body that name a database. The rules are in deployment-model. */
+import {
+  databaseNames,
+  databaseProblems,
+  fillFromDatabases,
+  type VariableUser,
+} from '@windlass/deployment-model';
+import { WindlassError } from '@windlass/errors';
+import { type Caller, scopeOf } from '../http/caller.ts';
+import type { DeploymentDependencies } from './dependencies.ts';
+
+type Filled<Body> = {
+  /** Don't hash this one: a retry must be recognised even if the database has changed. */
+  readonly filled: Body;
+  /** Null if all variables are filled in, and work in the deployment's namespace. */
+  readonly refusalIn: (namespace: string) => WindlassError | null;
+};
+
+export async function fillVariables<Body extends VariableUser>(
+  deps: Pick<DeploymentDependencies, 'readDatabaseConnections'>,
+  caller: Caller,
+  body: Body,
+): Promise<Filled<Body>> {
+  const connections = await deps.readDatabaseConnections(scopeOf(caller), databaseNames(body));
+  return {
+    filled: fillFromDatabases(body, connections),
+    refusalIn: (namespace) => {
+      const fields = databaseProblems(body, connections, namespace);
+      if (fields.length === 0) return null;
+      const detail = "Some variables can't be filled in from their database.";
+      return new WindlassError('validation-failed', detail, { fields });
+    },
+  };
+}

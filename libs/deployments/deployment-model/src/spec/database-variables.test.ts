@@ -1,0 +1,91 @@
+import { expect, it } from 'vitest';
+import {
+  type DatabaseConnection,
+  databaseNames,
+  databaseProblems,
+  databasesPerSpecMax,
+  fillFromDatabases,
+  withDatabasesOf,
+} from './database-variables.ts';
+import { toDeployment } from './deployment-manifest.ts';
+import { nobody } from './runs-the-same.ts';
+import { type DatabaseKey, databaseKeys } from './types.ts';
+
+const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
+const orders = {
+  namespace: 'shop',
+  host: 'orders-x.shop.svc',
+  port: 5432,
+  database: 'app',
+  secret,
+};
+const connections = new Map<string, DatabaseConnection | null>([
+  ['orders', orders],
+  ['cache', { ...orders, namespace: 'other', host: 'cache-y.other.svc', database: null }],
+  ['new', null],
+]);
+const from = (name: string, key: DatabaseKey) => ({ name: key, database: { name, key } });
+
+it('fills in each key, also in init containers, and sends only that to the cluster', () => {
+  const env = databaseKeys.map((key) => from('orders', key));
+  const spec = { image: 'a', replicas: 1, env, initContainers: [{ name: 'i', image: 'a', env }] };
+  const filled = fillFromDatabases(spec, connections);
+  expect(filled.env).toMatchObject(env);
+  const expected = [
+    { name: 'host', value: 'orders-x.shop.svc' },
+    { name: 'port', value: '5432' },
+    { name: 'database', value: 'app' },
+    { name: 'username', valueFrom: { secretKeyRef: { name: secret.name, key: 'user' } } },
+    { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
+  ];
+  const pod = toDeployment(filled, nobody).spec.template.spec;
+  expect([pod.containers[0]?.env, pod.initContainers?.[0]?.env]).toEqual([expected, expected]);
+});
+
+it('replaces what another region has filled in, and leaves the rest of a change alone', () => {
+  const plain = { name: 'A', value: '1' };
+  const change = {
+    env: [{ ...from('orders', 'host'), value: 'elsewhere' }, plain],
+    initContainers: null,
+  };
+  expect(fillFromDatabases(change, connections)).toEqual({
+    env: [{ ...from('orders', 'host'), value: orders.host }, plain],
+    initContainers: null,
+  });
+});
+
+it('names the field of each problem', () => {
+  const env = [
+    from('cache', 'host'),
+    from('cache', 'password'),
+    from('cache', 'database'),
+    from('new', 'port'),
+  ];
+  const spec = { env, initContainers: [{ name: 'i', env: [from('hidden', 'host')] }] };
+  expect(databaseProblems(spec, connections, 'shop')).toEqual([
+    { field: 'env[1].database.name', message: expect.stringContaining('cache is in other') },
+    { field: 'env[2].database.key', message: expect.stringContaining('no named databases') },
+    { field: 'env[3].database.name', message: expect.stringContaining('no operator yet') },
+    {
+      field: 'initContainers[0].env[0].database.name',
+      message: expect.stringContaining('can see'),
+    },
+  ]);
+  const many = { env: Array.from({ length: 21 }, (_, index) => from(`db-${index}`, 'host')) };
+  expect(databaseNames(many)).toHaveLength(databasesPerSpecMax);
+  expect(databaseProblems(many, connections, 'shop').at(-1)?.message).toContain('at most 20');
+});
+
+it('restores the databases from the closest earlier spec', () => {
+  const using = (name: string) =>
+    fillFromDatabases({ env: [from(name, 'host'), from(name, 'port')] }, connections);
+  const read = {
+    env: [
+      { name: 'host', value: orders.host },
+      { name: 'port', value: '5432' },
+    ],
+  };
+  // Both databases have the same port.
+  expect(withDatabasesOf(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
+  expect(withDatabasesOf(read, [read, using('orders')])).toEqual(read);
+});

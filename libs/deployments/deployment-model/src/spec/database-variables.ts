@@ -1,0 +1,174 @@
+/**
+ * Variables that name a database instead of a value. The API fills in `value` or `secretKeyRef`, and
+ * keeps `database` beside it. So workers need to know nothing about databases, and a spec can be sent
+ * again, also to a region where the database has another address.
+ */
+import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
+import type { DatabaseKey, EnvironmentVariable } from './types.ts';
+
+/** Each one costs a query. */
+export const databasesPerSpecMax = 20;
+
+export type DatabaseConnection = {
+  readonly namespace: string;
+  readonly host: string;
+  readonly port: number;
+  /** Null if the engine has no named databases. */
+  readonly database: string | null;
+  readonly secret: {
+    readonly name: string;
+    readonly usernameKey: string;
+    readonly passwordKey: string;
+  };
+};
+
+/** The databases that the caller can see, by name. Null: its address isn't known yet. */
+export type DatabaseConnections = ReadonlyMap<string, DatabaseConnection | null>;
+
+/** A spec or a change. Null removes a field. */
+export type VariableUser = {
+  readonly env?: readonly EnvironmentVariable[] | null;
+  readonly initContainers?:
+    | readonly { readonly name: string; readonly env?: readonly EnvironmentVariable[] }[]
+    | null;
+};
+
+/** The databases to look up. Further ones are problems. */
+export function databaseNames(spec: VariableUser): readonly string[] {
+  const names = variablesOf(spec).flatMap(({ variable }) => variable.database?.name ?? []);
+  return [...new Set(names)].slice(0, databasesPerSpecMax);
+}
+
+/** Replaces what was filled in earlier. A variable that can't be filled in stays as it is, and is a problem. */
+export function fillFromDatabases<Spec extends VariableUser>(
+  spec: Spec,
+  connections: DatabaseConnections,
+): Spec {
+  return mapVariables(spec, (variable) => {
+    const { value: _value, secretKeyRef: _secretKeyRef, ...others } = variable;
+    const connection = variable.database && connections.get(variable.database.name);
+    const source = connection && variable.database && sourceOf(connection, variable.database.key);
+    return source?.ok === true ? { ...others, ...source.value } : variable;
+  });
+}
+
+/** @param namespace of the deployment */
+export function databaseProblems(
+  spec: VariableUser,
+  connections: DatabaseConnections,
+  namespace: string,
+): readonly SpecProblem[] {
+  const lookedUp = databaseNames(spec);
+  return variablesOf(spec).flatMap(({ variable: { database }, field }) => {
+    if (database === undefined) return [];
+    const { name, key } = database;
+    const problem = (member: string, message: string) => [
+      { field: `${field}.database.${member}`, message },
+    ];
+    if (!lookedUp.includes(name)) {
+      return problem(
+        'name',
+        `is one too many: a spec can name at most ${databasesPerSpecMax} databases`,
+      );
+    }
+    const connection = connections.get(name);
+    if (connection === undefined)
+      return problem('name', `must be a database that you can see, not ${name}`);
+    if (connection === null) {
+      return problem('name', `must be a database with an address; ${name} has no operator yet`);
+    }
+    const source = sourceOf(connection, key);
+    if (!source.ok) return problem('key', source.error);
+    if ('value' in source.value || connection.namespace === namespace) return [];
+    return problem(
+      'name',
+      `must be a database in the namespace ${namespace}, because pods can't read Secrets of other namespaces; ${name} is in ${connection.namespace}`,
+    );
+  });
+}
+
+/**
+ * Restores `database` in a spec that was read from the cluster, such as the target of a rollback. It
+ * comes from the earlier spec that has the most of its variables.
+ *
+ * @param earlier newest first
+ */
+export function withDatabasesOf<Spec extends VariableUser>(
+  spec: Spec,
+  earlier: readonly VariableUser[],
+): Spec {
+  const own = new Set(
+    variablesOf(spec).map(({ variable, container }) => keyOf(variable, container)),
+  );
+  const [closest] = earlier
+    .map((each) =>
+      variablesOf(each).map(
+        ({ variable, container }) => [keyOf(variable, container), variable] as const,
+      ),
+    )
+    .map((variables) => new Map(variables.filter(([key]) => own.has(key))))
+    .toSorted((left, right) => right.size - left.size);
+  return mapVariables(spec, (variable, container) => {
+    const database = closest?.get(keyOf(variable, container))?.database;
+    return database === undefined ? variable : { ...variable, database };
+  });
+}
+
+function sourceOf(
+  { host, port, database, secret }: DatabaseConnection,
+  key: DatabaseKey,
+): Result<Pick<EnvironmentVariable, 'value' | 'secretKeyRef'>, string> {
+  switch (key) {
+    case 'host':
+      return ok({ value: host });
+    case 'port':
+      return ok({ value: String(port) });
+    case 'database':
+      if (database === null)
+        return fail('must not be database, because this engine has no named databases');
+      return ok({ value: database });
+    case 'username':
+      return ok({ secretKeyRef: { name: secret.name, key: secret.usernameKey } });
+    case 'password':
+      return ok({ secretKeyRef: { name: secret.name, key: secret.passwordKey } });
+    default:
+      return key satisfies never;
+  }
+}
+
+/** The same for a variable as the cluster has it. */
+function keyOf(
+  { database: _database, ...variable }: EnvironmentVariable,
+  container: string,
+): string {
+  return canonicalJson([container, variable]);
+}
+
+/** `container` is empty for the main container. */
+function variablesOf({ env, initContainers }: VariableUser) {
+  return [
+    ...(env ?? []).map((variable, index) => ({ variable, container: '', field: `env[${index}]` })),
+    ...(initContainers ?? []).flatMap(({ name, env: own = [] }, place) =>
+      own.map((variable, index) => ({
+        variable,
+        container: name,
+        field: `initContainers[${place}].env[${index}]`,
+      })),
+    ),
+  ];
+}
+
+function mapVariables<Spec extends VariableUser>(
+  spec: Spec,
+  change: (variable: EnvironmentVariable, container: string) => EnvironmentVariable,
+): Spec {
+  const mapped = <Container extends Pick<VariableUser, 'env'>>(
+    container: Container,
+    name: string,
+  ) =>
+    container.env
+      ? { ...container, env: container.env.map((each) => change(each, name)) }
+      : container;
+  const initContainers = spec.initContainers?.map((each) => mapped(each, each.name));
+  return { ...mapped(spec, ''), ...(initContainers && { initContainers }) };
+}
