@@ -35,6 +35,8 @@ const filters = [
   'audit?user=nobody',
   'audit?target=app-0',
   'audit?since=2000-01-01T00:00:00Z',
+  'overview',
+  'why/app-0',
 ];
 /** Filters get fewer calls, because there are many of them. */
 const callsPerFilterCall = 10;
@@ -157,6 +159,13 @@ SELECT request_id, replace(identifier, 'app', 'db'), namespace, identifier, user
        'kubedb', '{}', 'present', 0, 'healthy', 1
   FROM identifiers`;
 
+/** For the overview: 100 deployments are degraded, and 100 databases have missed their backups. */
+const troubles = [
+  `UPDATE deployments SET health = 'Degraded' WHERE identifier LIKE '%00'`,
+  `UPDATE databases SET spec = '{"backupSchedule": "0 3 * * *"}', backups_read_at = now() + interval '3 days'
+    WHERE name LIKE '%00'`,
+];
+
 async function fill(url: string, database: Pool): Promise<void> {
   const outcome = await httpLoad(url, deployments, 64, (index) => {
     const call = createCall(`app-${index}`);
@@ -169,6 +178,7 @@ async function fill(url: string, database: Pool): Promise<void> {
   figuresOf(outcome, 202);
   await database.query(deploymentRows);
   await database.query(databaseRows);
+  for (const statement of troubles) await database.query(statement);
   await database.query(`UPDATE revisions SET status = 'SUCCESS', ended_at = now()`);
   // The relay of the outbox, and then autovacuum, would run during the first measurement.
   await eventually(
