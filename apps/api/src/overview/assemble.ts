@@ -49,14 +49,19 @@ const severities = ['critical', 'warning', 'none'];
  * work at all. Then the newest, because an old problem is probably known.
  */
 export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
-  const rankOf = ({ severity, kind, stillWorks }: Diagnosis) =>
-    severities.indexOf(severity) * 4 +
-    (kind === 'windlass' ? 0 : 2) +
-    (stillWorks === null ? 0 : 1);
-  const sinceOf = ({ since }: Diagnosis) => (since === null ? 0 : Date.parse(since));
   return diagnoses.toSorted(
     (left, right) => rankOf(left) - rankOf(right) || sinceOf(right) - sinceOf(left),
   );
+}
+
+function rankOf({ severity, kind, stillWorks }: Diagnosis): number {
+  return (
+    severities.indexOf(severity) * 4 + (kind === 'windlass' ? 0 : 2) + (stillWorks === null ? 0 : 1)
+  );
+}
+
+function sinceOf({ since }: Diagnosis): number {
+  return since === null ? 0 : Date.parse(since);
 }
 
 function outagesOf({ parts, natsFailure }: Readings, nowMs: number): readonly Diagnosis[] {

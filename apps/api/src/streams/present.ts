@@ -1,6 +1,6 @@
 /** Turns what the API remembers into answers. Pure. */
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
-import { type Diagnosis, type PartReport, runbook } from '../overview/diagnosis.ts';
+import { type Diagnosis, diagnosisOf, type PartReport, runbook } from '../overview/diagnosis.ts';
 import { type Application, isAlive } from './application.ts';
 import { describeWorker, findingsOf, type Situation } from './findings.ts';
 import type { StreamApplication, Streams } from './schemas.ts';
@@ -50,7 +50,7 @@ export function reportStreams(knowledge: Knowledge): PartReport {
     summary: summaryOf(knowledge, counts),
     counts,
     problems: situations
-      .map((situation) => diagnosisOf(situation, timeFormat(knowledge)))
+      .map((situation) => diagnose(situation, timeFormat(knowledge)))
       .filter(({ severity }) => severity !== 'none'),
     readAtMs: Math.round(asOfMs + knowledge.epochOffsetMs),
   };
@@ -61,7 +61,7 @@ export function diagnoseStreams(knowledge: Knowledge, name: string): readonly Di
   const { asOfMs, situations, state } = viewOf({ ...knowledge, applications });
   const notes = state === 'stale' ? [describeStale(knowledge.nowMs - asOfMs)] : [];
   return situations
-    .map((situation) => diagnosisOf(situation, timeFormat(knowledge)))
+    .map((situation) => diagnose(situation, timeFormat(knowledge)))
     .map((diagnosis) => ({ ...diagnosis, causes: [...diagnosis.causes, ...notes] }));
 }
 
@@ -129,26 +129,20 @@ function describeFleet({ fleet, workers }: Application): string {
   return `${formatCount(fleet.shardCount, 'shard')}, ${alive}, at most ${fleet.leasesPerWorkerMax} each`;
 }
 
-function diagnosisOf(situation: Situation, timeOf: TimeFormat): Diagnosis {
+function diagnose(situation: Situation, timeOf: TimeFormat): Diagnosis {
   const { application } = situation;
-  const about = { kind: 'stream', name: application.name, namespace: null } as const;
   const show = { action: 'streams', label: 'workers and shards' } as const;
-  const findings = findingsOf(situation);
-  const [worst, ...others] = findings;
-  if (worst === undefined) {
-    const nothing = { severity: 'none', since: null, stillWorks: null } as const;
-    return { ...about, ...nothing, ...withoutProblem(application), causes: [], next: [show] };
-  }
-  return {
-    ...about,
-    severity: worst.severity,
-    state: worst.state,
-    since: worst.sinceMs === null ? null : timeOf(worst.sinceMs),
-    summary: worst.summary,
-    causes: [...worst.causes, ...others.flatMap(({ causes, summary }) => [summary, ...causes])],
-    stillWorks: describeWorking(situation),
-    next: [show, ...[...new Set(findings.map((finding) => finding.runbook))].map(runbook)],
-  };
+  const [worst, ...others] = findingsOf(situation).map((finding) => ({
+    ...finding,
+    since: finding.sinceMs === null ? null : new Date(timeOf(finding.sinceMs)),
+    next: [show, runbook(finding.runbook)],
+  }));
+  const stillWorks = worst === undefined ? null : describeWorking(situation);
+  return diagnosisOf(
+    { kind: 'stream', name: application.name, namespace: null, stillWorks },
+    worst ?? { ...withoutProblem(application), severity: 'none', since: null, next: [show] },
+    others,
+  );
 }
 
 function withoutProblem(application: Application): Pick<Diagnosis, 'state' | 'summary'> {
@@ -180,7 +174,7 @@ function presentApplication(situation: Situation, timeOf: TimeFormat): StreamApp
     name: application.name,
     stream: application.stream,
     summary: describeFleet(application),
-    diagnosis: diagnosisOf(situation, timeOf),
+    diagnosis: diagnose(situation, timeOf),
     shardCount: fleet?.shardCount ?? null,
     workerCount: workers.filter(isAlive).length,
     shardsPerWorkerMax: fleet?.leasesPerWorkerMax ?? null,

@@ -297,17 +297,9 @@ describe('problems', () => {
     });
     expect(api.first().diagnosis).toMatchObject({
       state: 'stuck',
-      causes: [
-        'last error: full',
-        '1 lease moved unexpectedly in the last 5 min',
-        'shard 4 was lost by a 0 s ago: not renewed in time',
-      ],
+      causes: ['last error: full', 'also: 1 lease moved unexpectedly in the last 5 min'],
       stillWorks: '1 of 2 shards is up to date',
-      next: [
-        { action: 'streams' },
-        { path: '/runbooks/stream-lag-grows' },
-        { path: '/runbooks/stream-leases-thrash' },
-      ],
+      next: [{ action: 'streams' }, { path: '/runbooks/stream-lag-grows' }],
     });
   });
 });
