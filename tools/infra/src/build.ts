@@ -33,6 +33,8 @@ export type Build = {
   readonly name: string;
   /** The folder of the go.mod that pins it. */
   readonly moduleDir: string;
+  /** Go's build tags. */
+  readonly tags?: readonly string[];
   /** Created by the build. */
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
@@ -86,7 +88,7 @@ export async function compile(
     const [only = subject, ...others] = names;
     const binary = others.length === 0 ? only : basename(goPackage);
     const output = ['-ldflags', ldflags, '-o', join(binDir, binary)];
-    await runGo(build, ['build', '-v', ...compilerFlags, ...output, goPackage], (line) => {
+    await runGo(build, ['build', '-v', ...flagsOf(build), ...output, goPackage], (line) => {
       estimate.begins(line);
       progress.show(`compiling ${subject}: ${estimate.describe()}`);
     });
@@ -94,12 +96,16 @@ export async function compile(
   }
 }
 
+function flagsOf({ tags }: Build): readonly string[] {
+  return tags === undefined ? compilerFlags : [...compilerFlags, `-tags=${tags.join()}`];
+}
+
 /** The packages that must be compiled, with their relative cost. */
 async function costsOf(build: Build, goPackages: readonly string[]): Promise<Map<string, number>> {
   build.progress.show('downloading sources');
   const format =
     '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}{{range .GoFiles}}\t{{$.Dir}}/{{.}}{{end}}{{end}}';
-  const args = ['list', '-deps', ...compilerFlags, '-f', format, ...goPackages];
+  const args = ['list', '-deps', ...flagsOf(build), '-f', format, ...goPackages];
   const listed = await runGo(build, args, (line) => {
     if (line.startsWith('go: downloading')) build.progress.show(line.slice('go: '.length));
   });

@@ -2,13 +2,11 @@
  * Compiles the CloudNativePG operator on demand, because most users never need it. It has a
  * separate Go module, ../cloudnative-pg, because it needs newer Kubernetes packages.
  */
-import { createHash } from 'node:crypto';
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheDir, infraModuleDir } from '@windlass/testkit';
 import { type Build, BuildError, compile, sourceDir } from './build.ts';
-import { type BuildOptions, buildOnce } from './ensure.ts';
-import { markUsed } from './unused.ts';
+import type { BuildOptions } from './ensure.ts';
+import { ensureOwnModule, folderOf } from './own-module.ts';
 
 export type CloudNativePgBuild = {
   /** The operator's program. */
@@ -19,19 +17,12 @@ export type CloudNativePgBuild = {
   readonly webhooksFile: string;
 };
 
-const moduleDir = join(infraModuleDir, 'cloudnative-pg');
+const operator = { name: 'cloudnative-pg', shortName: 'cnpg', fill };
 const goModule = 'github.com/cloudnative-pg/cloudnative-pg';
 
 /** @throws BuildError with instructions */
 export async function ensureCloudNativePg(options: BuildOptions): Promise<CloudNativePgBuild> {
-  const env = options.env ?? process.env;
-  const folder = folderOf(env);
-  if (!existsSync(folder)) {
-    await buildOnce(folder, 'cloudnative-pg', { ...options, env }, (into) =>
-      fill({ ...into, name: 'cloudnative-pg', moduleDir }),
-    );
-  }
-  markUsed(folder, Date.now());
+  const folder = await ensureOwnModule(operator, options);
   return {
     manager: join(folder, 'bin/manager'),
     definitionsDir: join(folder, 'definitions'),
@@ -41,11 +32,7 @@ export async function ensureCloudNativePg(options: BuildOptions): Promise<CloudN
 
 /** True if a start doesn't have to compile anything. */
 export function hasCloudNativePg(env: NodeJS.ProcessEnv = process.env): boolean {
-  return existsSync(folderOf(env));
-}
-
-function folderOf(env: NodeJS.ProcessEnv): string {
-  return join(cacheDir(env), `infra-cnpg-${hashOfPins()}`);
+  return existsSync(folderOf(operator, env));
 }
 
 async function fill(build: Build): Promise<void> {
@@ -65,12 +52,4 @@ function copyYaml(source: string, target: string): void {
     // The module cache is read-only, and so are copies of its files.
     chmodSync(join(target, file), 0o644);
   }
-}
-
-function hashOfPins(): string {
-  const hash = createHash('sha256');
-  for (const file of ['cloudnative-pg/go.mod', 'cloudnative-pg/go.sum', 'go-flags.mjs']) {
-    hash.update(readFileSync(join(infraModuleDir, file))).update('\0');
-  }
-  return hash.update(`${process.platform} ${process.arch}`).digest('hex').slice(0, 16);
 }

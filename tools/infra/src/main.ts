@@ -1,7 +1,8 @@
 /**
  * Builds the pinned programs if they are missing: node tools/infra/src/main.ts
  *
- *   [PART…]        builds these parts (nats, kubernetes, grpcurl, helm, helm3), or all of them
+ *   (nothing)      builds what `make test` needs: all parts, and promtool
+ *   PART…          builds these parts (nats, kubernetes, grpcurl, helm, helm3)
  *   cloudnative-pg builds the CloudNativePG operator, which is not one of the parts
  *   path PROGRAM   builds the part of a program, and prints the program's path; for tools/bin
  */
@@ -15,6 +16,7 @@ import {
 } from '@windlass/testkit';
 import { ensureCloudNativePg } from './cloudnative-pg.ts';
 import { BuildError, ensureParts } from './ensure.ts';
+import { ensurePromtool } from './promtool.ts';
 
 /** Exit code for an invalid command line. */
 const exitUsage = 2;
@@ -43,12 +45,17 @@ async function run(words: readonly string[]): Promise<number> {
     return usage(`[path PROGRAM | cloudnative-pg | PART…]; parts: ${infraParts.join(', ')}`);
   }
   await ensureParts(parts, options);
+  if (words.length === 0) await ensurePromtool(options);
   return 0;
 }
 
 async function printPath([name = '', ...more]: readonly string[]): Promise<number> {
+  if (name === 'promtool' && more.length === 0) {
+    process.stdout.write(`${await ensurePromtool(options)}\n`);
+    return 0;
+  }
   if (!isProgram(name) || more.length > 0) {
-    return usage(`path PROGRAM; programs: ${programNames.join(', ')}`);
+    return usage(`path PROGRAM; programs: ${programNames.join(', ')}, promtool`);
   }
   await ensureParts([partOf(name)], options);
   process.stdout.write(`${locateServers().path(name)}\n`);
