@@ -8,7 +8,8 @@ describe('createMetrics', () => {
     expect(text).toContain(
       `windlass_build_info{version="1.2.3",commit="abc",node="${process.version}",app="demo"} 1`,
     );
-    expect(text).toMatch(/windlass_process_resident_memory_bytes\{app="demo"\} \d+/);
+    expect(text).toMatch(/^process_resident_memory_bytes\{app="demo"\} \d+/m);
+    expect(text).toMatch(/^nodejs_eventloop_lag_seconds\{app="demo"\} /m);
     expect(metrics.contentType).toMatch(/^text\/plain; version=/);
     expect(metrics.build).toEqual({ app: 'demo', version: '1.2.3', commit: 'abc' });
   });

@@ -54,7 +54,8 @@ const prefix = 'windlass_';
 export function createMetrics(app: string, build: BuildInfo = runningBuild): Metrics {
   const registry = new Registry();
   registry.setDefaultLabels({ app });
-  collectDefaultMetrics({ register: registry, prefix });
+  // Without the prefix, because common dashboards look for `process_*` and `nodejs_*`.
+  collectDefaultMetrics({ register: registry });
   const collectors = new Map<string, () => void | Promise<void>>();
   const metrics: Metrics = {
     build: { app, ...build },

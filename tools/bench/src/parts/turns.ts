@@ -8,7 +8,7 @@ const readEveryMs = 1_000;
 /** The metric is the time between two runs of a timer that is due every 10 ms. */
 const timerMs = 10;
 
-const metric = 'windlass_nodejs_eventloop_lag_max_seconds';
+const metric = 'nodejs_eventloop_lag_max_seconds';
 
 export type Turns = {
   /**
