@@ -103,7 +103,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   });
   scope.onStop('messaging', messaging.stop);
   health.optional('nats', messaging.ping);
-  const housekeeping = startHousekeeping({ journal, settings, log, metrics });
+  const housekeeping = startHousekeeping(parts);
   scope.onStop('housekeeping', housekeeping.stop);
   const events = createEventStreams({
     journal,

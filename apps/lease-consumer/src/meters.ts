@@ -42,6 +42,8 @@ export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
     [],
   );
   const moves = metrics.counter('stream_lease_moves_total', 'Leases gained and lost.', ['kind']);
+  // Prometheus can't see the first increase of a series that doesn't start at 0.
+  for (const kind of ['taken', 'handed-over', 'lost', 'finished']) moves.inc({ kind }, 0);
   const hotMoves = metrics.counter(
     'stream_hot_moves_total',
     'Leases handed over to balance the load. A swap counts twice.',
@@ -63,6 +65,7 @@ export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
     [],
   );
   const unread = metrics.gauge('stream_leases_unread', 'Leases that no worker may read.', []);
+  const openShards = metrics.gauge('stream_shards_open', 'Open shards of the stream.', []);
   const recommended = metrics.gauge(
     'stream_recommended_replicas',
     'Number of workers needed to keep all of them within the maximum; 0: there are enough.',
@@ -153,6 +156,7 @@ export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
         log.debug('checkpoint', { shard: event.shardId, ...event.checkpoint });
         return;
       case 'coordination-changed':
+        openShards.set(event.coordination.shardCount);
         log.info('max_leases_per_worker', {
           max_leases: event.coordination.maxLeasesPerWorker,
           shards: event.coordination.shardCount,

@@ -45,6 +45,10 @@ export function startReconciler(deps: ReconcilerDeps): void {
     'Differences between databases and the cluster in the last comparison, by action.',
     ['action'],
   );
+  const heldBack = metrics.gauge(
+    'repairs_held_back',
+    'Databases that the last comparison did not repair, because they were repaired too often.',
+  );
   const seconds = metrics.histogram('reconcile_seconds', 'Duration of a comparison.');
   const election = createElection({ settings, store, log });
   const readCluster = createClusterReader(kube);
@@ -58,11 +62,12 @@ export function startReconciler(deps: ReconcilerDeps): void {
       try {
         while (!term.signal.aborted) {
           const end = seconds.startTimer();
-          const found = await reconcileAll(
+          const { 'held-back': notRepaired, ...found } = await reconcileAll(
             { store, readCluster, log, settings, signal: term.signal },
             term.id,
           );
           end();
+          heldBack.set(notRepaired);
           for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
           await recordBackups({ store, kube, log, signal: term.signal }, term.id);
           const pauseMs = settings.reconcileIntervalSeconds * 1_000;
@@ -70,6 +75,9 @@ export function startReconciler(deps: ReconcilerDeps): void {
         }
       } finally {
         leads.set(0);
+        // Otherwise, the last counts of a former leader would keep their alerts firing.
+        differences.reset();
+        heldBack.set(0);
         await term.end();
         log.info('leadership_ended', { instance_id: instanceId, term: term.id });
       }

@@ -356,6 +356,12 @@ describe('two single pods', { timeout: 240_000 }, () => {
     // The paused leader notices that its term is over, and changes nothing before that.
     await eventually(() => expect(leaders()).toHaveLength(1), patiently);
     expect(await repairs()).toHaveLength(1);
+    // Its last counts would keep alerts firing.
+    await eventually(async () => {
+      const text = await (await fetch(`${await leader.url()}/metrics`)).text();
+      const leads = /^windlass_reconciler_leads\S* 1$/m.test(text);
+      expect(text.includes('windlass_database_differences{')).toBe(leads);
+    }, patiently);
   });
 });
 

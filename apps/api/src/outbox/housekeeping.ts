@@ -1,5 +1,7 @@
-/** Periodic tasks: measures the outbox, and deletes rows after their retention time. */
+/** Periodic tasks: measures what waits in PostgreSQL, and deletes rows after their retention time. */
 import { pause } from '@windlass/base';
+import type { DatabaseStore } from '@windlass/database-store';
+import type { DeadLetterStore } from '@windlass/deployment-store';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -10,28 +12,28 @@ const measureMs = 5_000;
 const pruneMs = 60_000;
 const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
-export function startHousekeeping(options: {
+type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'outboxLag' | 'prune'>;
+  readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
+  readonly databases: Pick<DatabaseStore, 'countOverdue'>;
   readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
   readonly log: Log;
   readonly metrics: Metrics;
-}): { readonly stop: () => Promise<void> } {
-  const { journal, settings, log, metrics } = options;
+};
+
+export function startHousekeeping(options: HousekeepingOptions): {
+  readonly stop: () => Promise<void>;
+} {
+  const { journal, settings, log } = options;
   const controller = new AbortController();
-  const oldest = metrics.gauge(
-    'outbox_oldest_seconds',
-    'Age of the oldest unsent outbox row; 0: none.',
-  );
-  const unsent = metrics.gauge('outbox_unsent', 'Outbox rows that are not published yet.');
+  const measure = createMeasurement(options);
   const supervision = { signal: controller.signal, log, backoff: backoffPolicy };
 
   const measuring = superviseLoop(
-    'outbox-lag',
+    'measure',
     async (signal) => {
       while (!signal.aborted) {
-        const lag = await journal.outboxLag();
-        oldest.set(lag.oldestMs / 1_000);
-        unsent.set(lag.unsent);
+        await measure();
         await pause(measureMs, signal);
       }
     },
@@ -58,5 +60,40 @@ export function startHousekeeping(options: {
       controller.abort();
       await Promise.all([measuring, pruning]);
     },
+  };
+}
+
+/** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
+function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
+  const { journal, deadLetters, databases, metrics } = options;
+  const oldest = metrics.gauge(
+    'outbox_oldest_seconds',
+    'Age of the oldest unsent outbox row; 0: none.',
+  );
+  const unsent = metrics.gauge('outbox_unsent', 'Outbox rows that are not published yet.');
+  const open = metrics.gauge(
+    'dead_letters_open',
+    'Dead letters that are neither replayed nor dropped.',
+  );
+  const overdue = metrics.gauge(
+    'database_operations_overdue',
+    'Operations that are past their deadline, and still block their database.',
+  );
+  const readable = metrics.gauge(
+    'postgres_readable',
+    '1 if the last periodic read of PostgreSQL worked, else 0.',
+  );
+  return async () => {
+    try {
+      const lag = await journal.outboxLag();
+      oldest.set(lag.oldestMs / 1_000);
+      unsent.set(lag.unsent);
+      open.set(await deadLetters.countOpen());
+      overdue.set(await databases.countOverdue());
+      readable.set(1);
+    } catch (error) {
+      readable.set(0);
+      throw error;
+    }
   };
 }

@@ -22,6 +22,21 @@ export function reportWrites(metrics: Metrics, scope: LockScope) {
   };
 }
 
+/**
+ * Unlike `is_leader`, this needs no sum over all regions. It also exists on a node that isn't a
+ * member yet, so that a cluster that never forms has an alert.
+ */
+export function reportLeader(
+  metrics: Metrics,
+  scope: LockScope,
+  runner: () => ReplicaRunner | null,
+): void {
+  const help = '1 while this node knows a leader, else 0.';
+  metrics.gauge(`${prefixOf(scope)}_has_leader`, help, [], (made) =>
+    made.set(runner()?.replica.raft.status().leader ? 1 : 0),
+  );
+}
+
 /** Adds the gauges for a replica and its log. */
 export function reportReplica(metrics: Metrics, scope: LockScope, runner: ReplicaRunner): void {
   const { replica, wal } = runner;
@@ -31,6 +46,11 @@ export function reportReplica(metrics: Metrics, scope: LockScope, runner: Replic
     replica.raft.role === RaftRole.Leader ? 1 : 0,
   );
   if (scope === LockScope.Global) reportRegions(metrics, replica);
+  gauge(
+    'members_silent',
+    "Members that don't answer the leader; 0 on other nodes.",
+    () => replica.raft.status().progress.filter((member) => !member.recentlyActive).length,
+  );
   gauge('term', 'Raft term.', () => replica.raft.term);
   gauge('commit_index', 'Newest committed index.', () => replica.raft.status().commit);
   gauge('applied_index', 'Newest applied index.', () => replica.machine.appliedIndex);

@@ -33,7 +33,7 @@ import { RaftTransport, receiveFrame } from '../peers/transport.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
-import { reportReplica, reportWrites } from './metrics.ts';
+import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
 import { addressNote, announceAddress, isFollowed } from './own-address.ts';
 import { pollPeerVersions } from './peer-versions.ts';
 
@@ -80,6 +80,7 @@ export class RaftGroup {
     const id = identity?.nodeId ?? (await candidateId(settings.dataFolder, randomId));
     const group = new RaftGroup(deps, options, id, opened.value);
     lifetime.onStop('connections', group.network.close);
+    reportLeader(metrics, options.scope, () => group.runner);
     return group;
   }
 

@@ -395,6 +395,8 @@ export type DatabaseStore = {
   ) => Promise<readonly DatabaseOperation[]>;
   readonly readLeader: () => Promise<Leader>;
   readonly cancelOperation: (scope: Scope, id: string, actor: Actor) => Promise<CancelOutcome>;
+  /** Operations of all users that are past their deadline, and aren't settled. */
+  readonly countOverdue: () => Promise<number>;
   /**
    * Owners of the databases with these resources. Resources without a database are left out.
    * @param transaction of another store, if the caller is inside one

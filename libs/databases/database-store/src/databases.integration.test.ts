@@ -306,12 +306,17 @@ describe('the deadline of an operation', () => {
     const next = await ask('patient', OperationType.Backup, 1);
     const late = await ask('patient', OperationType.RotateCredentials, 1);
     await sleep(10);
+    const overdueBefore = await databases.countOverdue();
     await age(late.id);
+    // Also before a worker has noticed it.
+    expect(await databases.countOverdue()).toBe(overdueBefore + 1);
     const overdue = { kind: 'overdue', reason: 'late', recheckMs: 0 } as const;
     await databases.recordAndRelease(await lease(database), result(overdue));
     const held = await lease(database);
     expect(held.operation).toMatchObject({ id: hanging.id, status: 'deadline' });
+    const overdueNow = await databases.countOverdue();
     await databases.recordAndRelease(held, result(settled));
+    expect(await databases.countOverdue()).toBe(overdueNow - 1);
     expect((await lease(database)).operation).toMatchObject({ id: next.id, status: 'running' });
     const ended = await databases.getOperation({ userId: null }, late.id);
     expect(ended).toMatchObject({

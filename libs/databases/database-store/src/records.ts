@@ -129,9 +129,12 @@ export type OperationRow = {
 export const waitMax = "interval '24 hours'";
 
 /**
- * The columns of OperationRow, for SQL on database_operations as o and databases as d. The time that
- * an operation may take is stored as a deadline after its creation, until it starts.
+ * For SQL on database_operations as o. The time that an operation may take is stored as a deadline
+ * after its creation, until it starts.
  */
+export const operationDeadline = `CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END`;
+
+/** The columns of OperationRow, for SQL on database_operations as o and databases as d. */
 export const operationColumns = `
   o.id, o.database_id AS "databaseId", d.name AS database, d.resource_name AS "resourceName", d.engine,
   d.operator, d.user_id AS "userId", o.type, o.change,
@@ -139,7 +142,7 @@ export const operationColumns = `
   o.cancelled AS "isCancelled", o.failures,
   o.created_by AS "createdBy", o.created_at AS "createdAt",
   o.started_at AS "startedAt", o.ended_at AS "endedAt",
-  CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END AS deadline`;
+  ${operationDeadline} AS deadline`;
 
 export function operationRecord(row: OperationRow): DatabaseOperation {
   return {

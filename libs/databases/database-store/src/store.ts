@@ -6,6 +6,7 @@ import { acceptOperation } from './accept-operation.ts';
 import { cancelOperation } from './cancel-operation.ts';
 import { changeSettings } from './change-settings.ts';
 import type { DatabaseStore } from './contract.ts';
+import { countOverdue } from './count-overdue.ts';
 import { createDatabase } from './create-database.ts';
 import { findDue, listKnownResources } from './find-due.ts';
 import { readLeader } from './leadership.ts';
@@ -45,6 +46,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     listRecentOperations: bound(listRecentOperations),
     readLeader: bound(readLeader),
     cancelOperation: bound(cancelOperation),
+    countOverdue: bound(countOverdue),
     ownersOfResources: createOwnersOfResources(postgres),
     leaseDatabase: bound(leaseDatabase),
     renewLease: bound(renewLease),

@@ -6,6 +6,7 @@ import {
   deploymentsPart,
   recordClusterReading,
 } from '@windlass/postgres/sql';
+import { countOpen } from './dead-letters/count-open.ts';
 import type { DeadLetterStore } from './dead-letters/dead-letters.ts';
 import { dropDeadLetter } from './dead-letters/drop-dead-letter.ts';
 import { getDeadLetter } from './dead-letters/get-dead-letter.ts';
@@ -103,6 +104,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listForReplay: bound(listForReplay),
       replayDeadLetter: bound(replayDeadLetter),
       dropDeadLetter: bound(dropDeadLetter),
+      countOpen: bound(countOpen),
     },
     status: {
       countDeployments: bound(countDeployments),

@@ -72,6 +72,16 @@ describe('dead letters', () => {
     await finish(db.store, 'replay');
   });
 
+  it('count as open until they are replayed or dropped', async () => {
+    const before = await db.store.countOpen();
+    const [first, second] = [await dead('counted-1'), await dead('counted-2')];
+    expect(await db.store.countOpen()).toBe(before + 2);
+    await db.store.replayDeadLetter(mine, first.letter.id, alice);
+    await db.store.dropDeadLetter(mine, second.letter.id, alice);
+    expect(await db.store.countOpen()).toBe(before);
+    await finish(db.store, 'counted-1');
+  });
+
   it('are replayed once if ten callers try at the same time', async () => {
     const { letter } = await dead('replay-race');
     const stores = [db.store, await db.another()];

@@ -16,6 +16,8 @@ export type DeadLetterStore = {
   /** Creates a new revision from the dead letter, unless there is a newer one (`superseded`). */
   readonly replayDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<ReplayOutcome>;
   readonly dropDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<boolean>;
+  /** Those of all users that are neither replayed nor dropped. */
+  readonly countOpen: () => Promise<number>;
 };
 
 export type DeadLetterInput = {

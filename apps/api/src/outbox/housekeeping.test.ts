@@ -1,0 +1,35 @@
+import { createLog, createMetrics } from '@windlass/telemetry';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { startHousekeeping } from './housekeeping.ts';
+
+it('reports what waits in PostgreSQL, and keeps the values during an outage', async () => {
+  vi.useFakeTimers();
+  const metrics = createMetrics('api');
+  let isDown = false;
+  const outboxLag = async () => {
+    if (isDown) throw new Error('down');
+    return { oldestMs: 0, unsent: 0 };
+  };
+  const { stop } = startHousekeeping({
+    journal: { outboxLag, prune: async () => 0 },
+    deadLetters: { countOpen: async () => 2 },
+    databases: { countOverdue: async () => 3 },
+    settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },
+    log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },
+    metrics,
+  });
+  onTestFinished(async () => {
+    await stop();
+    vi.useRealTimers();
+  });
+  const valuesLater = async () => {
+    await vi.advanceTimersByTimeAsync(5_000);
+    const text = await metrics.text();
+    return ['dead_letters_open', 'database_operations_overdue', 'postgres_readable'].map(
+      (name) => new RegExp(`^windlass_${name}\\S* (.*)`, 'm').exec(text)?.[1],
+    );
+  };
+  expect(await valuesLater()).toEqual(['2', '3', '1']);
+  isDown = true;
+  expect(await valuesLater()).toEqual(['2', '3', '0']);
+});
