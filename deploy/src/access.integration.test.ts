@@ -124,7 +124,13 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
     expect(rules).toHaveLength(2);
     for (const { http } of rules) {
       const isPublished = (path: string) => http.paths.some((each) => matches(each, path));
-      const forUsers = ['/', '/api/v1/ping', '/swagger/static/swagger-ui.css', '/openapi.json'];
+      const forUsers = [
+        '/',
+        '/api/v1/ping',
+        '/swagger/static/swagger-ui.css',
+        '/openapi.json',
+        '/runbooks/quota',
+      ];
       expect(forUsers.filter((path) => !isPublished(path))).toEqual([]);
       const internal = ['/metrics', '/health', '/ready', '/info', '/actuator/info'];
       expect(internal.filter(isPublished)).toEqual([]);

@@ -30,6 +30,7 @@ import { serveSwaggerUi } from './openapi/swagger-ui.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
+import { serveRunbooks } from './runbooks/route.ts';
 import type { StreamDependencies } from './streams/monitor.ts';
 import { getStreamsRoute } from './streams/route.ts';
 import { schemasOfStreams } from './streams/schemas.ts';
@@ -73,6 +74,7 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   serveDocument(server);
   await serveSwaggerUi(server);
   serveStartPage(server);
+  serveRunbooks(server);
   pingRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.nowMs);
   await server.register(async (api) => {
     api.decorateRequest('caller');

@@ -10,6 +10,7 @@ it('has a Content-Security-Policy in every answer for browsers', async () => {
     ['/swagger/index.html', 200],
     ['/swagger/static/index.html', 302],
     ['/swagger/static/oauth2-redirect.html', 200],
+    ['/runbooks/', 200],
     ['/none', 404],
     ['/%', 400],
   ] as const) {

@@ -12,6 +12,7 @@ export function serveStartPage(server: FastifyInstance): void {
 
 Documentation:     ${base}/swagger/index.html
 OpenAPI document:  ${base}/openapi.json
+Runbooks:          ${base}/runbooks/
 Health:            ${base}/api/v1/ping
 `);
   });

@@ -1,12 +1,13 @@
 /**
  * Bundles an app into a folder that runs without node_modules. It contains main.js, a file for each
- * part that is loaded on demand, and the files that packages read at run time.
+ * part that is loaded on demand, and the files that it reads at run time.
  */
 import { cpSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { type BuildFailure, build } from 'esbuild';
+import { copyDocuments } from './documents.ts';
 import { keepLinesOnly } from './line-maps.ts';
 import { ownMaps } from './own-maps.ts';
 import { assetPackages, packageFolders } from './package-folders.ts';
@@ -66,6 +67,7 @@ export async function bundleApp(
         });
       }
     }
+    copyDocuments(Object.keys(metafile.inputs), dist);
     return ok(null);
   } catch (error) {
     if (isBuildFailure(error)) return fail(error.message);

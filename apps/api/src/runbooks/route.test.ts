@@ -1,0 +1,55 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import fastify from 'fastify';
+import { afterAll, expect, it } from 'vitest';
+import { renderPage } from './render.ts';
+import { serveRunbooks } from './route.ts';
+
+const server = fastify();
+serveRunbooks(server);
+afterAll(() => server.close());
+
+const runbooks = readdirSync(join(import.meta.dirname, '../../../../docs/runbooks'))
+  .filter((file) => file !== 'README.md')
+  .map((file) => `/runbooks/${file.replace(/\.md$/, '')}`);
+
+async function linksIn(url: string): Promise<readonly string[]> {
+  const { body } = await server.inject(url);
+  const links = [...body.matchAll(/<a href="([/#][^"]*)"/g)].map(([, link = '']) => link);
+  return links.map((link) => (link.startsWith('#') ? `${url}${link}` : link));
+}
+
+it('lists every runbook in the index', async () => {
+  expect((await server.inject('/runbooks')).headers.location).toBe('/runbooks/');
+  expect(await linksIn('/runbooks/')).toEqual(expect.arrayContaining(runbooks));
+});
+
+it('serves every page and section that a runbook links to', async () => {
+  const links = await Promise.all(['/runbooks/', ...runbooks].map(linksIn));
+  const broken: string[] = [];
+  for (const link of new Set(links.flat())) {
+    const [url = '', anchor] = link.split('#');
+    const { statusCode, body } = await server.inject(url);
+    const hasSection = anchor === undefined || body.includes(` id="${anchor}"`);
+    if (statusCode !== 200 || !hasSection) broken.push(link);
+  }
+  expect(broken).toEqual([]);
+});
+
+it.each(['none', 'quota.md', '..%2f..%2fREADME', 'docs/..%2fREADME'])(
+  'answers /runbooks/%s with 404 and the index',
+  async (name) => {
+    const { statusCode, body } = await server.inject(`/runbooks/${name}`);
+    expect([statusCode, body]).toEqual([404, (await server.inject('/runbooks/')).body]);
+  },
+);
+
+it.each([
+  ['README.md', '<a href="/runbooks/">x</a>'],
+  ['../streams/README.md#set-up', '<a href="/runbooks/docs/streams#set-up">x</a>'],
+  ['../howto/', '<a href="/runbooks/docs/howto">x</a>'],
+  ['https://example.com/a.md', '<a href="https://example.com/a.md">x</a>'],
+  ['../../deploy/README.md#tests', 'x (<code>deploy/README.md</code> in the repository)'],
+])('shows a link to %s as %s', (href, html) => {
+  expect(renderPage('runbooks/quota.md', `[x](${href})`)).toContain(`<p>${html}</p>`);
+});

@@ -1,0 +1,51 @@
+/**
+ * GET /runbooks/…: the runbooks as web pages, for the links in alerts and in the API's answers.
+ * They need no user and no other server, so they also work during an outage.
+ */
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { contentSecurityPolicy } from './layout.ts';
+import { indexUrl, urlOf } from './urls.ts';
+
+/** A bundle has a copy of the documents: see tools/check/src/bundle/documents.ts. */
+const bundledDir = join(import.meta.dirname, 'docs');
+const docsDir = existsSync(bundledDir) ? bundledDir : join(import.meta.dirname, '../../../../docs');
+
+export function serveRunbooks(server: FastifyInstance): void {
+  /** By URL. A request can only choose among these files. */
+  let files: ReadonlyMap<string, string> | null = null;
+  /** By file. Anybody can ask for them, so each is only rendered once. */
+  const pages = new Map<string, string>();
+
+  async function send(reply: FastifyReply, url: string): Promise<FastifyReply> {
+    files ??= await findDocuments();
+    // A link from a newer version may name a page that this one lacks. Its reader gets the index.
+    const file = files.get(url) ?? 'runbooks/README.md';
+    const page = pages.get(file) ?? (await readPage(file));
+    pages.set(file, page);
+    return reply
+      .code(files.has(url) ? 200 : 404)
+      .header('content-security-policy', contentSecurityPolicy)
+      .type('text/html; charset=utf-8')
+      .send(page);
+  }
+
+  const hidden = { schema: { hide: true } } as const;
+  server.get('/runbooks', hidden, (_request, reply) => reply.redirect(indexUrl));
+  server.get<{ Params: { '*': string } }>(`${indexUrl}*`, hidden, (request, reply) =>
+    send(reply, `${indexUrl}${request.params['*']}`),
+  );
+}
+
+async function findDocuments(): Promise<ReadonlyMap<string, string>> {
+  const files = await readdir(docsDir, { recursive: true });
+  return new Map(files.filter((file) => file.endsWith('.md')).map((file) => [urlOf(file), file]));
+}
+
+async function readPage(file: string): Promise<string> {
+  // On demand, because most processes never show a page.
+  const { renderPage } = await import('./render.ts');
+  return renderPage(file, await readFile(join(docsDir, file), 'utf8'));
+}
