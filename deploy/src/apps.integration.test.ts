@@ -25,6 +25,7 @@ import { type RunningContainer, startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { type Kubectl, kubectlOf } from './testing/kubectl.ts';
 import { containerOf, environmentOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import { missingMetrics } from './testing/scraped-metrics.ts';
 
 type AppName = (typeof appCharts)[number];
 type App = {
@@ -270,6 +271,20 @@ describe('a release', { timeout: 300_000 }, () => {
     await operate('DELETE', '/databases/orders?data=delete');
     const left = await kubectl(['get', 'pvc,secrets', '-n', cluster.namespace, '-o', 'name']);
     expect(left).not.toContain('orders');
+  });
+
+  // After the tests above, because some metrics only appear with the first change.
+  it('has the metrics and labels that the alerts and the dashboard use', async () => {
+    const urls = [...apps.values()].map(({ url }) => url);
+    const areas = ['deployments', 'databases', 'windlass'] as const;
+    await eventually(async () => expect(await missingMetrics(areas, urls)).toEqual([]), {
+      deadlineMs: settlingMs,
+    });
+  });
+
+  it('serves the runbooks from the image, without a user', async () => {
+    const response = await fetch(`${appOf('api').url}/runbooks/outbox-lag`);
+    expect([response.status, await response.text()]).toEqual([200, expect.stringContaining('<h1')]);
   });
 
   it.each(appCharts)('%s passes the test of its chart', async (name) => {

@@ -23,6 +23,7 @@ import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { kubectlOf } from './testing/kubectl.ts';
 import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
+import { missingMetrics } from './testing/scraped-metrics.ts';
 
 const chart = 'lease-consumer';
 const name = 'windlass-lease-consumer';
@@ -191,7 +192,7 @@ describe('a release', () => {
 });
 
 describe('the image', () => {
-  it('runs like the rendered pod: answers its probes, and stops within its grace period', {
+  it('runs like the rendered pod: answers its probes, has the metrics of the alerts, and stops within its grace period', {
     timeout: 300_000,
   }, async () => {
     const folder = temporaryFolder();
@@ -240,6 +241,10 @@ describe('the image', () => {
       const outcome = await eventually(answered, { deadlineMs: 60_000 }).catch(() => false);
       expect({ outcome, log: container.output() }).toMatchObject({ outcome: true });
     }
+    const urls = [`http://127.0.0.1:${port}`];
+    await eventually(async () => expect(await missingMetrics(['streams'], urls)).toEqual([]), {
+      deadlineMs: 60_000,
+    });
     const startedMs = performance.now();
     container.terminate();
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });

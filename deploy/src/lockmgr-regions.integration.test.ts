@@ -15,6 +15,7 @@ import { render, repositoryDir } from './testing/charts.ts';
 import { type RunningContainer, startContainer } from './testing/container.ts';
 import { type BuiltImage, buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { containerOf, environmentOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import { missingMetrics } from './testing/scraped-metrics.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
 
@@ -144,6 +145,14 @@ it('share GLOBAL locks as soon as they have a token', async () => {
   await Promise.all([east?.close(), west?.close()]);
 });
 
+it('have the metrics and labels that the alerts and the dashboard use', async () => {
+  const urls = nodes.map(({ url }) => url);
+  await eventually(
+    async () => expect(await missingMetrics(['locks'], urls)).toEqual([]),
+    patiently,
+  );
+});
+
 it('are upgraded while clients hold and use locks', async () => {
   const client = clientOf('us-east', 'regional');
   const held = await client.acquire('held during the upgrade');
@@ -152,6 +161,13 @@ it('are upgraded while clients hold and use locks', async () => {
   for (const node of nodes.filter(({ region }) => region === 'us-east').toReversed()) {
     node.container.terminate();
     expect(await node.container.ended).toBe(0);
+    const others = nodes.filter((other) => other !== node && other.region === node.region);
+    await eventually(async () => {
+      const texts = others.map(async ({ url }) => (await fetch(`${url}/metrics`)).text());
+      const text = (await Promise.all(texts)).join('');
+      expect(text).toMatch(/^windlass_lockmgr_members_silent\S* 1$/m);
+      expect(text).toMatch(/^windlass_lockmgr_has_leader\S* 1$/m);
+    }, patiently);
     node.container = node.start({ LOG_LEVEL: 'debug' });
     // The chart waits longer between two pods (minReadySeconds), because of the cluster's DNS.
     await eventually(() => isReady(node), patiently);

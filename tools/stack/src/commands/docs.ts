@@ -24,6 +24,7 @@ const documentPaths = [
   ['docs/streams', 'the lease consumers of a Kinesis stream'],
   ['docs/benchmarks.md', 'performance, compared to other systems'],
   ['docs/design-decisions', 'design decisions and their reasons'],
+  ['docs/observability.md', 'alerts, the dashboard and metrics'],
   ['docs/runbooks', 'what to do when something goes wrong'],
   ['docs/howto', 'how to extend it'],
   ['CONTRIBUTING.md', 'how the code is organized and tested'],

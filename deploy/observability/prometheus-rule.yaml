@@ -1,0 +1,269 @@
+# Generated from deploy/src/observability/alerts.ts.
+# Replace https://windlass.example.com with the address of your API: see README.md.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: windlass
+  labels:
+    app.kubernetes.io/part-of: windlass
+spec:
+  groups:
+    - name: windlass-deployments
+      rules:
+        - alert: WindlassOutboxLag
+          expr: max by (cluster, region, namespace, job) (windlass_outbox_oldest_seconds) > 30
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: An accepted request has not been published for {{ $value | humanizeDuration }}.
+            runbook_url: https://windlass.example.com/runbooks/outbox-lag
+        - alert: WindlassOutboxGrows
+          expr: max by (cluster, region, namespace, job) (windlass_outbox_unsent > 100 and delta(windlass_outbox_unsent[2m]) > 0)
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Requests arrive faster than they are published. {{ $value }} are waiting.
+            runbook_url: https://windlass.example.com/runbooks/outbox-lag
+        - alert: WindlassDeadLetters
+          expr: max by (cluster, region, namespace, job) (windlass_dead_letters_open) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Windlass gave up on changes. Open dead letters: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/dead-letters
+        - alert: WindlassWatcherStale
+          expr: min by (cluster, region, namespace, job) (windlass_kube_watch_signal_age_seconds{resource="deployments"}) > 60
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: No watcher has heard from Kubernetes for {{ $value | humanizeDuration }}.
+            runbook_url: https://windlass.example.com/runbooks/watcher-stale
+        - alert: WindlassWatcherQueueGrows
+          expr: max by (cluster, region, namespace, job) (windlass_watcher_waiting > 100 and delta(windlass_watcher_waiting[2m]) > 0)
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A watcher has {{ $value }} changes that it could not publish yet.
+            runbook_url: https://windlass.example.com/runbooks/watcher-stale
+        - alert: WindlassSyncSlow
+          expr: histogram_quantile(0.99, sum by (cluster, region, namespace, job, le) (rate(windlass_sync_seconds_bucket[5m]))) > 1
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Changes in the cluster take {{ $value | humanizeDuration }} to appear in the API.
+            runbook_url: https://windlass.example.com/runbooks/watcher-stale
+    - name: windlass-databases
+      rules:
+        - alert: WindlassOperationOverdue
+          expr: max by (cluster, region, namespace, job) (windlass_database_operations_overdue) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Operations on databases are past their deadline: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/operation-stuck
+        - alert: WindlassNoReconcilerLeads
+          expr: max by (cluster, region, namespace, job) (windlass_reconciler_leads) == 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: No reconciler is the leader, so direct edits of databases are not repaired.
+            runbook_url: https://windlass.example.com/runbooks/no-leader
+        - alert: WindlassDatabasesUnseen
+          expr: max by (cluster, region, namespace, job) (windlass_database_differences{action="unseen"}) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Databases that the reconciler cannot read in the cluster: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/no-leader
+        - alert: WindlassRepairsHeldBack
+          expr: max by (cluster, region, namespace, job) (windlass_repairs_held_back) > 0
+          for: 10m
+          keep_firing_for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: Another tool keeps changing a database, so Windlass has stopped repairing it.
+            runbook_url: https://windlass.example.com/runbooks/drift-storm
+    - name: windlass-locks
+      rules:
+        - alert: WindlassLocksNoLeader
+          expr: max by (cluster, region, namespace, job) (windlass_lockmgr_has_leader) == 0
+          for: 10s
+          labels:
+            severity: critical
+          annotations:
+            summary: The lock manager has no leader. Locks cannot be granted, renewed or released.
+            runbook_url: https://windlass.example.com/runbooks/lock-quorum-lost
+        - alert: WindlassLockNodeLost
+          expr: max by (cluster, region, namespace, job) (windlass_lockmgr_members_silent) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Nodes of the lock manager that do not answer the leader: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/lock-node-lost
+        - alert: WindlassLockDiskSlow
+          expr: histogram_quantile(0.99, rate(windlass_lockmgr_log_sync_seconds_bucket[2m])) > 0.05
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Writes to the disk of {{ $labels.instance }} take {{ $value | humanizeDuration }}.
+            runbook_url: https://windlass.example.com/runbooks/lock-slow-disk
+        - alert: WindlassGlobalLocksNoLeader
+          expr: max by (cluster, region, namespace, job) (windlass_lockmgr_regions_has_leader) == 0
+          for: 30s
+          labels:
+            severity: critical
+          annotations:
+            summary: GLOBAL locks do not work in this region, because it knows no leader of all regions.
+            runbook_url: https://windlass.example.com/runbooks/region-lost
+        - alert: WindlassLockRegionLost
+          expr: min by (cluster, namespace, job) (windlass_lockmgr_regions_may_be_lost) == 0 and count by (cluster, namespace, job) (windlass_lockmgr_regions_may_be_lost) >= 3
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A region of the lock manager is lost. If another one fails, GLOBAL locks stop working.
+            runbook_url: https://windlass.example.com/runbooks/region-lost
+    - name: windlass-streams
+      rules:
+        - alert: WindlassStreamLag
+          expr: max by (cluster, region, namespace, job) (windlass_stream_lag_seconds) > 60
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A shard is {{ $value | humanizeDuration }} behind.
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamRecordsExpireSoon
+          expr: max by (cluster, region, namespace, job) (windlass_stream_lag_seconds) > 0.5 * (max by (cluster, region, namespace, job) (windlass_stream_retention_seconds) or 0 * max by (cluster, region, namespace, job) (windlass_stream_lag_seconds) + 86400)
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: A shard is {{ $value | humanizeDuration }} behind, more than half of the time that Kinesis keeps records.
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamRecordsLost
+          expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_lost_total[1h]) > 0 or (windlass_stream_lost_total unless last_over_time(windlass_stream_lost_total[1h] offset 1h))) > 0
+          for: 0s
+          labels:
+            severity: critical
+          annotations:
+            summary: Kinesis has deleted records before they were read.
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamShardStalled
+          expr: max by (cluster, region, namespace, job) (windlass_stream_seconds_since_success) > 60
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A shard has not been read or stored for {{ $value | humanizeDuration }}.
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamShardsWithoutWorker
+          expr: max by (cluster, region, namespace, job) (windlass_stream_shards_open) - sum by (cluster, region, namespace, job) (windlass_stream_leases_held) > 0 unless max by (cluster, region, namespace, job) (windlass_stream_kcl_workers_live) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Open shards that no worker reads: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamOutputFull
+          expr: max by (cluster, region, namespace, job) (windlass_stream_output_bytes / (windlass_stream_output_bytes_max > 0)) > 0.8
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: The JetStream stream is {{ $value | humanizePercentage }} full. At 100%, reading stops.
+            runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
+        - alert: WindlassStreamOverflow
+          expr: max by (cluster, region, namespace, job) (windlass_stream_leases_overflow) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Shards above the maximum of all workers together: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/stream-overflow
+        - alert: WindlassStreamShardsUnread
+          expr: max by (cluster, region, namespace, job) (windlass_stream_leases_unread) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "Shards that are not read, because all workers are at their maximum: {{ $value }}."
+            runbook_url: https://windlass.example.com/runbooks/stream-overflow
+        - alert: WindlassStreamLeasesLost
+          expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_lease_moves_total{kind="lost"}[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Workers keep losing their leases.
+            runbook_url: https://windlass.example.com/runbooks/stream-leases-thrash
+        - alert: WindlassStreamLeasesKeepMoving
+          expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_lease_moves_total{kind="handed-over"}[5m])) - sum by (cluster, region, namespace, job) (increase(windlass_stream_hot_moves_total[5m])) > 0.5 unless time() - max by (cluster, region, namespace, job) (process_start_time_seconds) < 300
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Workers keep handing over leases, although none has started.
+            runbook_url: https://windlass.example.com/runbooks/stream-leases-thrash
+        - alert: WindlassStreamTwoWriters
+          expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_overtaken_total[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Two workers keep writing the records of the same shard.
+            runbook_url: https://windlass.example.com/runbooks/stream-leases-thrash
+        - alert: WindlassStreamTableThrottled
+          expr: sum by (cluster, region, namespace, job) (rate(windlass_dynamodb_requests_total{outcome="throttled"}[2m])) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: DynamoDB throttles the requests of the workers.
+            runbook_url: https://windlass.example.com/runbooks/stream-table-throttled
+    - name: windlass
+      rules:
+        - alert: WindlassDown
+          expr: group by (cluster, region, namespace, job, app) (last_over_time(windlass_build_info[1d])) unless group by (cluster, region, namespace, job, app) (windlass_build_info)
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: No process of {{ $labels.app }} answers Prometheus.
+            runbook_url: https://windlass.example.com/runbooks/process-down
+        - alert: WindlassNotScraped
+          expr: absent_over_time(windlass_build_info[1d])
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Prometheus has no metrics of Windlass, so no other alert can fire.
+            runbook_url: https://windlass.example.com/runbooks/process-down
+        - alert: WindlassPostgresDown
+          expr: max by (cluster, region, namespace, job) (windlass_postgres_readable) == 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The API cannot read PostgreSQL, so it accepts no requests.
+            runbook_url: https://windlass.example.com/runbooks/postgres-down
+        - alert: WindlassNatsDown
+          expr: max by (cluster, region, namespace, job) (windlass_nats_connected) == 0
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: No process of {{ $labels.job }} is connected to NATS.
+            runbook_url: https://windlass.example.com/runbooks/outbox-lag

@@ -1,0 +1,334 @@
+/**
+ * The table of all alerts. Both rule files in deploy/observability are generated from it: see the
+ * README there. Read next: rules.ts, and ../testing/incidents.ts, which says when each one fires.
+ */
+
+/** The four jobs of Windlass, and what they have in common. */
+export const areas = ['deployments', 'databases', 'locks', 'streams', 'windlass'] as const;
+export type Area = (typeof areas)[number];
+
+export type Alert = {
+  readonly name: `Windlass${string}`;
+  /** critical: wake somebody. warning: it can wait until the morning. */
+  readonly severity: 'critical' | 'warning';
+  readonly expr: string;
+  readonly for: string;
+  readonly keepFiringFor?: string;
+  /** One sentence, as a template of Prometheus. */
+  readonly summary: string;
+  /** A file of docs/runbooks, without `.md`. */
+  readonly runbook: string;
+};
+
+/**
+ * The labels that tell Helm releases apart, so that a healthy region never hides a broken one.
+ * Prometheus adds them, and ignores those that are missing. Never select by `app`: in the single
+ * pod, it is the same for all parts.
+ */
+const release = 'cluster, region, namespace, job';
+
+const max = (expr: string) => `max by (${release}) (${expr})`;
+const min = (expr: string) => `min by (${release}) (${expr})`;
+const sum = (expr: string) => `sum by (${release}) (${expr})`;
+
+/** Shorter queues are normal under load, and often grow by chance. */
+const grows = (queue: string) => max(`${queue} > 100 and delta(${queue}[2m]) > 0`);
+
+const duration = '{{ $value | humanizeDuration }}';
+
+const deployments: readonly Alert[] = [
+  {
+    name: 'WindlassOutboxLag',
+    severity: 'critical',
+    expr: `${max('windlass_outbox_oldest_seconds')} > 30`,
+    for: '2m',
+    summary: `An accepted request has not been published for ${duration}.`,
+    runbook: 'outbox-lag',
+  },
+  {
+    name: 'WindlassOutboxGrows',
+    severity: 'warning',
+    expr: grows('windlass_outbox_unsent'),
+    for: '5m',
+    summary: 'Requests arrive faster than they are published. {{ $value }} are waiting.',
+    runbook: 'outbox-lag',
+  },
+  {
+    name: 'WindlassDeadLetters',
+    severity: 'warning',
+    expr: `${max('windlass_dead_letters_open')} > 0`,
+    for: '5m',
+    summary: 'Windlass gave up on changes. Open dead letters: {{ $value }}.',
+    runbook: 'dead-letters',
+  },
+  {
+    name: 'WindlassWatcherStale',
+    severity: 'warning',
+    expr: `${min('windlass_kube_watch_signal_age_seconds{resource="deployments"}')} > 60`,
+    for: '1m',
+    summary: `No watcher has heard from Kubernetes for ${duration}.`,
+    runbook: 'watcher-stale',
+  },
+  {
+    name: 'WindlassWatcherQueueGrows',
+    severity: 'warning',
+    expr: grows('windlass_watcher_waiting'),
+    for: '1m',
+    summary: 'A watcher has {{ $value }} changes that it could not publish yet.',
+    runbook: 'watcher-stale',
+  },
+  {
+    name: 'WindlassSyncSlow',
+    severity: 'warning',
+    expr: `histogram_quantile(0.99, sum by (${release}, le) (rate(windlass_sync_seconds_bucket[5m]))) > 1`,
+    for: '10m',
+    summary: `Changes in the cluster take ${duration} to appear in the API.`,
+    runbook: 'watcher-stale',
+  },
+];
+
+const databases: readonly Alert[] = [
+  {
+    name: 'WindlassOperationOverdue',
+    severity: 'warning',
+    expr: `${max('windlass_database_operations_overdue')} > 0`,
+    for: '5m',
+    summary: 'Operations on databases are past their deadline: {{ $value }}.',
+    runbook: 'operation-stuck',
+  },
+  {
+    name: 'WindlassNoReconcilerLeads',
+    severity: 'warning',
+    expr: `${max('windlass_reconciler_leads')} == 0`,
+    // Processes aren't scraped at the same time, so a handover can look like this for one interval.
+    for: '1m',
+    summary: 'No reconciler is the leader, so direct edits of databases are not repaired.',
+    runbook: 'no-leader',
+  },
+  {
+    name: 'WindlassDatabasesUnseen',
+    severity: 'warning',
+    expr: `${max('windlass_database_differences{action="unseen"}')} > 0`,
+    for: '10m',
+    summary: 'Databases that the reconciler cannot read in the cluster: {{ $value }}.',
+    runbook: 'no-leader',
+  },
+  {
+    name: 'WindlassRepairsHeldBack',
+    severity: 'warning',
+    expr: `${max('windlass_repairs_held_back')} > 0`,
+    // Longer than the pauses between the first five repairs.
+    for: '10m',
+    // Every hour, the reconciler tries five more repairs, which takes up to 25 minutes.
+    keepFiringFor: '30m',
+    summary: 'Another tool keeps changing a database, so Windlass has stopped repairing it.',
+    runbook: 'drift-storm',
+  },
+];
+
+/** This metric has a label `region` of its own, and only the leader of all regions has it. */
+const mayBeLost = 'by (cluster, namespace, job) (windlass_lockmgr_regions_may_be_lost)';
+
+const locks: readonly Alert[] = [
+  {
+    name: 'WindlassLocksNoLeader',
+    severity: 'critical',
+    expr: `${max('windlass_lockmgr_has_leader')} == 0`,
+    for: '10s',
+    summary: 'The lock manager has no leader. Locks cannot be granted, renewed or released.',
+    runbook: 'lock-quorum-lost',
+  },
+  {
+    name: 'WindlassLockNodeLost',
+    severity: 'warning',
+    expr: `${max('windlass_lockmgr_members_silent')} > 0`,
+    // Longer than a rolling restart.
+    for: '5m',
+    summary: 'Nodes of the lock manager that do not answer the leader: {{ $value }}.',
+    runbook: 'lock-node-lost',
+  },
+  {
+    name: 'WindlassLockDiskSlow',
+    severity: 'warning',
+    expr: 'histogram_quantile(0.99, rate(windlass_lockmgr_log_sync_seconds_bucket[2m])) > 0.05',
+    for: '5m',
+    summary: `Writes to the disk of {{ $labels.instance }} take ${duration}.`,
+    runbook: 'lock-slow-disk',
+  },
+  {
+    name: 'WindlassGlobalLocksNoLeader',
+    severity: 'critical',
+    expr: `${max('windlass_lockmgr_regions_has_leader')} == 0`,
+    for: '30s',
+    summary: 'GLOBAL locks do not work in this region, because it knows no leader of all regions.',
+    runbook: 'region-lost',
+  },
+  {
+    name: 'WindlassLockRegionLost',
+    severity: 'warning',
+    // Of two regions, none may ever be lost.
+    expr: `min ${mayBeLost} == 0 and count ${mayBeLost} >= 3`,
+    for: '1m',
+    summary:
+      'A region of the lock manager is lost. If another one fails, GLOBAL locks stop working.',
+    runbook: 'region-lost',
+  },
+];
+
+const lag = max('windlass_stream_lag_seconds');
+const lost = 'windlass_stream_lost_total';
+const moves = (kind: string) =>
+  sum(`increase(windlass_stream_lease_moves_total{kind="${kind}"}[5m])`);
+
+const streams: readonly Alert[] = [
+  {
+    name: 'WindlassStreamLag',
+    severity: 'warning',
+    expr: `${lag} > 60`,
+    for: '5m',
+    summary: `A shard is ${duration} behind.`,
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamRecordsExpireSoon',
+    severity: 'critical',
+    // Without the permission to read the retention, this assumes the shortest one.
+    expr: `${lag} > 0.5 * (${max('windlass_stream_retention_seconds')} or 0 * ${lag} + 86400)`,
+    for: '1m',
+    summary: `A shard is ${duration} behind, more than half of the time that Kinesis keeps records.`,
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamRecordsLost',
+    severity: 'critical',
+    // A worker that starts after a long outage counts the loss before its first scrape.
+    expr: `${sum(`increase(${lost}[1h]) > 0 or (${lost} unless last_over_time(${lost}[1h] offset 1h))`)} > 0`,
+    for: '0s',
+    summary: 'Kinesis has deleted records before they were read.',
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamShardStalled',
+    severity: 'warning',
+    expr: `${max('windlass_stream_seconds_since_success')} > 60`,
+    for: '1m',
+    summary: `A shard has not been read or stored for ${duration}.`,
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamShardsWithoutWorker',
+    severity: 'warning',
+    // The leases of KCL workers aren't in our metrics.
+    expr: `${max('windlass_stream_shards_open')} - ${sum('windlass_stream_leases_held')} > 0 unless ${max('windlass_stream_kcl_workers_live')} > 0`,
+    // After a split, the new shards wait until the old one is read to its end.
+    for: '10m',
+    summary: 'Open shards that no worker reads: {{ $value }}.',
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamOutputFull',
+    severity: 'warning',
+    expr: `${max('windlass_stream_output_bytes / (windlass_stream_output_bytes_max > 0)')} > 0.8`,
+    for: '1m',
+    summary:
+      'The JetStream stream is {{ $value | humanizePercentage }} full. At 100%, reading stops.',
+    runbook: 'stream-lag-grows',
+  },
+  {
+    name: 'WindlassStreamOverflow',
+    severity: 'warning',
+    expr: `${max('windlass_stream_leases_overflow')} > 0`,
+    for: '1m',
+    summary: 'Shards above the maximum of all workers together: {{ $value }}.',
+    runbook: 'stream-overflow',
+  },
+  {
+    name: 'WindlassStreamShardsUnread',
+    severity: 'critical',
+    expr: `${max('windlass_stream_leases_unread')} > 0`,
+    for: '1m',
+    summary: 'Shards that are not read, because all workers are at their maximum: {{ $value }}.',
+    runbook: 'stream-overflow',
+  },
+  {
+    name: 'WindlassStreamLeasesLost',
+    severity: 'warning',
+    // Here and in the next two, a single event counts for 5 minutes, so it never fires the alert.
+    expr: `${moves('lost')} > 0`,
+    for: '10m',
+    summary: 'Workers keep losing their leases.',
+    runbook: 'stream-leases-thrash',
+  },
+  {
+    name: 'WindlassStreamLeasesKeepMoving',
+    severity: 'warning',
+    // Moves are normal if they balance the load, or after a worker has started.
+    expr: `${moves('handed-over')} - ${sum('increase(windlass_stream_hot_moves_total[5m])')} > 0.5 unless time() - ${max('process_start_time_seconds')} < 300`,
+    for: '10m',
+    summary: 'Workers keep handing over leases, although none has started.',
+    runbook: 'stream-leases-thrash',
+  },
+  {
+    name: 'WindlassStreamTwoWriters',
+    severity: 'warning',
+    expr: `${sum('increase(windlass_stream_overtaken_total[5m])')} > 0`,
+    for: '10m',
+    summary: 'Two workers keep writing the records of the same shard.',
+    runbook: 'stream-leases-thrash',
+  },
+  {
+    name: 'WindlassStreamTableThrottled',
+    severity: 'warning',
+    expr: `${sum('rate(windlass_dynamodb_requests_total{outcome="throttled"}[2m])')} > 0`,
+    for: '5m',
+    summary: 'DynamoDB throttles the requests of the workers.',
+    runbook: 'stream-table-throttled',
+  },
+];
+
+const running = (expr: string) => `group by (${release}, app) (${expr})`;
+
+const windlass: readonly Alert[] = [
+  // A process that is down has no metrics, so no other alert fires for it. The first of these two
+  // remembers for a day what has been running. If nothing is left, the second one takes over.
+  {
+    name: 'WindlassDown',
+    severity: 'critical',
+    expr: `${running('last_over_time(windlass_build_info[1d])')} unless ${running('windlass_build_info')}`,
+    for: '2m',
+    summary: 'No process of {{ $labels.app }} answers Prometheus.',
+    runbook: 'process-down',
+  },
+  {
+    name: 'WindlassNotScraped',
+    severity: 'warning',
+    expr: 'absent_over_time(windlass_build_info[1d])',
+    for: '10m',
+    summary: 'Prometheus has no metrics of Windlass, so no other alert can fire.',
+    runbook: 'process-down',
+  },
+  {
+    name: 'WindlassPostgresDown',
+    severity: 'critical',
+    expr: `${max('windlass_postgres_readable')} == 0`,
+    for: '1m',
+    summary: 'The API cannot read PostgreSQL, so it accepts no requests.',
+    runbook: 'postgres-down',
+  },
+  {
+    name: 'WindlassNatsDown',
+    severity: 'critical',
+    expr: `${max('windlass_nats_connected')} == 0`,
+    for: '2m',
+    summary: 'No process of {{ $labels.job }} is connected to NATS.',
+    runbook: 'outbox-lag',
+  },
+];
+
+export const alerts: Readonly<Record<Area, readonly Alert[]>> = {
+  deployments,
+  databases,
+  locks,
+  streams,
+  windlass,
+};

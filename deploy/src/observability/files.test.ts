@@ -1,0 +1,62 @@
+/** Checks that deploy/observability and the runbooks match the tables. `UPDATE=1` writes the files. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { repositoryDir } from '../testing/charts.ts';
+import { incidents } from '../testing/incidents.ts';
+import { alerts } from './alerts.ts';
+import { dashboard } from './dashboard.ts';
+import { placeholderUrl, prometheusRule, ruleFile } from './rules.ts';
+
+const all = Object.values(alerts).flat();
+const runbooksDir = join(repositoryDir, 'docs/runbooks');
+
+function yamlOf(content: object): string {
+  return `# Generated from deploy/src/observability/alerts.ts.
+# Replace ${placeholderUrl} with the address of your API: see README.md.
+${stringify(content, { lineWidth: 0 })}`;
+}
+
+it.each([
+  ['rules.yaml', yamlOf(ruleFile)],
+  ['prometheus-rule.yaml', yamlOf(prometheusRule)],
+  ['dashboard.json', `${JSON.stringify(dashboard, null, 2)}\n`],
+])('%s is up to date', (name, text) => {
+  const file = join(repositoryDir, 'deploy/observability', name);
+  if (process.env['UPDATE'] === '1' && process.env['CI'] === undefined) writeFileSync(file, text);
+  expect(readFileSync(file, 'utf8')).toBe(text);
+});
+
+it('no rule or graph selects by app', () => {
+  expect(JSON.stringify([ruleFile, dashboard])).not.toMatch(/\bapp\s*[=!]/);
+});
+
+it('each alert fires in an incident, and just not in another one', () => {
+  const fired = incidents.flatMap(({ fires }) => Object.keys(fires));
+  const avoided = incidents.flatMap(({ nearly = [] }) => nearly);
+  // It has a test of its own, without any metrics.
+  const names = all.map(({ name }) => name).filter((name) => name !== 'WindlassNotScraped');
+  expect(new Set(fired)).toEqual(new Set(names));
+  expect(new Set(avoided)).toEqual(new Set(names));
+});
+
+it('the tables of the runbooks list the alerts that link to them, and no alarm without one', () => {
+  const rows = readdirSync(runbooksDir).flatMap((file) =>
+    readFileSync(join(runbooksDir, file), 'utf8')
+      .split('\n')
+      .filter((line) => /^\| `.*windlass/i.test(line))
+      .map((line) => `${file}: ${/^\| `(Windlass\w+)`/.exec(line)?.[1] ?? line}`),
+  );
+  expect(rows.toSorted()).toEqual(
+    all.map(({ runbook, name }) => `${runbook}.md: ${name}`).toSorted(),
+  );
+});
+
+it('docs/observability.md lists all alerts, with their severity and runbook', () => {
+  const text = readFileSync(join(repositoryDir, 'docs/observability.md'), 'utf8');
+  const rows = [...text.matchAll(/^\| \[`(Windlass\w+)`\]\(runbooks\/(.+?)\.md\) \| (\w+)/gm)];
+  expect(rows.map((row) => row.slice(1))).toEqual(
+    all.map(({ name, runbook, severity }) => [name, runbook, severity]),
+  );
+});

@@ -1,0 +1,105 @@
+/** Runs the generated rules through the incidents of ../testing/incidents.ts, with promtool. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { temporaryFolder } from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { repositoryDir } from '../testing/charts.ts';
+import { run, succeed } from '../testing/command.ts';
+import { type Incident, incidents } from '../testing/incidents.ts';
+import { endSeconds, scrapeSeconds, seriesOf, startSeconds } from '../testing/time-series.ts';
+import { graphs } from './graphs.ts';
+
+const promtool = join(repositoryDir, 'tools/bin/promtool');
+const rulesFile = join(repositoryDir, 'deploy/observability/rules.yaml');
+const interval = `${scrapeSeconds}s`;
+/** `make test` compiles it beforehand. Otherwise, the first call does, in minutes. */
+const compileDeadlineMs = 900_000;
+
+const folder = temporaryFolder();
+beforeAll(
+  () => succeed(promtool, ['--version'], { deadlineMs: compileDeadlineMs }),
+  compileDeadlineMs,
+);
+afterAll(folder.remove);
+
+/** What promtool says if it fails; empty if it doesn't. */
+async function errorsOf(command: readonly string[], content: object): Promise<string> {
+  const file = join(folder.path, 'input.yaml');
+  writeFileSync(file, JSON.stringify(content));
+  const { exitCode, stdout, stderr } = await run(promtool, [...command, file]);
+  return exitCode === 0 ? '' : `exit code ${exitCode}\n${stdout}${stderr}`;
+}
+
+function failuresOf(tests: readonly object[]): Promise<string> {
+  const content = { rule_files: [rulesFile], evaluation_interval: interval, tests };
+  return errorsOf(['test', 'rules'], content);
+}
+
+/** Compares when each alert first fired, so any other alert fails it, in either region. */
+function testOf({ what, faults, fires }: Incident): object {
+  const firing = `timestamp(ALERTS{alertstate="firing"})[${endSeconds}s:${interval}]`;
+  return {
+    name: what,
+    interval,
+    input_series: seriesOf(faults),
+    promql_expr_test: [
+      {
+        expr: `min by (alertname, cluster) (min_over_time(${firing})) - ${startSeconds}`,
+        eval_time: `${endSeconds}s`,
+        exp_samples: Object.entries(fires).map(([name, value]) => ({
+          labels: `{alertname="${name}", cluster="east"}`,
+          value,
+        })),
+      },
+    ],
+  };
+}
+
+it('each incident fires its alerts at the right time, and no others', async () => {
+  expect(await failuresOf(incidents.map(testOf))).toBe('');
+});
+
+it('an alert says what is wrong, where, and which runbook helps', async () => {
+  const alertOf = (alertname: string, labels: object, summary: string, runbook: string) => ({
+    alertname,
+    eval_time: `${endSeconds}s`,
+    exp_alerts: [
+      {
+        exp_labels: labels,
+        exp_annotations: {
+          summary,
+          runbook_url: `https://windlass.example.com/runbooks/${runbook}`,
+        },
+      },
+    ],
+  });
+  const lag = alertOf(
+    'WindlassOutboxLag',
+    { severity: 'critical', cluster: 'east', namespace: 'windlass', job: 'api' },
+    'An accepted request has not been published for 2m 30s.',
+    'outbox-lag',
+  );
+  const notScraped = alertOf(
+    'WindlassNotScraped',
+    { severity: 'warning' },
+    'Prometheus has no metrics of Windlass, so no other alert can fire.',
+    'process-down',
+  );
+  const series = seriesOf({ 'api windlass_outbox_oldest_seconds': 150 });
+  const tests = [
+    { interval, input_series: series, alert_rule_test: [lag] },
+    { interval, input_series: [], alert_rule_test: [notScraped] },
+  ];
+  expect(await failuresOf(tests)).toBe('');
+});
+
+it("the dashboard's queries are valid", async () => {
+  const queries = Object.values(graphs).flatMap((row) =>
+    row.flatMap(({ lines }) => Object.values(lines)),
+  );
+  const rules = queries.map((query, index) => ({
+    record: `query_${index}`,
+    expr: query.replaceAll('$__rate_interval', '2m'),
+  }));
+  expect(await errorsOf(['check', 'rules'], { groups: [{ name: 'dashboard', rules }] })).toBe('');
+});
