@@ -20,7 +20,7 @@ function prepare(scripts: { docker: string; podman: string }, charts = ['lockmgr
   const checkout = testCheckout();
   const { root } = checkout;
   const chartFolders = charts.map((chart) => `deploy/charts/${chart}`);
-  for (const path of ['Dockerfile', 'deploy/images', ...chartFolders]) {
+  for (const path of ['Dockerfile', 'deploy/images', 'deploy/observability', ...chartFolders]) {
     cpSync(join(repository, path), join(root, path), { recursive: true });
   }
   const commit = checkout.commit();
@@ -81,7 +81,10 @@ it('without a registry, packs charts that find their images, and sends nothing',
     `## ${version} - 2027-01-15\n\n### Locks\n\n- Faster, see locks.md.\n`,
   );
   const sha256sum = process.platform === 'darwin' ? ['shasum', '-a', '256'] : ['sha256sum'];
-  const files = ['CHANGELOG.md', ...charts.map(fileOf)];
+  const observability = ['README.md', 'dashboard.json', 'prometheus-rule.yaml', 'rules.yaml'].map(
+    (file) => `observability/${file}`,
+  );
+  const files = ['CHANGELOG.md', ...charts.map(fileOf), ...observability];
   expect(output('cat', 'SHA256SUMS')).toBe(output('env', ...sha256sum, ...files));
 });
 

@@ -3,7 +3,7 @@
  * that need these images, and the tag. Each step replaces the result of an earlier attempt.
  */
 import { createHash } from 'node:crypto';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { findCharts, packChart, pushChart } from './charts.ts';
@@ -73,6 +73,7 @@ async function writeFiles(options: ReleaseOptions, folders: Folders, notes: stri
   const { source, outDir } = folders;
   await mkdir(outDir, { recursive: true });
   await writeFile(join(outDir, 'CHANGELOG.md'), packedReadme(notes, version));
+  await packObservability(folders, version);
   report('Packing the charts');
   // The first call of tools/bin/helm compiles it, and shows the progress.
   await showTool(source, 'helm', ['version', '--short']);
@@ -84,6 +85,14 @@ async function writeFiles(options: ReleaseOptions, folders: Folders, notes: stri
   const apps = charts.map(({ app }) => app);
   await packCode(folders, apps);
   return { apps, chartFiles };
+}
+
+async function packObservability({ source, outDir }: Folders, version: string): Promise<void> {
+  await cp(join(source, 'deploy/observability'), join(outDir, 'observability'), {
+    recursive: true,
+  });
+  const readme = join(outDir, 'observability/README.md');
+  await writeFile(readme, packedReadme(await readFile(readme, 'utf8'), version));
 }
 
 /** In the format of `sha256sum --check`. */
