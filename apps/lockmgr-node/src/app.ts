@@ -29,6 +29,7 @@ import { lockService } from './services/lock-service.ts';
 import { raftService } from './services/raft-service.ts';
 import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
+import { noteTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
 /** At most 50 refused operators per second are logged. */
@@ -118,18 +119,22 @@ function groupServices(
     missingForGlobal: missingForRegions(settings),
   });
   const clientOf = clientAddresses(network.guard);
+  const ages = new TokenAges(systemClock.monotonicMs);
   const history = new EventHistory(0);
   const quota = new SessionQuota(sessionsMax);
   void group.running.then((runner) => history.follow(runner));
   void group.running.then((runner) => quota.follow(runner));
 
-  const shared = { ...network, access, calls, checks, clientOf, group, history, log, quota };
+  const shared = { ...network, access, ages, calls, checks, clientOf, group, history, log, quota };
   const forwarding = createForwarding(shared);
   const locks = new UnaryLockCalls(shared);
   const get = forwarding.unary(LockService.method.get, (request, context) =>
     locks.get(request, context),
   );
   const catchUp = createCatchUp(calls, get, scope);
+  void group.running.then((runner) =>
+    noteTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
+  );
   const buildVersion = metrics.build.version;
   return [
     lockService({ ...shared, catchUp, forwarding, locks, scope, sessionsMax }),

@@ -153,6 +153,7 @@ it(
     for (const region of names) {
       await eventually(async () => expect(await refusalIn(region)).toMatch(stopped), patiently);
     }
+    expect(await operatorIn('east').status()).toMatchObject({ suspended: true });
     const connectAgain = split();
     listedBy = () => names;
     await restart(names);

@@ -23,6 +23,7 @@ import {
   type RemoveMemberRequest,
   type RemoveMemberResponse,
   RemoveMemberResponseSchema,
+  type StatusRequest,
   StatusRequestSchema,
   type StatusResponse,
   StatusResponseSchema,
@@ -91,7 +92,7 @@ export function clusterService(parts: ClusterServiceParts): ServedService {
     handle: UnaryHandler<Method>,
   ): UnaryHandler<Method> => forwarding.unary(unary, handle, 'operators');
   return serve(ClusterService, {
-    status: (_request, context) => statusWithRegions(parts, context),
+    status: (request, context) => statusWithLeader(parts, request, context),
     addMember: operated(method.addMember, async (request, context) => {
       log.info('member_add_requested', {
         actor: operator(context),
@@ -118,14 +119,15 @@ export function clusterService(parts: ClusterServiceParts): ServedService {
   });
 }
 
-/** Only the leader knows which regions answer. */
-async function statusWithRegions(
+/** Only the leader knows which nodes and regions answer. */
+async function statusWithLeader(
   parts: ClusterServiceParts,
+  { withLeader }: StatusRequest,
   context: UnaryContext,
 ): Promise<StatusResponse> {
   const own = statusOf(parts);
-  const isRegional = parts.group.scope === LockScope.Regional;
-  if (isRegional || own.role === 'leader' || own.leaderAddress === '') return own;
+  const needsLeader = withLeader || parts.group.scope === LockScope.Global;
+  if (!needsLeader || own.role === 'leader' || own.leaderAddress === '') return own;
   const atLeader = parts.forwarding.unary(ClusterService.method.status, () =>
     Promise.reject(new LockFailure(LockCode.NotLeader, 'another node leads')),
   );
@@ -133,7 +135,9 @@ async function statusWithRegions(
     atLeader(create(StatusRequestSchema), context).catch(() => null),
     pause(leaderStatusDeadlineMs, context.signal).then(() => null),
   ]);
-  return { ...own, regions: answer?.regions ?? [] };
+  // There may have been an election in the meantime.
+  if (answer?.role !== 'leader') return statusOf(parts);
+  return { ...own, regions: answer.regions, ...(withLeader ? { leader: answer } : {}) };
 }
 
 function statusOf({ buildVersion, group, region }: ClusterServiceParts): StatusResponse {
@@ -162,6 +166,7 @@ function statusOf({ buildVersion, group, region }: ClusterServiceParts): StatusR
     lockCount: BigInt(counts.locks),
     waiterCount: BigInt(counts.waiters),
     regions: regionViews(status).map((view) => create(RegionSchema, view)),
+    suspended: isSuspended,
   });
 }
 
@@ -169,15 +174,17 @@ function membersOf(
   configuration: Configuration,
   progress: RaftStatus['progress'],
 ): MemberMessage[] {
-  return configuration.members.map(({ address, id, name }) =>
-    create(MemberSchema, {
+  return configuration.members.map(({ address, id, name }) => {
+    const view = progress.find((each) => each.id === id);
+    return create(MemberSchema, {
       id: BigInt(id),
       name,
       address,
       role: configuration.learners.includes(id) ? MemberRole.LEARNER : MemberRole.VOTER,
-      matchIndex: BigInt(progress.find((view) => view.id === id)?.match ?? 0),
-    }),
-  );
+      matchIndex: BigInt(view?.match ?? 0),
+      ...(view === undefined ? {} : { active: view.recentlyActive }),
+    });
+  });
 }
 
 /** The progress according to this node, which was the leader until now. */

@@ -8,12 +8,13 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { type NewMember, newMember } from '../testing/new-member.ts';
 import { createListing } from './listing.ts';
+import { TokenAges } from './token-ages.ts';
 
 type Machine = NewMember['replica']['machine'];
 
-function operate(machine: Machine, operation: Operation): void {
+function operate(machine: Machine, operation: Operation, sessionId = 9): void {
   const index = machine.appliedIndex + 1;
-  const command = { kind: 'operation', sessionId: 9, operation, acknowledgedSequence: 0 } as const;
+  const command = { kind: 'operation', sessionId, operation, acknowledgedSequence: 0 } as const;
   machine.apply({ index, term: 1 }, [command]);
 }
 
@@ -37,7 +38,7 @@ async function leaderWithLocks() {
       return Promise.resolve({ kind: 'barrier', index: machine.appliedIndex });
     }
   }
-  return { keys, machine, list: createListing(new CallsOfLeader(group)) };
+  return { keys, machine, list: createListing(new CallsOfLeader(group), new TokenAges(() => 0)) };
 }
 
 it('continues after a page that got shorter because of a released lock', async () => {
@@ -53,6 +54,23 @@ it('continues after a page that got shorter because of a released lock', async (
   const page = await listed;
   expect(page.locks.length).toBeLessThan(100);
   expect(page.nextPageToken).not.toBe('');
+});
+
+it('fills a page with the locks that have a queue, however many others there are', async () => {
+  const { list, machine } = await leaderWithLocks();
+  const opening = { kind: 'open-session', sessionId: 10, ttlMs: 1_000, clientName: '' } as const;
+  machine.apply({ index: machine.appliedIndex + 1, term: 1 }, [opening]);
+  for (const [index, key] of ['k4999', 'k0700', 'k3000'].entries()) {
+    operate(machine, acquire({ sequence: index + 1, key, waitMs: 1_000 }), 10);
+  }
+  const page = (pageToken: string) =>
+    list(create(ListRequestSchema, { pageSize: 2, waitedOnly: true, pageToken }), context);
+  const first = await page('');
+  expect(first.locks.map(({ key }) => key)).toEqual(['k0700', 'k3000']);
+  expect(await page(first.nextPageToken)).toMatchObject({
+    locks: [{ key: 'k4999' }],
+    nextPageToken: '',
+  });
 });
 
 it('reads the pages of many callers one after the other', async () => {

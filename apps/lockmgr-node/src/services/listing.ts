@@ -6,6 +6,7 @@ import { type ListRequest, type ListResponse, ListResponseSchema } from '@windla
 import { LockFailure } from '../base/lock-failure.ts';
 import { type CallContext, type LockCalls, unexpected } from '../group/lock-calls.ts';
 import { lockOf } from './lock-messages.ts';
+import type { TokenAges } from './token-ages.ts';
 
 const pageSizeDefault = 100;
 const pageSizeMax = 1_000;
@@ -27,9 +28,9 @@ type ListLocks = (
  * Reads one page at a time. Otherwise, hundreds of callers together would block the event loop, and
  * none of them would get its page before its deadline.
  */
-export function createListing(calls: LockCalls): ListLocks {
+export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
   let newest: Promise<unknown> = Promise.resolve();
-  return async ({ pageSize, pageToken, prefix }, context, showsSessions = false) => {
+  return async ({ pageSize, pageToken, prefix, waitedOnly }, context, showsSessions = false) => {
     if (pageSize > pageSizeMax) {
       throw new LockFailure(
         LockCode.Invalid,
@@ -42,14 +43,14 @@ export function createListing(calls: LockCalls): ListLocks {
     if (answer.kind !== 'barrier') throw unexpected(answer);
     const reading = newest.then(() => {
       const { machine } = calls.runner().replica;
-      return readPage(machine.scan(prefix, afterKey, limit), context.signal);
+      return readPage(machine.scan(prefix, afterKey, limit, waitedOnly), context.signal);
     });
     newest = reading.catch(() => undefined);
     const { lastKey, views } = await reading;
     const shown = views.slice(0, countWithin(views));
     const lastShown = shown.length < views.length ? shown.at(-1)?.key : lastKey;
     return create(ListResponseSchema, {
-      locks: shown.map((view) => lockOf(view.key, view, showsSessions)),
+      locks: shown.map((view) => lockOf(view.key, view, showsSessions, ages)),
       nextPageToken: Buffer.from(lastShown ?? '').toString('base64url'),
       index: BigInt(answer.index),
     });
@@ -76,7 +77,7 @@ function countWithin(page: readonly LockView[]): number {
 }
 
 /** Maximum size of the numbers in a lock, holder or waiter. */
-const numbersBytes = 48;
+const numbersBytes = 64;
 
 /** Estimated size in a message. Never too low. */
 function viewBytes({ holders, key, waiters }: LockView): number {

@@ -3,6 +3,7 @@ import { LockMachine } from '@windlass/lock-machine';
 import { acquire, LockMode, waitForever } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import { grantOf, lockOf } from './lock-messages.ts';
+import { TokenAges } from './token-ages.ts';
 
 it('a grant has the mode in which the lock is held, which can be stronger than requested', () => {
   const machine = new LockMachine();
@@ -38,7 +39,8 @@ it('the IDs of the holder and of those who wait are only shown on request', () =
   });
   machine.apply({ index: 1, term: 1 }, commands);
   const idsOf = (showsSessions: boolean) => {
-    const { holders, waiters } = lockOf('a', machine.get('a'), showsSessions);
+    const ages = new TokenAges(() => 0);
+    const { holders, waiters } = lockOf('a', machine.get('a'), showsSessions, ages);
     return [...holders, ...waiters].map(({ sessionId }) => sessionId);
   };
   expect(idsOf(true)).toEqual([1n, 2n]);

@@ -23,6 +23,7 @@ import {
 } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
 import { unexpected } from '../group/lock-calls.ts';
+import type { TokenAges } from './token-ages.ts';
 
 /** Rejects numbers from 2^53. */
 export function integer(field: string, value: bigint): number {
@@ -116,18 +117,28 @@ export function grantOf(operation: Operation, result: OperationResult): Grant {
 }
 
 /** @param showsSessions false: session IDs are 0, because whoever knows one can use the session */
-export function lockOf(key: string, view: LockView | null, showsSessions: boolean): LockMessage {
+export function lockOf(
+  key: string,
+  view: LockView | null,
+  showsSessions: boolean,
+  ages: TokenAges,
+): LockMessage {
   const shown = (sessionId: number) => (showsSessions ? BigInt(sessionId) : 0n);
   if (view === null) return create(LockSchema, { key });
   return create(LockSchema, {
     key: view.key,
     mode: view.mode,
     limit: view.limit,
-    holders: view.holders.map((holder) => ({
-      ...holder,
-      sessionId: shown(holder.sessionId),
-      token: BigInt(holder.token),
-    })),
+    holders: view.holders.map((holder) => {
+      const { minMs, maxMs } = ages.ageOf(holder.token);
+      return {
+        ...holder,
+        sessionId: shown(holder.sessionId),
+        token: BigInt(holder.token),
+        heldMinMs: BigInt(minMs),
+        heldMaxMs: BigInt(maxMs ?? 0),
+      };
+    }),
     waiters: view.waiters.map((waiter) => ({
       ...waiter,
       sessionId: shown(waiter.sessionId),

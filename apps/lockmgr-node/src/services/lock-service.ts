@@ -24,11 +24,13 @@ import { createListing } from './listing.ts';
 import { scopeOf } from './lock-messages.ts';
 import { serveSession } from './session-stream.ts';
 import { contextOf } from './stream-context.ts';
+import type { TokenAges } from './token-ages.ts';
 import type { UnaryLockCalls } from './unary-calls.ts';
 import { Watches } from './watches.ts';
 
 type LockServiceParts = ForwardedSessionParts & {
   readonly access: AccessRules;
+  readonly ages: TokenAges;
   readonly catchUp: CatchUp;
   readonly forwarding: Forwarding;
   readonly history: EventHistory;
@@ -44,7 +46,7 @@ export function lockService(parts: LockServiceParts): ServedService {
   const { method } = LockService;
   const watches = new Watches(calls, history);
   const watchQuota = new AddressQuota('watches', sessionsMax);
-  const listLocks = createListing(calls);
+  const listLocks = createListing(calls, parts.ages);
   const { unary } = forwarding;
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
   const showsSessions = (metadata: Metadata, peer: PeerIdentity) =>

@@ -17,6 +17,7 @@ import { clientAddresses } from './client-address.ts';
 import { EventHistory } from './event-history.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
+import { TokenAges } from './token-ages.ts';
 import { UnaryLockCalls } from './unary-calls.ts';
 
 const context = {
@@ -30,7 +31,15 @@ function serviceOf(calls: LockCalls, history = new EventHistory(0)): UnaryLockCa
   const bounds = { ttlMinMs: 1, ttlMaxMs: 2, missingForGlobal: null };
   const checks = createRequestChecks({ ...bounds, scope: LockScope.Regional });
   const clientOf = clientAddresses({ isNode: () => false });
-  return new UnaryLockCalls({ calls, checks, clientOf, history, quota: new SessionQuota(20) });
+  const ages = new TokenAges(() => 0);
+  return new UnaryLockCalls({
+    ages,
+    calls,
+    checks,
+    clientOf,
+    history,
+    quota: new SessionQuota(20),
+  });
 }
 
 it('returns the first answer if the force-release of a hold is retried', async () => {

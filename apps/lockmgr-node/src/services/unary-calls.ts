@@ -70,6 +70,7 @@ import {
 } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
+import type { TokenAges } from './token-ages.ts';
 import { UnwantedGrants } from './unwanted-grants.ts';
 
 /** The reason of an operator is written to the audit log. */
@@ -79,6 +80,7 @@ const reasonBytesMax = 1_024;
 type ClientContext = CallContext & Pick<UnaryContext, 'metadata' | 'peer'>;
 
 type UnaryLockCallsParts = {
+  readonly ages: TokenAges;
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
   readonly clientOf: ClientOf;
@@ -87,6 +89,7 @@ type UnaryLockCallsParts = {
 };
 
 export class UnaryLockCalls {
+  readonly #ages: TokenAges;
   readonly #calls: LockCalls;
   readonly #checks: RequestChecks;
   readonly #clientOf: ClientOf;
@@ -94,7 +97,8 @@ export class UnaryLockCalls {
   readonly #quota: SessionQuota;
   readonly #unwanted: UnwantedGrants;
 
-  constructor({ calls, checks, clientOf, history, quota }: UnaryLockCallsParts) {
+  constructor({ ages, calls, checks, clientOf, history, quota }: UnaryLockCallsParts) {
+    this.#ages = ages;
     this.#calls = calls;
     this.#checks = checks;
     this.#clientOf = clientOf;
@@ -210,7 +214,7 @@ export class UnaryLockCalls {
     const answer = await this.#calls.ask({ kind: 'get', key }, context);
     if (answer.kind !== 'lock') throw unexpected(answer);
     return create(GetResponseSchema, {
-      lock: lockOf(key, answer.lock, showsSessions),
+      lock: lockOf(key, answer.lock, showsSessions, this.#ages),
       index: BigInt(answer.index),
     });
   }

@@ -126,9 +126,13 @@ export class LockMachine {
     return answers[answers.length - keptAnswers - 1]?.sequence ?? 0;
   }
 
-  /** Finds the next `limit` locks after a key ('' for the first), sorted by UTF-16 code units. */
-  scan(prefix: string, afterKey: string, limit: number): LockScan {
-    return new LockScan(this.#state, prefix, afterKey, limit);
+  /**
+   * Finds the next `limit` locks after a key ('' for the first), sorted by UTF-16 code units.
+   *
+   * @param isWaitedOnly only locks with a queue
+   */
+  scan(prefix: string, afterKey: string, limit: number, isWaitedOnly = false): LockScan {
+    return new LockScan(this.#state, prefix, afterKey, limit, isWaitedOnly);
   }
 
   counts(): MachineCounts {

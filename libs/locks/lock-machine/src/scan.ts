@@ -9,7 +9,7 @@
  * - No key appears twice, even across pages.
  */
 import { assert, required } from '@windlass/base';
-import type { Lock } from './records.ts';
+import { headOf, type Lock } from './records.ts';
 import type { State } from './state.ts';
 import type { LockView } from './types.ts';
 import { lockView } from './views.ts';
@@ -19,6 +19,7 @@ export class LockScan {
   readonly #prefix: string;
   readonly #afterKey: string;
   readonly #limit: number;
+  readonly #isWaitedOnly: boolean;
   /** The smallest keys so far, at most `limit`, as a heap with the greatest key at its root. */
   readonly #heap: string[] = [];
   #part = 0;
@@ -27,12 +28,19 @@ export class LockScan {
   #next = 0;
   readonly #views: LockView[] = [];
 
-  constructor(state: State, prefix: string, afterKey: string, limit: number) {
+  constructor(
+    state: State,
+    prefix: string,
+    afterKey: string,
+    limit: number,
+    isWaitedOnly: boolean,
+  ) {
     assert(limit > 0, 'a page of locks needs a limit');
     this.#state = state;
     this.#prefix = prefix;
     this.#afterKey = afterKey;
     this.#limit = limit;
+    this.#isWaitedOnly = isWaitedOnly;
   }
 
   /**
@@ -48,7 +56,7 @@ export class LockScan {
     while (left > 0 && this.#next < keys.length) {
       const lock = this.#state.locks.get(required(keys[this.#next], 'the key'));
       this.#next += 1;
-      left -= lock === undefined ? 1 : this.#show(lock);
+      left -= lock !== undefined && this.#isWanted(lock) ? this.#show(lock) : 1;
     }
     return this.#next === keys.length ? this.#views : null;
   }
@@ -70,12 +78,19 @@ export class LockScan {
       return this.#heap.length;
     }
     let seen = 1;
-    for (const { key } of locks.part(this.#part)) {
+    for (const lock of locks.part(this.#part)) {
+      const { key } = lock;
       seen += 1;
-      if (key > this.#afterKey && key.startsWith(this.#prefix)) this.#offer(key);
+      if (this.#isWanted(lock) && key > this.#afterKey && key.startsWith(this.#prefix)) {
+        this.#offer(key);
+      }
     }
     this.#part += 1;
     return seen;
+  }
+
+  #isWanted(lock: Lock): boolean {
+    return !this.#isWaitedOnly || headOf(lock) !== null;
   }
 
   #show(lock: Lock): number {

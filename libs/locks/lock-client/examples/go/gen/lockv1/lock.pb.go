@@ -2320,7 +2320,12 @@ type Holder struct {
 	// Name of the client.
 	ClientName string `protobuf:"bytes,5,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
 	// The metadata from Acquire or SetMetadata.
-	Metadata      []byte `protobuf:"bytes,6,opt,name=metadata,proto3" json:"metadata,omitempty"`
+	Metadata []byte `protobuf:"bytes,6,opt,name=metadata,proto3" json:"metadata,omitempty"`
+	// It has held the lock for at least this long, in milliseconds.
+	HeldMinMs uint64 `protobuf:"varint,7,opt,name=held_min_ms,json=heldMinMs,proto3" json:"held_min_ms,omitempty"`
+	// It has held the lock for at most this long: usually a minute more than held_min_ms. 0 if the
+	// node doesn't know, because the grant was before its start, or more than 30 days ago.
+	HeldMaxMs     uint64 `protobuf:"varint,8,opt,name=held_max_ms,json=heldMaxMs,proto3" json:"held_max_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2395,6 +2400,20 @@ func (x *Holder) GetMetadata() []byte {
 		return x.Metadata
 	}
 	return nil
+}
+
+func (x *Holder) GetHeldMinMs() uint64 {
+	if x != nil {
+		return x.HeldMinMs
+	}
+	return 0
+}
+
+func (x *Holder) GetHeldMaxMs() uint64 {
+	if x != nil {
+		return x.HeldMaxMs
+	}
+	return 0
 }
 
 // Waiter is a waiting acquire.
@@ -2708,7 +2727,9 @@ type ListRequest struct {
 	// next_page_token of the previous page.
 	PageToken string `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	// Scope of the locks.
-	Scope         LockScope `protobuf:"varint,4,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
+	Scope LockScope `protobuf:"varint,4,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
+	// Only locks with a queue. Nodes of older versions ignore this.
+	WaitedOnly    bool `protobuf:"varint,5,opt,name=waited_only,json=waitedOnly,proto3" json:"waited_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2769,6 +2790,13 @@ func (x *ListRequest) GetScope() LockScope {
 		return x.Scope
 	}
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
+}
+
+func (x *ListRequest) GetWaitedOnly() bool {
+	if x != nil {
+		return x.WaitedOnly
+	}
+	return false
 }
 
 // ListResponse is a page.
@@ -3812,7 +3840,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"Z\n" +
 	"\x10ValidateResponse\x12\x14\n" +
 	"\x05valid\x18\x01 \x01(\bR\x05valid\x120\n" +
-	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xb3\x01\n" +
+	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xf3\x01\n" +
 	"\x06Holder\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x14\n" +
@@ -3822,7 +3850,9 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\apermits\x18\x04 \x01(\rR\apermits\x12\x1f\n" +
 	"\vclient_name\x18\x05 \x01(\tR\n" +
 	"clientName\x12\x1a\n" +
-	"\bmetadata\x18\x06 \x01(\fR\bmetadata\"\xc4\x01\n" +
+	"\bmetadata\x18\x06 \x01(\fR\bmetadata\x12\x1e\n" +
+	"\vheld_min_ms\x18\a \x01(\x04R\theldMinMs\x12\x1e\n" +
+	"\vheld_max_ms\x18\b \x01(\x04R\theldMaxMs\"\xc4\x01\n" +
 	"\x06Waiter\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
@@ -3846,13 +3876,15 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x05scope\x18\x02 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"O\n" +
 	"\vGetResponse\x12*\n" +
 	"\x04lock\x18\x01 \x01(\v2\x16.windlass.lock.v1.LockR\x04lock\x12\x14\n" +
-	"\x05index\x18\x02 \x01(\x04R\x05index\"\x94\x01\n" +
+	"\x05index\x18\x02 \x01(\x04R\x05index\"\xb5\x01\n" +
 	"\vListRequest\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\rR\bpageSize\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\x03 \x01(\tR\tpageToken\x121\n" +
-	"\x05scope\x18\x04 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"z\n" +
+	"\x05scope\x18\x04 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\x12\x1f\n" +
+	"\vwaited_only\x18\x05 \x01(\bR\n" +
+	"waitedOnly\"z\n" +
 	"\fListResponse\x12,\n" +
 	"\x05locks\x18\x01 \x03(\v2\x16.windlass.lock.v1.LockR\x05locks\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x14\n" +

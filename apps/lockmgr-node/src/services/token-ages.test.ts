@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { TokenAges } from './token-ages.ts';
+
+const minuteMs = 60_000;
+const dayMinutes = 24 * 60;
+
+/** The ages in minutes, right after the last note. @param notes minute and newest token */
+function agesAfter(notes: readonly (readonly [number, number])[]) {
+  let nowMs = 0;
+  const ages = new TokenAges(() => nowMs);
+  for (const [minute, token] of notes) {
+    nowMs = minute * minuteMs;
+    ages.note(token, nowMs);
+  }
+  return (token: number) => {
+    const { minMs, maxMs } = ages.ageOf(token);
+    return [minMs / minuteMs, maxMs === null ? null : Math.floor(maxMs / minuteMs)];
+  };
+}
+
+it('puts a grant between the notes around its token, also after a quiet time', () => {
+  const ageOf = agesAfter([
+    [0, 10],
+    [1, 20],
+    [2, 20],
+    [3, 20],
+    [4, 30],
+    [5, 30],
+  ]);
+  expect([11, 20, 21, 30, 31].map(ageOf)).toEqual([
+    [4, 5],
+    [4, 5],
+    [1, 2],
+    [1, 2],
+    [0, 0],
+  ]);
+});
+
+it('only knows the minimum for a grant before its start, or more than 30 days ago', () => {
+  expect(agesAfter([])(10)).toEqual([0, null]);
+  const days = Array.from({ length: 41 }, (_, day) => [day * dayMinutes, 10 + day] as const);
+  expect(agesAfter(days.slice(0, 3))(10)).toEqual([2 * dayMinutes, null]);
+  expect(agesAfter(days)(12)).toEqual([30 * dayMinutes, null]);
+});

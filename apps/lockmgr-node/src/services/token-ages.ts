@@ -1,0 +1,106 @@
+/**
+ * Since when a lock is held. The log has no times, and a grant must not cost more because of this.
+ * But tokens only grow: each node notes the newest one every minute, and a hold began between the
+ * two notes around its token. The notes are only in memory.
+ */
+import { Metadata } from '@grpc/grpc-js';
+import { pause, systemClock } from '@windlass/base';
+import type { UnaryContext } from '@windlass/grpc';
+import type { Log } from '@windlass/telemetry';
+import type { ReplicaRunner } from '../replica/replica-runner.ts';
+import type { CatchUp } from './catch-up.ts';
+
+const noteIntervalMs = 60_000;
+/** At most 43,200 notes, which take about 4 MB. */
+const keptMs = 30 * 24 * 3_600_000;
+/** Enough for an election, and for a leader on another continent. */
+const catchUpDeadlineMs = 5_000;
+/** Without a leader, nothing is granted, so there is no hurry. */
+const retryMs = 5_000;
+
+/** All tokens up to this one existed at `fromMs`. No higher one existed at `untilMs`. */
+type Note = { readonly token: number; readonly fromMs: number; untilMs: number };
+
+/** Whole milliseconds. `maxMs` is at least 1, or null if the token is older than all notes. */
+type TokenAge = { readonly minMs: number; readonly maxMs: number | null };
+
+export class TokenAges {
+  readonly #monotonicMs: () => number;
+  /** Sorted by token, and so by time. */
+  readonly #notes: Note[] = [];
+
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** @param askedMs this node has applied all that was committed before this time */
+  note(newestToken: number, askedMs: number): void {
+    const notes = this.#notes;
+    const nowMs = this.#monotonicMs();
+    const last = notes.at(-1);
+    if (last?.token === newestToken) last.untilMs = askedMs;
+    else notes.push({ token: newestToken, fromMs: nowMs, untilMs: askedMs });
+    while ((notes[0]?.untilMs ?? nowMs) < nowMs - keptMs) notes.shift();
+  }
+
+  ageOf(token: number): TokenAge {
+    const nowMs = this.#monotonicMs();
+    const index = this.#firstWith(token);
+    const [before, after] = [this.#notes[index - 1], this.#notes[index]];
+    return {
+      minMs: after === undefined ? 0 : Math.floor(nowMs - after.fromMs),
+      maxMs: before === undefined ? null : Math.floor(nowMs - before.untilMs) + 1,
+    };
+  }
+
+  /** Index of the first note from after the grant; the number of notes if there is none yet. */
+  #firstWith(token: number): number {
+    let [low, high] = [0, this.#notes.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#notes[middle]?.token ?? token) < token) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+type NotingParts = {
+  readonly ages: TokenAges;
+  readonly runner: ReplicaRunner;
+  readonly catchUp: CatchUp;
+  readonly log: Log;
+  readonly signal: AbortSignal;
+};
+
+/**
+ * Takes notes until the signal aborts. Catches up before each one: a node that replays its log or
+ * was cut off would otherwise take old holds for new ones.
+ */
+export async function noteTokens({ ages, runner, catchUp, log, signal }: NotingParts) {
+  while (!signal.aborted) {
+    const askedMs = systemClock.monotonicMs();
+    const context = ownContext();
+    try {
+      await catchUp('any', context);
+      context.signal.throwIfAborted();
+      ages.note(runner.replica.machine.counts().lastToken, askedMs);
+      await pause(noteIntervalMs, signal);
+    } catch (error) {
+      log.debug('token_not_noted', { error });
+      await pause(retryMs, signal);
+    }
+  }
+}
+
+/** For a call that has no client. */
+function ownContext(): UnaryContext {
+  const signal = AbortSignal.timeout(catchUpDeadlineMs);
+  return {
+    metadata: new Metadata(),
+    signal,
+    onCancelled: (listener) => signal.addEventListener('abort', listener, { once: true }),
+    remainingMs: () => catchUpDeadlineMs,
+    peer: () => ({ address: 'this node', certificate: null }),
+  };
+}
