@@ -339,6 +339,9 @@ const withoutRows = [
   'GET /api/v1/ping',
   'GET /api/v1/me',
   'GET /api/v1/databases/engines',
+  'GET /api/v1/locks',
+  'GET /api/v1/locks/cluster',
+  'POST /api/v1/locks/force-release',
   'GET /api/v1/streams',
 ];
 const replayAll = 'POST /api/v1/dead-letters/replay';

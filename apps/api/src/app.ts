@@ -36,6 +36,7 @@ import { deploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
 import { createWaitPlaces } from './http/wait-places.ts';
+import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
 import {
@@ -131,16 +132,18 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   };
 
   const teams = startTeams(parts);
+  const locks = await startLocks(parts);
   const server = createServer(parts);
   // Streams never end by themselves, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   await addApi(server, {
     ...dependenciesOfJobs(parts, { waits, logStreams: logStreamsOf(parts), onCommitted }),
+    locks,
     streams,
     events,
     overview: overviewOf(parts, {
       pingNats: messaging.ping,
-      locks: { isConnected: false, report: null as never },
+      locks,
       streams,
     }),
     journal,

@@ -18,6 +18,7 @@ import { imagePatternProblem } from '@windlass/deployment-model';
 import { allowedHostPattern } from './auth/allowed-hosts.ts';
 import { jwtAlgorithms } from './auth/jwt-mode.ts';
 import { isAddressRange, isLoopback } from './auth/trusted-proxies.ts';
+import { lockSettings } from './locks/settings.ts';
 
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;
@@ -323,6 +324,7 @@ export const settings = defineSettings(
     ...accessSettings,
     ...safetySettings,
     ...streamSettings,
+    ...lockSettings,
     ...postgresSettings,
     ...natsSettings,
     ...kubeSettings,

@@ -24,6 +24,9 @@ import { streamEventsRoute } from './events/route.ts';
 import type { ApiServer } from './http/api-server.ts';
 import { pingRoute } from './http/ping.ts';
 import { problemSchema } from './http/schemas/responses.ts';
+import type { LockDependencies } from './locks/dependencies.ts';
+import { lockRoutes } from './locks/routes.ts';
+import { lockSchemas } from './locks/schemas.ts';
 import { openapiOptions } from './openapi/description.ts';
 import { serveStartPage } from './openapi/start-page.ts';
 import { serveSwaggerUi } from './openapi/swagger-ui.ts';
@@ -40,6 +43,7 @@ import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 export type ApiServerOptions = {
   readonly deployments: DeploymentDependencies;
   readonly databases: DatabaseDependencies;
+  readonly locks: LockDependencies;
   readonly streams: StreamDependencies;
   readonly events: EventStreams;
   readonly overview: OverviewReader;
@@ -63,6 +67,7 @@ const namedSchemas = new Set([
   ...schemasOfDeployments,
   ...auditSchemas,
   ...schemasOfDatabases,
+  ...lockSchemas,
   ...schemasOfStreams,
   meSchema,
   ...overviewSchemas,
@@ -93,6 +98,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   for (const addRoute of deadLetterRoutes) addRoute(server, deployments);
   listAuditRoute(server, options.journal);
   for (const addRoute of databaseRoutes) addRoute(server, databases);
+  for (const addRoute of lockRoutes) addRoute(server, options.locks);
   getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, options.overview.connectedJobs);
   overviewRoutes(server, options.overview);

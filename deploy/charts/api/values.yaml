@@ -107,8 +107,8 @@ networkPolicy:
   # policy to probes, include the nodes.
   ingressFrom: []
   # TCP ports that the pods can connect to, in addition to DNS: PostgreSQL, NATS, the Kubernetes API, an OpenTelemetry
-  # collector.
-  egressPorts: [5432, 4222, 443, 6443, 4318]
+  # collector, the lock manager.
+  egressPorts: [5432, 4222, 443, 6443, 4318, 9090]
 
 # Requires the Prometheus operator.
 serviceMonitor:

@@ -19,10 +19,12 @@ export function auditRefusals(server: FastifyInstance, refusals: RefusalAudit): 
   });
 }
 
-/** The target of the change: from the path, or the identifier in the body of a creation. */
+/** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
 function targetOf(request: FastifyRequest): string {
   const fromPath = textMember(request.params, 'id');
-  return fromPath ?? textMember(request.body, 'identifier') ?? '';
+  return (
+    fromPath ?? textMember(request.body, 'identifier') ?? textMember(request.body, 'key') ?? ''
+  );
 }
 
 function textMember(value: unknown, name: string): string | null {

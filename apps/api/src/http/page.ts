@@ -7,7 +7,7 @@ import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from 
 import { oneOf, text } from './schemas/primitives.ts';
 
 const pageLimitMax = 200;
-const pageLimitDefault = 50;
+export const pageLimitDefault = 50;
 
 /** Everything besides `limit` and `cursor` is a filter. */
 type ListQuery = {

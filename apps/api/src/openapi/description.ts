@@ -21,6 +21,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
         description: 'Operations on running deployments. Each one creates a new revision.',
       },
       { name: 'databases', description: 'Databases, and the operations on them.' },
+      { name: 'locks', description: 'Who holds which lock, and the nodes of the lock manager.' },
       { name: 'streams', description: 'Lease consumers, their shards, and the lag.' },
       { name: 'events', description: 'Live updates.' },
       { name: 'dead letters', description: 'Work that was given up after too many attempts.' },

@@ -759,6 +759,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/locks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List held locks
+         * @description Who holds each lock, since when, and who waits. For viewers and admins.
+         */
+        get: operations["listLocks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/locks/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Look at the nodes of the lock manager
+         * @description Which nodes and regions answer, which node leads, and how far the others are behind. Also works without a leader. For viewers and admins.
+         */
+        get: operations["getLockCluster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/locks/force-release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take a lock away from its holder
+         * @description Ends the hold with this token, and no other, so it is safe to repeat. The holder may keep working: only fencing protects your data. For admins.
+         */
+        post: operations["forceReleaseLock"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/streams": {
         parameters: {
             query?: never;
@@ -3686,6 +3746,157 @@ export interface components {
                 action: "fix" | "report" | "ignore" | "adopt";
                 reason: string;
             }[];
+        };
+        /** @description A client that holds a lock. */
+        LockHolder: {
+            /** @description Chosen by the client. Can be empty. */
+            clientName: string;
+            /** @description The fencing token of this hold. Below 2^53. */
+            token: number;
+            /** @description For a semaphore: the permits that it holds. */
+            permits: number | null;
+            /**
+             * Format: date-time
+             * @description It has held the lock since then, or longer. Null: unknown.
+             */
+            since: string | null;
+            /** @description True if `since` is at most 2 min too late. */
+            sinceIsExact: boolean;
+            /** @description Such as `4 h 12 min`, `at least 4 h` or `less than 1 min`. */
+            heldFor: string | null;
+            /** @description Such as `billing-7 #8841, 4 h 12 min`. */
+            summary: string;
+        };
+        /** @description A held lock, with its queue. */
+        Lock: {
+            key: string;
+            /**
+             * @description How it is held.
+             * @enum {string}
+             */
+            mode: "exclusive" | "shared" | "semaphore";
+            /** @description Such as `billing-7 #8841, 4 h 12 min`, `shared by 3` or `5 of 5 permits`. */
+            summary: string;
+            /** @description For a semaphore: all its permits. */
+            permitsMax: number | null;
+            holderCount: number;
+            /** @description The 100 oldest holds. */
+            holders: components["schemas"]["LockHolder"][];
+            waiterCount: number;
+            /** @description The first 10 of the queue. */
+            waiters: {
+                /** @description Chosen by the client. Can be empty. */
+                clientName: string;
+                /**
+                 * @description How it wants to hold the lock.
+                 * @enum {string}
+                 */
+                mode: "exclusive" | "shared" | "semaphore";
+                /** @description For a semaphore: the permits that it asks for. */
+                permits: number | null;
+            }[];
+        };
+        LockList: {
+            /** @description Sorted by key. */
+            items: components["schemas"]["Lock"][];
+            /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page; earlier pages can be short or empty. */
+            nextCursor: string | null;
+            /**
+             * Format: date-time
+             * @description When the lock manager answered. Answers are reused for 2 s.
+             */
+            readAt: string;
+        };
+        /** @description A node of the lock manager. */
+        LockNode: {
+            /** @description Such as `lockmgr-0`; for GLOBAL, `us-east/lockmgr-0`. */
+            name: string;
+            /**
+             * @description behind: it lacks 1,000 entries or more. lost: it does not answer the leader, or without a leader, the API. waiting: it answers, but there is no leader. unknown: it is in another region, and no leader has told about it.
+             * @enum {string}
+             */
+            state: "leading" | "following" | "behind" | "waiting" | "lost" | "unknown";
+            /** @description False while a new node gets the data. */
+            isVoter: boolean;
+            /** @description Up to which entry it has the log, which does not start at 0. Null: unknown. */
+            logIndex: number | null;
+            /** @description Committed entries that it lacks; null: unknown. */
+            entriesBehind: number | null;
+            /** @description Such as `leads` or `4,211 entries behind`. */
+            summary: string;
+        };
+        /** @description A region that takes part in GLOBAL locks. */
+        LockRegion: {
+            name: string;
+            /**
+             * @description unknown: only a leader knows, and there is none.
+             * @enum {string}
+             */
+            state: "available" | "lost" | "unknown";
+            /** @description Such as `no answer: no other region may fail`. */
+            summary: string;
+        };
+        /** @description The nodes that keep the locks of one scope. */
+        LockCluster: {
+            /**
+             * @description REGIONAL: the locks of this region. GLOBAL: those of all regions.
+             * @enum {string}
+             */
+            scope: "REGIONAL" | "GLOBAL";
+            /** @description The region of the nodes that the API asks. */
+            region: string;
+            /**
+             * @description Only `working` grants locks. stopped: there are two groups for GLOBAL locks. off: there are no GLOBAL locks, because there are no other regions.
+             * @enum {string}
+             */
+            state: "working" | "no-leader" | "stopped" | "off";
+            /** @description Such as `3 of 3 answer, 1 may fail`; for GLOBAL, `any region may fail`. */
+            summary: string;
+            /** @description The name of the node that leads. */
+            leader: string | null;
+            /** @description How many more nodes may fail; for GLOBAL, regions. */
+            mayFail: number;
+            /** @description The newest entry that is known to be committed. */
+            commitIndex: number;
+            /** @description Held locks. */
+            lockCount: number;
+            /** @description Requests in all queues. */
+            waiterCount: number;
+            /** @description The leader, then by name. */
+            nodes: components["schemas"]["LockNode"][];
+            /** @description Only for GLOBAL. */
+            regions: components["schemas"]["LockRegion"][];
+            problems: components["schemas"]["Diagnosis"][];
+            /**
+             * Format: date-time
+             * @description When the lock manager answered. Answers are reused for 2 s.
+             */
+            readAt: string;
+        };
+        /**
+         * @example {
+         *       "scope": "REGIONAL",
+         *       "key": "invoice-42",
+         *       "token": 8841,
+         *       "reason": "billing-7 hangs"
+         *     }
+         */
+        ForceRelease: {
+            /**
+             * @description REGIONAL: the locks of this region. GLOBAL: those of all regions.
+             * @enum {string}
+             */
+            scope: "REGIONAL" | "GLOBAL";
+            /** @description The key of the lock. */
+            key: string;
+            /** @description The token of the hold to end. */
+            token: number;
+            /** @description Why. It is written to the logs, with the caller's user ID. */
+            reason: string;
+        };
+        ForceReleased: {
+            /** @description Such as `Released invoice-42 #8841.` */
+            summary: string;
         };
         /** @description Something that the reader can do next. */
         NextStep: {
@@ -8816,6 +9027,246 @@ export interface operations {
             };
             /** @description unavailable: Temporarily unavailable. */
             503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listLocks: {
+        parameters: {
+            query?: {
+                /** @description REGIONAL: the locks of this region. GLOBAL: those of all regions. */
+                scope?: "REGIONAL" | "GLOBAL";
+                /** @description Only keys that begin with this. */
+                prefix?: string;
+                /** @description true: only locks with a queue. */
+                waited?: boolean;
+                /** @description Items per page. */
+                limit?: number;
+                /** @description `nextCursor` of the previous page. Send the same filters. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of locks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LockList"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description conflict: Not possible in the current state. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getLockCluster: {
+        parameters: {
+            query?: {
+                /** @description REGIONAL: the locks of this region. GLOBAL: those of all regions. */
+                scope?: "REGIONAL" | "GLOBAL";
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The nodes and regions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LockCluster"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    forceReleaseLock: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ForceRelease"];
+            };
+        };
+        responses: {
+            /** @description The hold has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ForceReleased"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description conflict: Not possible in the current state. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description deadline: Timed out. */
+            504: {
                 headers: {
                     [name: string]: unknown;
                 };

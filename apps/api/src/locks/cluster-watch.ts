@@ -1,0 +1,70 @@
+/** Reads the state of the nodes: when somebody asks, and regularly, to know since when it is so. */
+
+import { pause, systemClock } from '@windlass/base';
+import type { PartReport } from '../overview/diagnosis.ts';
+import { clusterViewOf } from './cluster-view.ts';
+import type { LockNodes } from './nodes.ts';
+import { type History, historyWith, problemsOf, reportOf } from './problems.ts';
+import type { LockCluster, ScopeName } from './schemas.ts';
+import { createSharedCalls } from './shared-calls.ts';
+
+/** Also keeps the connections open, and the list of nodes up to date. */
+const watchIntervalMs = 10_000;
+/** Each part of the overview has 500 ms. */
+const reportWaitMs = 300;
+
+export type ClusterWatch = {
+  readonly read: (scope: ScopeName) => Promise<LockCluster>;
+  readonly report: () => Promise<PartReport>;
+  /** Makes the next read ask the nodes. */
+  readonly clear: () => void;
+};
+
+export function watchCluster(
+  nodes: Pick<LockNodes, 'statuses'>,
+  signal: AbortSignal,
+): ClusterWatch {
+  const calls = createSharedCalls<LockCluster>(systemClock.monotonicMs);
+  const histories = new Map<ScopeName, History>();
+  /** The newest read that has ended, also if it has failed. */
+  const ended = new Map<ScopeName, Promise<LockCluster>>();
+
+  async function ask(scope: ScopeName): Promise<LockCluster> {
+    const view = clusterViewOf(scope, await nodes.statuses(scope));
+    const history = historyWith(histories.get(scope) ?? null, view, systemClock.nowMs());
+    histories.set(scope, history);
+    const readAt = new Date(history.readAtMs).toISOString();
+    return { ...view, problems: problemsOf(view, history), readAt };
+  }
+
+  function read(scope: ScopeName): Promise<LockCluster> {
+    return calls.get(scope, () => {
+      const reading = ask(scope).finally(() => ended.set(scope, reading));
+      return reading;
+    });
+  }
+
+  const readBoth = () => Promise.allSettled([read('REGIONAL'), read('GLOBAL')]);
+
+  async function watch(): Promise<void> {
+    while (!signal.aborted) {
+      await readBoth();
+      await pause(watchIntervalMs, signal);
+    }
+  }
+  void watch();
+
+  return {
+    read,
+    report: async () => {
+      const answered = new AbortController();
+      void readBoth().then(() => answered.abort());
+      await pause(reportWaitMs, answered.signal);
+      const regional = await (ended.get('REGIONAL') ?? read('REGIONAL'));
+      // The same nodes answer for both scopes, so one failure says enough.
+      const global = await ended.get('GLOBAL')?.catch(() => null);
+      return reportOf(regional, global ?? null);
+    },
+    clear: calls.clear,
+  };
+}

@@ -1,0 +1,152 @@
+/**
+ * The calls to the lock manager. Only a force-release sends LOCKS_TOKEN. So the API reads like any
+ * client, and never gets the ID of a session.
+ *
+ * Read next: nodes.ts (which node is asked), cluster-view.ts and lock-view.ts (the sentences).
+ */
+import { systemClock } from '@windlass/base';
+import { codeOf, WindlassError } from '@windlass/errors';
+import { GrpcError, renewedClientCredentials } from '@windlass/grpc';
+import type { Actor } from '@windlass/postgres';
+import { LockScope } from '@windlass/proto/lock/v1';
+import { noRegions } from './cluster-view.ts';
+import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
+import {
+  forceReleaseAction,
+  type LockDependencies,
+  type LockParts,
+  type LocksQuery,
+} from './dependencies.ts';
+import { presentLock } from './lock-view.ts';
+import { isPassing, LockNodes } from './nodes.ts';
+import type { ForceRelease, LockList, ScopeName } from './schemas.ts';
+import { createSharedCalls } from './shared-calls.ts';
+
+/** A node waits for up to 3 s for an election. */
+const callDeadlineMs = 4_000;
+
+type Connection = LockParts & { readonly nodes: LockNodes; readonly cluster: ClusterWatch };
+
+/** @throws Error if LOCKS_CA_FILE can't be read */
+export function connectLocks(parts: LockParts): LockDependencies {
+  const { settings, scope, log, metrics } = parts;
+  const { locksCaFile: caFile } = settings;
+  const { credentials, stop } = renewedClientCredentials(caFile === null ? null : { caFile }, log);
+  const nodes = new LockNodes(settings.locksAddress, { credentials, metrics });
+  scope.onStop('locks', () => {
+    stop();
+    nodes.close();
+  });
+  const cluster = watchCluster(nodes, scope.signal);
+  const connection = { ...parts, nodes, cluster };
+  const pages = createSharedCalls<LockList>(systemClock.monotonicMs);
+  return {
+    isConnected: true,
+    report: cluster.report,
+    cluster: cluster.read,
+    list: (query) => pages.get(JSON.stringify(query), () => readPage(connection, query)),
+    forceRelease: (request, actor) =>
+      forceRelease(connection, request, actor).finally(() => {
+        pages.clear();
+        cluster.clear();
+      }),
+  };
+}
+
+async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Promise<LockList> {
+  const { scope, prefix, waited: waitedOnly, limit: pageSize, cursor: pageToken } = query;
+  await requireWorking(cluster, scope);
+  const request = { scope: LockScope[scope], prefix, waitedOnly, pageSize, pageToken };
+  const page = await nodes
+    .call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }))
+    .catch((error: unknown) => {
+      throw listFailure(error);
+    });
+  const readAtMs = systemClock.nowMs();
+  return {
+    // Nodes of older versions don't filter.
+    items: page.locks
+      .filter(({ waiterCount }) => !waitedOnly || waiterCount > 0)
+      .map((lock) => presentLock(lock, readAtMs)),
+    nextCursor: page.nextPageToken === '' ? null : page.nextPageToken,
+    readAt: new Date(readAtMs).toISOString(),
+  };
+}
+
+/** Audits it first, so that no lock is ever released without an entry. */
+async function forceRelease(connection: Connection, request: ForceRelease, actor: Actor) {
+  const { nodes, cluster, journal, log, settings } = connection;
+  const { scope, key, token, reason } = request;
+  await requireWorking(cluster, scope);
+  const entry = {
+    ...actor,
+    action: forceReleaseAction,
+    target: key,
+    namespace: null,
+    revision: null,
+  };
+  await journal.audit({ ...entry, outcome: 'accepted' });
+  const fields = { user: actor.userId, scope, key, fencing_token: token, reason };
+  log.warn('lock_force_release_requested', fields);
+
+  // The lock manager only knows that the caller has the admin token.
+  const why = `${actor.userId}: ${reason}`;
+  const message = { scope: LockScope[scope], key, token: BigInt(token), reason: why };
+  const { locksToken } = settings;
+  const metadata = locksToken === null ? {} : { authorization: `Bearer ${locksToken}` };
+  try {
+    await nodes.call((calls) =>
+      calls.forceRelease(message, { deadlineMs: callDeadlineMs, metadata }),
+    );
+  } catch (error) {
+    const failure = releaseFailure(error, request, locksToken !== null);
+    const outcome = codeOf(failure);
+    // ../audit/audit-hook.ts records conflicts, as for all endpoints.
+    if (outcome !== 'conflict') {
+      await journal.audit({ ...entry, outcome }).catch((cause: unknown) => {
+        log.warn('audit_write_failed', { action: entry.action, outcome, error: cause });
+      });
+    }
+    throw failure;
+  }
+}
+
+/** Says at once what a call would only find out after seconds. */
+async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<void> {
+  const { state, summary } = await cluster.read(scope);
+  if (state === 'off') throw new WindlassError('conflict', `There are ${noRegions}.`);
+  if (state !== 'working') {
+    throw new WindlassError('unavailable', `${scope} locks are not available (${summary}).`);
+  }
+}
+
+function listFailure(cause: unknown): unknown {
+  if (!(cause instanceof GrpcError)) return cause;
+  if (cause.message.startsWith('page_token:')) {
+    return new WindlassError('invalid-cursor', 'The cursor is not from this list.', {
+      fields: [{ field: 'query.cursor', message: 'must be the nextCursor of an earlier page' }],
+    });
+  }
+  const detail = `The lock manager did not list its locks: ${cause.message}`;
+  return new WindlassError('unavailable', detail, { cause });
+}
+
+function releaseFailure(cause: unknown, { key, token }: ForceRelease, hasToken: boolean): unknown {
+  if (!(cause instanceof GrpcError)) return cause;
+  const { codeName, message } = cause;
+  if (isPassing(cause)) {
+    const detail =
+      'The lock manager did not answer. The lock may have been released. It is safe to try again.';
+    return new WindlassError('deadline', detail, { cause });
+  }
+  if (codeName === 'NOT_FOUND') {
+    const detail = `Nothing was released: ${key} is not held with token ${token}. That hold has already ended, or the key, scope or token is wrong.`;
+    return new WindlassError('conflict', detail);
+  }
+  const problem = hasToken ? 'the lock manager rejects LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
+  const why =
+    codeName === 'PERMISSION_DENIED' || codeName === 'UNAUTHENTICATED'
+      ? `${problem}. In the API's settings, set it to the lock manager's ADMIN_TOKEN.`
+      : message;
+  return new WindlassError('unavailable', `Nothing was released: ${why}`, { cause });
+}

@@ -1,0 +1,146 @@
+/**
+ * The connections to the nodes of this region's lock manager. LOCKS_ADDRESS is only where to begin:
+ * each status names all nodes. So the API can still ask the others if one hangs, and can say which
+ * of them answer if there is no leader.
+ */
+import { systemClock } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
+import { type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
+import { LockService } from '@windlass/proto/lock/v1';
+import { ClusterService, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
+import { isConclusive } from './cluster-view.ts';
+import type { ScopeName } from './schemas.ts';
+
+/** A node waits for up to 1 s for its leader's status. */
+const statusDeadlineMs = 2_000;
+/** If the second node fails too, the cause is the cluster. */
+const nodesTriedMax = 2;
+
+const metadataByScope = { REGIONAL: {}, GLOBAL: { 'windlass-group': 'regions' } };
+
+type Node = ReturnType<typeof connect>;
+
+export class LockNodes {
+  readonly #configured: readonly string[];
+  readonly #options: GrpcClientOptions;
+  readonly #nodes = new Map<string, Node>();
+  /** Addresses of the members, from the newest status that had any. */
+  #members: readonly string[] = [];
+  #isClosed = false;
+
+  constructor(configured: readonly string[], options: GrpcClientOptions) {
+    this.#configured = configured;
+    this.#options = options;
+  }
+
+  /**
+   * Asks all nodes at once. Ends as soon as one answer says everything, so a node that hangs only
+   * delays it if there is no leader.
+   *
+   * @returns at least one status; rejects with `unavailable` otherwise
+   */
+  statuses(scope: ScopeName): Promise<readonly StatusResponse[]> {
+    const { promise, resolve, reject } = Promise.withResolvers<readonly StatusResponse[]>();
+    const asked = new Set<string>();
+    const answers: StatusResponse[] = [];
+    const failures: unknown[] = [];
+    const askNew = () => {
+      for (const address of this.#addresses()) if (!asked.has(address)) void ask(address);
+    };
+    const ask = async (address: string) => {
+      asked.add(address);
+      try {
+        const status = await this.#status(address, scope);
+        answers.push(status);
+        if (isConclusive(scope, status)) resolve([...answers]);
+        askNew();
+      } catch (error) {
+        failures.push(error);
+      }
+      if (answers.length + failures.length < asked.size) return;
+      if (answers.length > 0) resolve(answers);
+      else reject(noAnswer(this.#configured, failures[0]));
+    };
+    this.#forgetOldMembers();
+    askNew();
+    return promise;
+  }
+
+  /**
+   * Calls the node that has answered last, which forwards the call to the leader. Call `statuses`
+   * first. The call must be safe to repeat.
+   */
+  async call<Value>(work: (calls: Node['locks']['calls']) => Promise<Value>): Promise<Value> {
+    const nodes = [...this.#nodes.values()]
+      .toSorted((left, right) => right.answeredMs - left.answeredMs)
+      .slice(0, nodesTriedMax);
+    let failure: unknown = noAnswer(this.#configured, null);
+    for (const node of nodes) {
+      try {
+        return await work(node.locks.calls);
+      } catch (error) {
+        if (!isPassing(error)) throw error;
+        failure = error;
+      }
+    }
+    throw failure;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const node of this.#nodes.values()) node.close();
+    this.#nodes.clear();
+  }
+
+  #addresses(): readonly string[] {
+    return [...this.#configured, ...this.#members];
+  }
+
+  async #status(address: string, scope: ScopeName): Promise<StatusResponse> {
+    if (this.#isClosed) throw new WindlassError('unavailable', 'The server is shutting down.');
+    const node = this.#nodes.get(address) ?? connect(address, this.#options);
+    this.#nodes.set(address, node);
+    const options = { deadlineMs: statusDeadlineMs, metadata: metadataByScope[scope] };
+    const status = await node.cluster.calls.status({ withLeader: true }, options);
+    node.answeredMs = systemClock.monotonicMs();
+    const { members } = status.leader ?? status;
+    // The members of the group for GLOBAL locks have no addresses.
+    if (scope === 'REGIONAL' && members.length > 0) {
+      this.#members = members.map((member) => member.address);
+    }
+    return status;
+  }
+
+  #forgetOldMembers(): void {
+    const addresses = this.#addresses();
+    for (const [address, node] of this.#nodes) {
+      if (addresses.includes(address)) continue;
+      node.close();
+      this.#nodes.delete(address);
+    }
+  }
+}
+
+/** True if the node or its leader is away. The call may have been carried out. */
+export function isPassing(error: unknown): error is GrpcError {
+  const codes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
+  return error instanceof GrpcError && codes.includes(error.codeName);
+}
+
+function connect(address: string, options: GrpcClientOptions) {
+  const locks = grpcClient(LockService, address, options);
+  const cluster = grpcClient(ClusterService, address, options);
+  const close = () => {
+    locks.close();
+    cluster.close();
+  };
+  return { locks, cluster, close, answeredMs: 0 };
+}
+
+function noAnswer(addresses: readonly string[], cause: unknown): WindlassError {
+  // grpc-js only passes on the text of a failed handshake.
+  const isTls = cause instanceof GrpcError && /certificate|TLS|SSL routines/.test(cause.message);
+  const hint = isTls ? ' The TLS handshake fails: check LOCKS_CA_FILE.' : '';
+  const detail = `No node of the lock manager answers at ${addresses.join(', ')}.${hint}`;
+  return new WindlassError('unavailable', detail, { cause });
+}

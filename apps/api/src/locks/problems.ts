@@ -1,0 +1,124 @@
+/**
+ * What is wrong with the lock manager, and since when. Pure. A long queue isn't a problem:
+ * elections always have one.
+ */
+import { formatAge, formatNumber } from '@windlass/base';
+import { type Diagnosis, type PartReport, runbook } from '../overview/diagnosis.ts';
+import { type ClusterView, countVoters } from './cluster-view.ts';
+import type { LockCluster } from './schemas.ts';
+
+/** The API looks every 10 s. After a longer gap, it can't know when a new state began. */
+const gapMsMax = 30_000;
+
+type Since = { readonly atMs: number; readonly isExact: boolean };
+
+/** Since when the API has seen the current state of the cluster, of each node and each region. */
+export type History = { readonly readAtMs: number; readonly since: ReadonlyMap<string, Since> };
+
+/** @param earlier null for the first reading */
+export function historyWith(earlier: History | null, view: ClusterView, readAtMs: number): History {
+  const isExact = earlier !== null && readAtMs - earlier.readAtMs <= gapMsMax;
+  const keys = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions].map(keyOf);
+  const since = keys.map(
+    (key) => [key, earlier?.since.get(key) ?? { atMs: readAtMs, isExact }] as const,
+  );
+  return { readAtMs, since: new Map(since) };
+}
+
+/** @param history includes this view */
+export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
+  if (view.state === 'off') return [];
+  if (view.state !== 'working') return [outageOf(view, history)];
+  const warning = { kind: 'locks', namespace: null, severity: 'warning' } as const;
+  if (view.scope === 'GLOBAL') {
+    // Each region's own API reports its single nodes.
+    return view.regions
+      .filter(({ state }) => state === 'lost')
+      .map((region) => {
+        const { since, duration } = ageOf(history, region);
+        return {
+          ...warning,
+          name: region.name,
+          state: 'region-lost',
+          since,
+          summary: `its lock nodes have not answered${duration}`,
+          causes: [],
+          stillWorks: `GLOBAL locks work: ${view.summary}`,
+          next: [showLocks, runbook('region-lost')],
+        };
+      });
+  }
+  return view.nodes
+    .filter(({ state }) => state === 'lost' || state === 'behind')
+    .map((node) => {
+      const { since, duration } = ageOf(history, node);
+      return {
+        ...warning,
+        name: node.name,
+        state: `node-${node.state}`,
+        since,
+        summary:
+          node.state === 'lost'
+            ? `lock node has not answered${duration}`
+            : `lock node has lagged${duration}: ${node.summary}`,
+        causes: [],
+        stillWorks: `locks work: ${view.summary}`,
+        next: [showLocks, runbook('lock-node-lost')],
+      };
+    });
+}
+
+/** @param global null if it is unknown */
+export function reportOf(regional: LockCluster, global: LockCluster | null): PartReport {
+  const [nodesAnswering, nodes] = countVoters(regional.nodes);
+  const { lockCount: locks, waiterCount: waiters } = regional;
+  const own =
+    regional.state === 'working'
+      ? `${nodesAnswering} of ${nodes} nodes, ${formatNumber(waiters)} ${waiters === 1 ? 'waits' : 'wait'}`
+      : regional.summary;
+  const regions = global?.regions ?? [];
+  const regionsAvailable = regions.filter(({ state }) => state === 'available').length;
+  return {
+    summary: global === null || global.state === 'off' ? own : `${own}; GLOBAL: ${global.summary}`,
+    counts: { nodes, nodesAnswering, locks, waiters, regions: regions.length, regionsAvailable },
+    problems: [...regional.problems, ...(global?.problems ?? [])],
+    readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((global ?? regional).readAt)),
+  };
+}
+
+const showLocks = { action: 'locks', label: 'nodes' } as const;
+
+function outageOf(view: ClusterView, history: History): Diagnosis {
+  const { scope, state } = view;
+  const { since, duration } = ageOf(history, { name: scope, state });
+  const lost = view.nodes.filter((node) => node.state === 'lost');
+  const pageOfGlobal = state === 'stopped' ? 'two-groups' : 'region-lost';
+  return {
+    kind: 'locks',
+    name: `${scope} locks`,
+    namespace: null,
+    severity: 'critical',
+    state,
+    since,
+    summary: `none granted or renewed${duration === '' ? ' right now' : duration}; ${view.summary}`,
+    causes: lost.map(({ name }) => `${name} does not answer`),
+    stillWorks: scope === 'GLOBAL' ? 'REGIONAL locks do not depend on this' : null,
+    next: [showLocks, runbook(scope === 'GLOBAL' ? pageOfGlobal : 'lock-quorum-lost')],
+  };
+}
+
+type Thing = { readonly name: string; readonly state: string };
+
+function keyOf({ name, state }: Thing): string {
+  return `${name} ${state}`;
+}
+
+/** `duration` is such as ` for 14 min`, and empty if the API has only just seen it. */
+function ageOf({ readAtMs, since }: History, thing: Thing) {
+  const { atMs, isExact } = since.get(keyOf(thing)) ?? { atMs: readAtMs, isExact: false };
+  const ageMs = readAtMs - atMs;
+  return {
+    since: new Date(atMs).toISOString(),
+    duration: ageMs < 1_000 ? '' : ` for ${isExact ? '' : 'at least '}${formatAge(ageMs)}`,
+  };
+}

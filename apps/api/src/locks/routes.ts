@@ -1,0 +1,103 @@
+/** The endpoints for locks. Locks belong to nobody, so the role alone decides on access. */
+import { WindlassError } from '@windlass/errors';
+import { requireRole } from '../auth/roles.ts';
+import type { ApiServer } from '../http/api-server.ts';
+import { actorOf } from '../http/caller.ts';
+import { pageLimitDefault } from '../http/page.ts';
+import { noQuery } from '../http/schemas/parameters.ts';
+import { reference } from '../http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import { forceReleaseAction, type LockDependencies } from './dependencies.ts';
+import {
+  clusterQuery,
+  type ForceRelease,
+  keyBytesMax,
+  locksQuery,
+  reasonBytesMax,
+} from './schemas.ts';
+
+export const lockRoutes = [listLocksRoute, lockClusterRoute, forceReleaseRoute];
+
+function listLocksRoute(server: ApiServer, locks: LockDependencies): void {
+  server.route({
+    method: 'GET',
+    url: '/api/v1/locks',
+    config: { worksWithoutPostgres: true },
+    schema: {
+      operationId: 'listLocks',
+      summary: 'List held locks',
+      description: 'Who holds each lock, since when, and who waits. For viewers and admins.',
+      tags: ['locks'],
+      querystring: locksQuery,
+      response: {
+        200: jsonResponse('A page of locks.', 'LockList'),
+        ...problemResponses('forbidden', 'invalid-cursor', 'conflict'),
+      },
+    },
+    handler: ({ caller, query }) => {
+      requireRole(caller, 'viewer', 'read locks');
+      const { scope = 'REGIONAL', prefix = '', waited = false, cursor = '' } = query;
+      return locks.list({ scope, prefix, waited, cursor, limit: query.limit ?? pageLimitDefault });
+    },
+  });
+}
+
+function lockClusterRoute(server: ApiServer, locks: LockDependencies): void {
+  server.route({
+    method: 'GET',
+    url: '/api/v1/locks/cluster',
+    config: { worksWithoutPostgres: true },
+    schema: {
+      operationId: 'getLockCluster',
+      summary: 'Look at the nodes of the lock manager',
+      description:
+        'Which nodes and regions answer, which node leads, and how far the others are behind. Also works without a leader. For viewers and admins.',
+      tags: ['locks'],
+      querystring: clusterQuery,
+      response: {
+        200: jsonResponse('The nodes and regions.', 'LockCluster'),
+        ...problemResponses('forbidden'),
+      },
+    },
+    handler: ({ caller, query }) => {
+      requireRole(caller, 'viewer', 'read locks');
+      return locks.cluster(query.scope ?? 'REGIONAL');
+    },
+  });
+}
+
+function forceReleaseRoute(server: ApiServer, locks: LockDependencies): void {
+  server.route({
+    method: 'POST',
+    url: '/api/v1/locks/force-release',
+    config: { action: forceReleaseAction },
+    schema: {
+      operationId: 'forceReleaseLock',
+      summary: 'Take a lock away from its holder',
+      description:
+        'Ends the hold with this token, and no other, so it is safe to repeat. The holder may keep working: only fencing protects your data. For admins.',
+      tags: ['locks'],
+      querystring: noQuery,
+      body: reference<ForceRelease>('ForceRelease'),
+      response: {
+        200: jsonResponse('The hold has ended.', 'ForceReleased'),
+        ...problemResponses('forbidden', 'conflict', 'deadline'),
+      },
+    },
+    handler: async ({ caller, body }) => {
+      requireRole(caller, 'admin', 'force-release locks');
+      requireBytes('key', body.key, keyBytesMax);
+      requireBytes('reason', body.reason, reasonBytesMax);
+      await locks.forceRelease(body, actorOf(caller));
+      return { summary: `Released ${body.key} #${body.token}.` };
+    },
+  });
+}
+
+/** A schema counts characters, but the lock manager counts bytes. */
+function requireBytes(field: string, value: string, limit: number): void {
+  if (Buffer.byteLength(value) <= limit) return;
+  throw new WindlassError('validation-failed', 'One field is not valid.', {
+    fields: [{ field, message: `must be at most ${limit} bytes long`, limit }],
+  });
+}

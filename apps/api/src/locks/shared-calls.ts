@@ -1,0 +1,43 @@
+/** Lets all who ask the same question share one call: while it runs, and its result or failure. */
+import { WindlassError } from '@windlass/errors';
+
+/** The same question is asked at most once in this time. */
+const sharedMs = 2_000;
+/** Different questions in this time. For each page, the leader reads all its keys. */
+const questionsMax = 50;
+
+type Call<Value> = { readonly result: Promise<Value>; readonly startMs: number; isOver: boolean };
+
+export type SharedCalls<Value> = {
+  /** Rejects with `rate-limited` if there are too many different questions. */
+  readonly get: (question: string, ask: () => Promise<Value>) => Promise<Value>;
+  /** After a change. Calls in flight are no longer shared either. */
+  readonly clear: () => void;
+};
+
+export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls<Value> {
+  const calls = new Map<string, Call<Value>>();
+  return {
+    get: (question, ask) => {
+      const nowMs = monotonicMs();
+      for (const [each, { isOver, startMs }] of calls) {
+        if (isOver && nowMs - startMs >= sharedMs) calls.delete(each);
+      }
+      const known = calls.get(question);
+      if (known !== undefined) return known.result;
+      if (calls.size >= questionsMax) {
+        const detail = `More than ${questionsMax} different pages of locks were requested in 2 s.`;
+        return Promise.reject(
+          new WindlassError('rate-limited', detail, { retryAfterMs: sharedMs }),
+        );
+      }
+      const result = ask().finally(() => {
+        call.isOver = true;
+      });
+      const call: Call<Value> = { result, startMs: nowMs, isOver: false };
+      calls.set(question, call);
+      return result;
+    },
+    clear: () => calls.clear(),
+  };
+}
