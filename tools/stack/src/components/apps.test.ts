@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { stackFolder } from '../state/folder.ts';
-import { needsCluster } from '../state/plan.ts';
+import { needsCluster, type StackPlan } from '../state/plan.ts';
 import { portOf } from '../testing/port-of.ts';
-import { appComponents } from './apps.ts';
+import { appComponents, specialEnvironment } from './apps.ts';
 
-function componentsOf(apiPort: number) {
+function planOf(apiPort: number): StackPlan {
   const apps = { app: 0, api: apiPort, worker: 2, 'worker-2': 3, watcher: 4, reconciler: 5 };
   const ports = { ...apps, lockmgr: 6, 'lockmgr-http': 7 };
   const unused = {
@@ -19,21 +19,25 @@ function componentsOf(apiPort: number) {
     streams: 0,
   };
   const own = { kind: 'own' } as const;
+  return {
+    split: true,
+    ports: { ...ports, ...unused },
+    moved: [],
+    postgres: own,
+    nats: own,
+    kubernetes: own,
+    lockmgr: own,
+    operator: 'kubedb',
+    natsSyncsAlways: true,
+    aws: own,
+    streams: false,
+  };
+}
+
+function componentsOf(apiPort: number) {
   return appComponents({
     folder: stackFolder('default'),
-    plan: {
-      split: true,
-      ports: { ...ports, ...unused },
-      moved: [],
-      postgres: own,
-      nats: own,
-      kubernetes: own,
-      lockmgr: own,
-      operator: 'kubedb',
-      natsSyncsAlways: true,
-      aws: own,
-      streams: false,
-    },
+    plan: planOf(apiPort),
     connections: () => ({ databaseUrl: null, natsUrl: null, kubeconfig: null }),
     servers: { storage: ['postgres', 'nats'], cluster: 'kube-apiserver' },
   });
@@ -53,4 +57,12 @@ it('starts the API and the lock managers without a cluster, and nothing else', (
   const waiting = components.filter(({ after }) => after.includes('kube-apiserver'));
   expect(waiting.map(({ name }) => name)).toEqual(['worker', 'worker-2', 'watcher', 'reconciler']);
   expect(components.filter(({ name }) => needsCluster(name))).toEqual(waiting);
+});
+
+it("connects the API to the stack's lock managers, or to the user's", () => {
+  const addressFor = (plan: StackPlan, name: string) =>
+    specialEnvironment(stackFolder('default'), plan, name)['LOCKS_ADDRESS'];
+  const lockmgr = { kind: 'external', shown: 'locks:9090' } as const;
+  expect(addressFor(planOf(1), 'api')).toBe('127.0.0.1:6');
+  expect(addressFor({ ...planOf(1), lockmgr }, 'app')).toBe('locks:9090');
 });

@@ -14,7 +14,7 @@ import {
 import type { Component } from '../supervisor/component.ts';
 import { appEnvironment, appGraceMs, type Connections } from './environment.ts';
 import type { Infrastructure } from './infrastructure.ts';
-import { memberEnvironment } from './lock-managers.ts';
+import { lockClientEnvironment, memberEnvironment } from './lock-managers.ts';
 import { probeHttp } from './probes.ts';
 import { spawnInstance } from './spawned.ts';
 
@@ -109,9 +109,11 @@ export function specialEnvironment(
   plan: StackPlan,
   name: string,
 ): Readonly<Record<string, string>> {
+  const app = appOfComponent(name);
+  if (app === 'lockmgr') return memberEnvironment(folder, plan, name);
   // Identifies the process when it is the leader. In a pod, Kubernetes sets this variable.
-  if (appOfComponent(name) !== 'lockmgr') return { HOSTNAME: name };
-  return memberEnvironment(folder, plan, name);
+  const own = { HOSTNAME: name };
+  return app === 'api' || app === 'app' ? { ...own, ...lockClientEnvironment(plan) } : own;
 }
 
 function nodeComponent(

@@ -43,6 +43,12 @@ export function lockAddressesOf({ plan }: Pick<StackState, 'plan'>): readonly st
   return plan.lockmgr.kind === 'own' ? lockManagerAddresses(plan) : null;
 }
 
+/** Connects the API to the stack's lock managers, or to the user's. */
+export function lockClientEnvironment(plan: StackPlan): Record<string, string> {
+  if (plan.lockmgr.kind === 'external') return { LOCKS_ADDRESS: plan.lockmgr.shown };
+  return { LOCKS_ADDRESS: lockManagerAddresses(plan).join(','), LOCKS_CA_FILE: '' };
+}
+
 /** The ports on which the plan's lock managers know each other. */
 export function lockClusterOf(plan: Pick<StackPlan, 'ports' | 'split'>): LockCluster {
   const names = lockManagerNames(plan).flatMap((name) => [name, regionPortName(name)]);
