@@ -36,7 +36,6 @@ const filters = [
   'audit?target=app-0',
   'audit?since=2000-01-01T00:00:00Z',
   'overview',
-  'why/app-0',
 ];
 /** Filters get fewer calls, because there are many of them. */
 const callsPerFilterCall = 10;
