@@ -154,7 +154,7 @@ describe('nobody reads or changes what is out of the scope', () => {
     for (const route of withId.filter((each) => !isRead(each) && !mayCreate(each))) {
       await expectMissing('viewer', route, resources);
       const { text } = await ask('viewer', route);
-      expect(text).toContain('viewers only see what they or their teams own');
+      expect(text).toContain('viewers need to be its owner or in its team');
     }
   });
 

@@ -25,6 +25,7 @@ import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRefusalAudit } from './audit/refusals.ts';
 import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
+import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { connectionsOfDatabases } from './databases/connections.ts';
@@ -243,6 +244,7 @@ function overviewOf(
   const { nowMs } = systemClock;
   return createOverviewReader({
     ...running,
+    pingKubernetes: () => pingCluster(kube),
     deployments: deploymentReports({ requests, status, kube, nowMs }),
     databases: databaseReports(databases, nowMs),
     stores: { ...journal, ...status, ...databases },

@@ -67,7 +67,7 @@ function explainToViewers(server: FastifyInstance): WeakSet<FastifyRequest> {
   server.setErrorHandler((error, request) => {
     const isMissing = error instanceof WindlassError && error.code === 'not-found';
     if (!isMissing || !requests.has(request)) throw error;
-    const rule = 'For changes and credentials, viewers only see what they or their teams own.';
+    const rule = 'Or you may only read it: viewers need to be its owner or in its team for this.';
     throw new WindlassError('not-found', `${error.detail} ${rule}`);
   });
   return requests;

@@ -61,3 +61,10 @@ export function clusterFailure(error: unknown): unknown {
       return kind satisfies never;
   }
 }
+
+/** @throws WindlassError `unavailable` if there is a cluster, and it doesn't answer */
+export async function pingCluster(kube: KubeClient | null): Promise<void> {
+  await kube?.version({ deadlineMs: clusterDeadlineMs }).catch((error: unknown) => {
+    throw clusterFailure(error);
+  });
+}

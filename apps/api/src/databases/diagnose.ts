@@ -157,12 +157,17 @@ function hasFailed(operation: DatabaseOperation, database: DatabaseRecord): bool
   );
 }
 
-function backupFinding({ database, age }: Context): Finding | null {
-  const { spec, lastBackupAt, backupsReadAt, backupScheduleSince } = database;
+function backupFinding({ database, operations, age }: Context): Finding | null {
+  const { spec, backupsReadAt, backupScheduleSince } = database;
   const schedule = spec.backupSchedule;
   if (schedule === null || backupsReadAt === null || backupScheduleSince === null) return null;
   if (database.status !== 'present' || spec.halted || database.health === 'provisioning')
     return null;
+  // The reconciler only sees a new backup at its next comparison.
+  const made = operations.find(
+    ({ type, status }) => type === 'backup' && status === 'done',
+  )?.endedAt;
+  const lastBackupAt = made && made > backupsReadAt ? made : database.lastBackupAt;
   const sinceMs = Math.max(backupScheduleSince.getTime(), lastBackupAt?.getTime() ?? 0);
   const missed = missedBackups({ schedule, sinceMs, nowMs: backupsReadAt.getTime() });
   if (missed < missedBackupsMin) return null;

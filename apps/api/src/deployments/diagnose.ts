@@ -43,8 +43,9 @@ export function diagnoseDeployment(
 function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Finding {
   const { deployment, request } = status;
   if (deployment === null) {
-    const summary = `not in the cluster yet: accepted ${age(request.createdAt)} ago`;
-    return { severity: 'none', state: 'pending', since: request.createdAt, summary };
+    const where = request.type === 'DELETE' ? 'gone from the cluster' : 'not in the cluster yet';
+    const summary = `${where}: requested ${age(request.updatedAt)} ago`;
+    return { severity: 'none', state: 'pending', since: request.updatedAt, summary };
   }
   const found = lastKnownHealth(deployment, status.revisions, nowMs, age);
   const { unreadSince } = deployment;
@@ -89,8 +90,12 @@ function lastKnownHealth(
         next: [{ action: 'restart', label: 'restart, to create it again' }],
       };
     case 'Deleting':
-      if (nowMs - since.getTime() < troubleLimits.waitingMs) return plain;
-      return { ...plain, severity: 'warning', next: [runbook('deletion-blocked')] };
+      return {
+        ...plain,
+        severity: nowMs - since.getTime() < troubleLimits.waitingMs ? 'none' : 'warning',
+        summary: `deleting for ${age(since)}${healthMessage.replace(/^[^;]*/, '')}`,
+        next: [runbook('deletion-blocked')],
+      };
     case 'Suspended':
       return {
         ...plain,
@@ -107,7 +112,9 @@ function lastKnownHealth(
 
 /** Without the pod's random name, and with the name that Kubernetes has for the problem. */
 function reasonOf({ healthMessage, healthReason }: DeploymentRecord): string {
-  const message = healthMessage.replace(/^pod [a-z0-9.-]+: /, '');
+  const message = healthMessage
+    .replace(/^pod [a-z0-9.-]+: /, '')
+    .replace(/ \(and (\d+) more\)$/, (_all, more) => ` (in ${Number(more) + 1} pods)`);
   return message.includes(healthReason) ? message : `${healthReason}, ${message}`;
 }
 
@@ -162,7 +169,11 @@ function blameOf(
   if (target === undefined)
     return { causes: [cause, 'no earlier revision is known to have worked'], next: [] };
   const { revision } = first;
-  const compare = { action: 'compare', label: `what ${revision} changed`, revision } as const;
+  const compare = {
+    action: 'compare',
+    label: `what revision ${revision} changed`,
+    revision,
+  } as const;
   return { causes: [cause], next: [compare, rollbackTo(target)] };
 }
 
@@ -185,6 +196,9 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
   const open = revisions.findLast((each) => each.status === 'OPEN');
   if (open !== undefined) {
     if (nowMs - open.createdAt.getTime() < troubleLimits.waitingMs) return null;
+    // The health says why a deletion waits. Afterwards, only a worker's next try is missing.
+    if (open.operation === 'DELETE' && (deployment?.health ?? 'Deleting') === 'Deleting')
+      return null;
     const page = open.error === null ? 'outbox-lag' : 'dead-letters';
     return {
       severity: 'warning',
@@ -192,7 +206,7 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
       since: open.createdAt,
       summary: `revision ${open.revision} has waited for ${age(open.createdAt)}: ${open.error?.message ?? 'no worker has applied it'}`,
       causes: [describe(open, age)],
-      next: [runbook(deployment?.health === 'Deleting' ? 'deletion-blocked' : page)],
+      next: [runbook(page)],
     };
   }
   const [newest] = revisions;
@@ -218,7 +232,7 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
     summary: `revision ${revision} failed ${age(since)} ago: ${reason}`,
     causes: [describe(newest, age)],
     next: [
-      { action: 'compare', label: `what ${revision} changed`, revision },
+      { action: 'compare', label: `what revision ${revision} changed`, revision },
       ...replay,
       ...(/quota/.test(reason) ? [runbook('quota')] : []),
     ],

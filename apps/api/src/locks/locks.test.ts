@@ -138,7 +138,7 @@ describe('the cluster', () => {
     );
     const watch = watchCluster({ statuses }, stopping.signal);
     const report = await watch.report();
-    expect(report.summary).toBe('3 of 3 nodes, 34 wait; GLOBAL: any region may fail');
+    expect(report.summary).toBe('3 of 3 nodes, 34 clients wait; GLOBAL: any region may fail');
     statuses.mockReturnValue(new Promise(() => undefined));
     watch.clear();
     vi.useFakeTimers();

@@ -2,7 +2,7 @@
  * What is wrong with the lock manager, and since when. Pure. A long queue isn't a problem:
  * elections always have one.
  */
-import { formatAge, formatNumber } from '@windlass/base';
+import { formatAge, formatCount } from '@windlass/base';
 import { type Diagnosis, type PartReport, runbook } from '../overview/diagnosis.ts';
 import { type ClusterView, countVoters } from './cluster-view.ts';
 import type { LockCluster } from './schemas.ts';
@@ -74,7 +74,7 @@ export function reportOf(regional: LockCluster, global: LockCluster | null): Par
   const { lockCount: locks, waiterCount: waiters } = regional;
   const own =
     regional.state === 'working'
-      ? `${nodesAnswering} of ${nodes} nodes, ${formatNumber(waiters)} ${waiters === 1 ? 'waits' : 'wait'}`
+      ? `${nodesAnswering} of ${nodes} nodes, ${waiters === 0 ? 'nobody waits' : formatCount(waiters, 'client waits', 'clients wait')}`
       : regional.summary;
   const regions = global?.regions ?? [];
   const regionsAvailable = regions.filter(({ state }) => state === 'available').length;

@@ -3,13 +3,13 @@ import { formatAge, formatCount } from '@windlass/base';
 import { type Change, type Diagnosis, type PartReport, problemsShownMax } from './diagnosis.ts';
 import type { Freshness, Overview, Part } from './schemas.ts';
 import type { Failure, Reading } from './timed-reader.ts';
-import { clusterUnread, outage } from './windlass.ts';
+import { clusterUnread, outage, type Server } from './windlass.ts';
 
 export type Readings = {
   /** Null: the job isn't connected. Those that the caller may not see are left out. */
   readonly parts: ReadonlyMap<Part['name'], Reading<PartReport> | null>;
   readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
-  readonly natsFailure: Failure | null;
+  readonly pings: { readonly nats: Failure | null; readonly kubernetes: Failure | null };
 };
 
 /** Parts keep data for some seconds, such as the messages of stream workers. That is still current. */
@@ -20,10 +20,10 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
   const reports = [...parts.values()].flatMap((reading) => reading?.value ?? []);
   const problems = worstFirst([
     ...outagesOf(readings, nowMs),
-    ...reports
-      .flatMap((report) => report.problems)
+    ...[...parts.values()]
+      .flatMap((reading) => problemsOf(reading, nowMs))
       // Without NATS, the outbox must grow. That isn't a second problem.
-      .filter(({ state }) => state !== 'outbox-lag' || readings.natsFailure === null),
+      .filter(({ state }) => state !== 'outbox-lag' || readings.pings.nats === null),
   ]);
   const problemCount = reports.reduce(
     (sum, each) => sum + (each.problemsOmitted ?? 0),
@@ -33,7 +33,7 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
     at: new Date(nowMs).toISOString(),
     summary:
       problemCount === 0
-        ? 'Nothing needs anybody'
+        ? 'No problems'
         : `${formatCount(problemCount, 'thing needs', 'things need')} somebody`,
     problemCount,
     problems: problems.slice(0, problemsShownMax),
@@ -64,18 +64,31 @@ function sinceOf({ since }: Diagnosis): number {
   return since === null ? 0 : Date.parse(since);
 }
 
-function outagesOf({ parts, natsFailure }: Readings, nowMs: number): readonly Diagnosis[] {
+/** Problems from an earlier answer may have ended since. */
+function problemsOf(reading: Reading<PartReport> | null, nowMs: number): readonly Diagnosis[] {
+  if (reading === null || reading.value === null) return [];
+  const { problems, readAtMs } = reading.value;
+  if (reading.failure === null) return problems;
+  const note = `this may be out of date: it is from ${formatAge(nowMs - readAtMs)} ago`;
+  return problems.map((each) => ({ ...each, causes: [...each.causes, note], stillWorks: null }));
+}
+
+function outagesOf({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
   const jobs = [parts.get('deployments'), parts.get('databases')];
-  const postgres = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? [])[0];
-  const locks = parts.get('locks')?.failure ?? null;
+  const [postgres = null] = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
+  const failures: readonly (readonly [Server, Failure | null])[] = [
+    ['PostgreSQL', postgres],
+    ['NATS', pings.nats],
+    ['Kubernetes', pings.kubernetes],
+    ['lock manager', parts.get('locks')?.failure ?? null],
+  ];
   const readAtMs = Math.min(...jobs.map((each) => each?.value?.readAtMs ?? nowMs));
-  // Without NATS, workers still compare the whole cluster regularly. So this is a problem of its own.
-  const isUnread = postgres === undefined && nowMs - readAtMs > currentMsMax;
+  const isExplained = postgres !== null || pings.kubernetes !== null;
   return [
-    ...(postgres === undefined ? [] : [outage('PostgreSQL', postgres, nowMs)]),
-    ...(natsFailure === null ? [] : [outage('NATS', natsFailure, nowMs)]),
-    ...(locks === null ? [] : [outage('lock manager', locks, nowMs)]),
-    ...(isUnread ? [clusterUnread(readAtMs, nowMs)] : []),
+    ...failures.flatMap(([name, failure]) =>
+      failure === null ? [] : outage(name, failure, nowMs),
+    ),
+    ...(isExplained || nowMs - readAtMs <= currentMsMax ? [] : [clusterUnread(readAtMs, nowMs)]),
   ];
 }
 

@@ -107,6 +107,11 @@ it('a stranger sees none of them, not even as a number', async () => {
   });
 });
 
+it('explains the other names of the overview too', async () => {
+  const { body } = await api.call('owner', 'GET', '/api/v1/why/reconciler');
+  expect(body.items).toMatchObject([{ state: 'no-leader' }]);
+});
+
 it('without NATS, names it first', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   try {

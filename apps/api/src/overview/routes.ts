@@ -37,7 +37,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       querystring: noQuery,
       response: {
         200: jsonResponse('All things with this name.', 'DiagnosisList'),
-        ...problemResponses('not-found', 'deadline'),
+        ...problemResponses('not-found'),
       },
     },
     handler: (request) => reader.why(scopeOf(request.caller), request.params.name),

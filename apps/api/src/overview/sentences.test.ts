@@ -74,7 +74,7 @@ describe('a deployment', () => {
       'critical: degraded for 14 min: CrashLoopBackOff, container app keeps exiting',
       'since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3',
       '3 pods serve',
-      'log before the crash; what 41 changed; roll back to 40; /runbooks/crash-loop',
+      'log before the crash; what revision 41 changed; roll back to 40; /runbooks/crash-loop',
     ]);
   });
 
@@ -118,8 +118,8 @@ describe('a deployment', () => {
       'warning: revision 41 has waited for 3 min: no worker has applied it',
       'warning: revision 41 failed 5 min ago: exceeded quota',
       'none: healthy for 14 min: ready',
-      'none: deleting for 60 s: ready',
-      'warning: deleting for 3 min: ready',
+      'none: deleting for 60 s',
+      'warning: deleting for 3 min',
       'none: unknown: the cluster has not been read for 5 min; it was healthy before',
     ]);
   });
@@ -195,6 +195,14 @@ describe('a database', () => {
     ],
     ['one missed backup', diagnose([], scheduled(ago(26 * 60))), fine],
     ['backups that nobody has read', diagnose([], scheduled(ago(50 * 60), ago(49 * 60))), fine],
+    [
+      'a backup that was just made',
+      diagnose(
+        [operation({ type: 'backup', status: 'done', endedAt: ago(1) })],
+        scheduled(ago(50 * 60), ago(2)),
+      ),
+      fine,
+    ],
     ['a lost replica', diagnose([], { health: 'degraded' }), 'warning: degraded for 5 min'],
     ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none: degraded for 5 min'],
     ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical: unhealthy for 5 min'],
@@ -236,7 +244,7 @@ describe('the overview', () => {
           ['deployments', { value: report(ago(4).getTime()), failure: null }],
         ]),
         changes,
-        natsFailure: failure,
+        pings: { nats: failure, kubernetes: null },
       },
       nowMs,
     );
@@ -253,11 +261,14 @@ describe('the overview', () => {
     const { parts, problems } = assembleOverview(
       {
         parts: new Map([
-          ['locks', { value: report(nowMs - 45_000), failure }],
+          [
+            'locks',
+            { value: { ...report(nowMs - 45_000), problems: windlass.problems.slice(2) }, failure },
+          ],
           ['streams', null],
         ]),
         changes,
-        natsFailure: null,
+        pings: { nats: null, kubernetes: null },
       },
       nowMs,
     );
@@ -265,7 +276,10 @@ describe('the overview', () => {
       { state: 'outdated', summary: 'x', note: '45 s old' },
       { state: 'not-connected' },
     ]);
-    expect(problems).toMatchObject([{ name: 'lock manager', severity: 'critical' }]);
+    expect(problems).toMatchObject([
+      { name: 'lock manager', severity: 'critical' },
+      { causes: ['cart: refused', 'this may be out of date: it is from 45 s ago'] },
+    ]);
   });
 });
 

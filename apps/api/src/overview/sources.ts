@@ -24,6 +24,8 @@ export type OverviewSources = {
     Pick<StatusStore, 'countDeadLetters'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader'>;
   readonly pingNats: () => Promise<void>;
+  /** Also resolves if the API has no access to a cluster. */
+  readonly pingKubernetes: () => Promise<void>;
   readonly nowMs: () => number;
   readonly log: Log;
 };
@@ -55,6 +57,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
   };
   const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
   const pingNats = timedReader(sources.pingNats, sources);
+  const pingKubernetes = timedReader(sources.pingKubernetes, sources);
   const connectedJobs: OverviewReader['connectedJobs'] = () => [
     'deployments',
     'databases',
@@ -74,14 +77,16 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
       name,
       connected.includes(name) ? await readers[name](scope) : null,
     ];
-    const [parts, changes, nats] = await Promise.all([
+    const [parts, changes, nats, kubernetes] = await Promise.all([
       Promise.all(names.map(readPart)),
       readChanges(scope),
       pingNats(everything),
+      pingKubernetes(everything),
     ]);
-    return assembleOverview({ parts: new Map(parts), changes, natsFailure: nats.failure }, nowMs());
+    const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
+    return assembleOverview({ parts: new Map(parts), changes, pings }, nowMs());
   };
-  return { overview, why: (scope, name) => why(sources, scope, name), connectedJobs };
+  return { overview, why: (scope, name) => why(sources, overview, scope, name), connectedJobs };
 }
 
 async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
@@ -102,23 +107,29 @@ async function changesOf({ deployments, databases, nowMs }: OverviewSources, sco
   return { items: items.slice(0, changesMax), readAtMs: nowMs() };
 }
 
+/** Other names of the overview, such as a lock node, have the answer that the overview has. */
 async function why(
   { deployments, databases, streams }: OverviewSources,
+  overview: OverviewReader['overview'],
   scope: Scope,
   name: string,
 ) {
-  const ofStreams = scope.userId === null ? streams.diagnose(name) : [];
   const asked = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
-  try {
-    const found = await withDeadline(asked, diagnoseDeadlineMs, 'reading from PostgreSQL');
-    const items = worstFirst([...found.flat(), ...ofStreams]);
-    if (items.length > 0) return { items, note: null };
-  } catch (error) {
-    if (ofStreams.length === 0 || !(error instanceof WindlassError)) throw error;
-    const note =
-      'PostgreSQL does not answer, so a deployment or database with this name is missing here.';
-    return { items: worstFirst(ofStreams), note };
-  }
+  const stored = await withDeadline(asked, diagnoseDeadlineMs, 'reading from PostgreSQL').catch(
+    (error: unknown) => {
+      if (error instanceof WindlassError) return null;
+      throw error;
+    },
+  );
+  const found = [
+    ...(stored ?? []).flat(),
+    ...(scope.userId === null ? streams.diagnose(name) : []),
+  ];
+  const isNamed = (each: Diagnosis) => each.name.toLowerCase() === name.toLowerCase();
+  const items = found.length > 0 ? found : (await overview(scope)).problems.filter(isNamed);
+  const outage = 'PostgreSQL does not answer, so deployments and databases cannot be looked up.';
+  if (items.length > 0) return { items: worstFirst(items), note: stored === null ? outage : null };
+  if (stored === null) throw new WindlassError('unavailable', outage);
   const kinds =
     scope.userId === null ? 'deployment, database or stream application' : 'deployment or database';
   throw new WindlassError('not-found', `There is no ${kinds} with this name.`);

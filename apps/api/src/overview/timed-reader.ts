@@ -64,9 +64,9 @@ export function timedReader<Value>(
     } catch (error) {
       if (!(error instanceof WindlassError)) log.error('overview_part_failed', { error });
       const isLate = error instanceof WindlassError && error.code === 'deadline';
-      const isCertain = !isLate || nowMs() - call.startedAtMs >= silenceMs;
       const before = failing !== null && nowMs() - failing.lastMs < sameOutageMs ? failing : null;
       failing = { sinceMs: before?.sinceMs ?? call.startedAtMs, lastMs: nowMs() };
+      const isCertain = !isLate || nowMs() - failing.sinceMs >= silenceMs;
       const failure = { reason: reasonOf(error, isLate), isCertain, sinceMs: failing.sinceMs };
       return { value: seesAll ? last : null, failure };
     }

@@ -103,14 +103,18 @@ export function clusterUnread(sinceMs: number, nowMs: number): Diagnosis {
     state: 'not-read',
     since: new Date(sinceMs),
     summary: `not read for ${formatAge(nowMs - sinceMs)}, so the health shown here is out of date`,
-    causes: ['the cluster does not answer, or no worker or watcher runs'],
+    causes: ['no worker runs, or it cannot reach the cluster'],
     next: [runbook('watcher-stale')],
   });
 }
 
 /** What it means if a server doesn't answer the API. */
 const outages = {
-  NATS: { stillWorks: changesAreKept, page: 'outbox-lag' },
+  NATS: { stillWorks: `${changesAreKept}, and their health is shown late`, page: 'outbox-lag' },
+  Kubernetes: {
+    stillWorks: `${changesAreKept}; the health shown here may be out of date`,
+    page: 'watcher-stale',
+  },
   PostgreSQL: {
     stillWorks: 'what runs in the cluster goes on, and so do locks and streams',
     page: 'postgres-down',
@@ -118,7 +122,9 @@ const outages = {
   'lock manager': { stillWorks: 'deployments and databases work', page: 'lock-quorum-lost' },
 } as const;
 
-export function outage(name: keyof typeof outages, failure: Failure, nowMs: number): Diagnosis {
+export type Server = keyof typeof outages;
+
+export function outage(name: Server, failure: Failure, nowMs: number): Diagnosis {
   const { reason, isCertain, sinceMs } = failure;
   const { stillWorks, page } = outages[name];
   const time = nowMs - sinceMs < 1_000 ? '' : ` for at least ${formatAge(nowMs - sinceMs)}`;

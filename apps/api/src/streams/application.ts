@@ -19,6 +19,8 @@ export const silentAfterMs = 12_000;
 const shownMs = 600_000;
 /** A worker that nobody has replaced stays a problem for this long, also over a long weekend. */
 const missedMs = 7 * 86_400_000;
+/** A shard is stuck if nothing of it was read or stored for this long. */
+export const stuckSeconds = 60;
 /** More than are shown, so that lost leases aren't pushed out by the moves that follow them. */
 const movesKeptMax = 100;
 
@@ -47,6 +49,8 @@ export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> &
 
 export type Move = LeaseMove & { readonly atMs: number };
 
+type Stall = { readonly shard: ShardStatus; readonly heardMs: number };
+
 export type Application = {
   readonly name: string;
   readonly stream: string;
@@ -55,6 +59,8 @@ export type Application = {
   readonly fleet: (FleetStatus & { readonly heardMs: number }) | null;
   /** The shards that nobody reads, and since when. */
   readonly unreadSinceMs: ReadonlyMap<string, number>;
+  /** The shards that were stuck when last heard of. A worker that takes one doesn't know that. */
+  readonly stalls: ReadonlyMap<string, Stall>;
   /** Newest first. They are kept here, because a restarted worker doesn't know its earlier ones. */
   readonly moves: readonly Move[];
   readonly loss: { readonly shardId: string; readonly atMs: number } | null;
@@ -80,7 +86,8 @@ export function afterStatus(
   const before = application.workers.find(({ name }) => name === status.worker);
   // The last words of a process can arrive after the first ones of its successor.
   if (before && isAlive(before) && status.incarnation < before.incarnation) return application;
-  const worker = workerOf(status, before, nowMs);
+  const shards = status.shards.map((shard) => continued(shard, application.stalls, nowMs));
+  const worker = workerOf({ ...status, shards }, before, nowMs);
   const others = application.workers.filter((each) => each !== before);
   const isRunning = worker.state === 'running';
   // A worker with an error may have an old scan of the table.
@@ -94,6 +101,7 @@ export function afterStatus(
     ...(fleet && isTrusted && withFleet(application.unreadSinceMs, { fleet, isRunning }, nowMs)),
     ...(status.loss && isNewLoss && { loss: { shardId: status.loss.shardId, atMs: lossMs } }),
     workers: [worker, ...others],
+    stalls: stallsAfter(application.stalls, shards, nowMs),
     moves: withMoves(application.moves, status, seenMoves, nowMs),
   });
 }
@@ -120,14 +128,47 @@ export function afterListening(
 }
 
 /** A measure of the memory that it needs. */
-export function itemCountOf({ fleet, unreadSinceMs, workers }: Application): number {
-  const ofFleet = unreadSinceMs.size + (fleet?.owners.length ?? 0);
+export function itemCountOf({ fleet, stalls, unreadSinceMs, workers }: Application): number {
+  const ofFleet = stalls.size + unreadSinceMs.size + (fleet?.owners.length ?? 0);
   return workers.reduce((sum, { shards }) => sum + 1 + shards.length, ofFleet);
 }
 
 function emptyApplication({ application: name, stream }: WorkerStatus): Application {
   const unreadSinceMs = new Map<string, number>();
-  return { name, stream, workers: [], fleet: null, unreadSinceMs, moves: [], loss: null };
+  return {
+    name,
+    stream,
+    workers: [],
+    fleet: null,
+    unreadSinceMs,
+    stalls: new Map(),
+    moves: [],
+    loss: null,
+  };
+}
+
+/** A stuck shard stays stuck after a move, until its new worker has a success. */
+function continued(shard: ShardStatus, stalls: Application['stalls'], nowMs: number): ShardStatus {
+  const stall = stalls.get(shard.shardId);
+  if (stall === undefined || shard.sinceSuccessSeconds < shard.heldSeconds) return shard;
+  const passedSeconds = Math.round((nowMs - stall.heardMs) / 1_000);
+  const { lagSeconds, sinceSuccessSeconds } = stall.shard;
+  if (sinceSuccessSeconds + passedSeconds <= shard.sinceSuccessSeconds) return shard;
+  return {
+    ...shard,
+    lagSeconds: lagSeconds + passedSeconds,
+    sinceSuccessSeconds: sinceSuccessSeconds + passedSeconds,
+  };
+}
+
+function stallsAfter(known: Application['stalls'], shards: readonly ShardStatus[], nowMs: number) {
+  const stalls = new Map([...known].filter(([, { heardMs }]) => nowMs - heardMs < shownMs));
+  for (const shard of shards) {
+    if (shard.sinceSuccessSeconds > stuckSeconds)
+      stalls.set(shard.shardId, { shard, heardMs: nowMs });
+    else stalls.delete(shard.shardId);
+  }
+  return stalls;
 }
 
 function workerOf(status: WorkerStatus, before: Worker | undefined, nowMs: number): Worker {

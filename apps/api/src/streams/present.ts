@@ -126,7 +126,10 @@ function timeFormat({ epochOffsetMs }: Knowledge): TimeFormat {
 function describeFleet({ fleet, workers }: Application): string {
   const alive = formatCount(workers.filter(isAlive).length, 'worker');
   if (fleet === null) return `${alive}, shards unknown`;
-  return `${formatCount(fleet.shardCount, 'shard')}, ${alive}, at most ${fleet.leasesPerWorkerMax} each`;
+  const max = fleet.leasesPerWorkerMax;
+  const isOver = workers.some((worker) => isAlive(worker) && worker.shardCount > max);
+  const limit = isOver ? `above the usual ${max} each` : `at most ${max} each`;
+  return `${formatCount(fleet.shardCount, 'shard')}, ${alive}, ${limit}`;
 }
 
 function diagnose(situation: Situation, timeOf: TimeFormat): Diagnosis {

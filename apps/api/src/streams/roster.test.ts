@@ -89,6 +89,19 @@ describe('workers', () => {
     expect(presentStreams(api.knowledge()).summary).toBe('not connected');
   });
 
+  it('a stuck shard stays stuck after a move, until it is read again', () => {
+    const api = pair();
+    api.send('b', {
+      shards: [shard(1, { lagSeconds: 90, sinceSuccessSeconds: 90, heldSeconds: 500 })],
+    });
+    api.send('b', stopped);
+    api.pass(5);
+    api.send('a', { shards: [shard(0), shard(1)] });
+    expect(api.said()).toMatch(/^critical: shard 1 is 95 s behind and stuck/);
+    api.send('a', { shards: [shard(0), shard(1, { heldSeconds: 5 })] });
+    expect(api.said()).toBe('none: reads orders: 2 shards, 1 worker, above the usual 1 each');
+  });
+
   it('one whose shards were taken before it counts as silent is never a problem', () => {
     const api = pair();
     api.pass(11);
@@ -117,7 +130,7 @@ describe('workers', () => {
     const api = pair();
     api.pass(3_000);
     expect(api.said()).toBe(
-      'critical: all 2 workers are silent for 50 min; records are lost in 23 h',
+      'critical: all 2 workers are silent for 50 min; records will be lost in 23 h',
     );
     expect(api.first().workers[0]?.shards).toMatchObject([{ lagSeconds: 3_000, lag: 'long' }]);
     api.pass(3 * 86_400);
@@ -239,7 +252,7 @@ describe('problems', () => {
   it.each<[Status, string]>([
     [
       lagging({ lagSeconds: 2_460, lagBeforeSeconds: 2_160 }),
-      'warning: shard 17 is 41 min behind and growing; records are lost in 23 h',
+      'warning: shard 17 is 41 min behind and growing; records will be lost in 23 h',
     ],
     [
       lagging({ lagSeconds: 600, lagBeforeSeconds: 900 }),
@@ -249,7 +262,7 @@ describe('problems', () => {
     [lagging({ lagSeconds: 46_800 }), 'critical: shard 17 is 13 h behind'],
     [
       lagging({ lagSeconds: 61, sinceSuccessSeconds: 61 }),
-      'critical: shard 17 is 61 s behind and stuck; records are lost in 23 h',
+      'critical: shard 17 is 61 s behind and stuck; records will be lost in 23 h',
     ],
     [
       { fleet: fleet({ unread: unread(61), retentionSeconds: 0 }) },

@@ -54,7 +54,7 @@ const behindSchema = Type.Object({
   ),
   error: nullableText('Why the last attempt to read or store it failed.'),
   summary: Type.String({
-    description: 'Such as `shard 17 is 41 min behind and growing; records are lost in 23 h`.',
+    description: 'Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`.',
   }),
 });
 

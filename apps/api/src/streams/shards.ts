@@ -1,13 +1,12 @@
 /** Who has which shard of an application, and how far behind it is. Pure. */
 import { formatAge } from '@windlass/base';
 import type { ShardStatus } from '@windlass/proto/stream/v1/status';
-import { type Application, isAlive, type Worker } from './application.ts';
+import { type Application, isAlive, stuckSeconds, type Worker } from './application.ts';
 
 /** From docs/runbooks/stream-lag-grows.md, like the other thresholds. */
 export const lagSecondsMax = 60;
 /** The time between `lagBeforeSeconds` and `lagSeconds`. */
 const historySeconds = 300;
-const stuckSeconds = 60;
 /** Smaller changes of the lag are noise. */
 const trendSecondsMin = 10;
 
@@ -83,7 +82,7 @@ export function shardName(id: string): string {
   return id.replace(/^shardId-0*(?=\d)/, 'shard ');
 }
 
-/** Such as `shard 17 is 41 min behind and growing; records are lost in 23 h`. */
+/** Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`. */
 export function describeLag(shard: Shard): string {
   const { id, lagBeforeSeconds, lagSeconds, lostInSeconds } = shard;
   const behind = `${shardName(id)} is ${formatAge(1_000 * lagSeconds)} behind`;
@@ -100,7 +99,7 @@ export function describeLoss(lostInSeconds: number | null): string {
   if (lostInSeconds <= 0) return '; records are being lost';
   // It is an estimate, so minutes only matter near the end.
   const seconds = lostInSeconds < 7_200 ? lostInSeconds : lostInSeconds - (lostInSeconds % 3_600);
-  return `; records are lost in ${formatAge(1_000 * seconds)}`;
+  return `; records will be lost in ${formatAge(1_000 * seconds)}`;
 }
 
 function takenMsOf({ status, worker }: { status: ShardStatus; worker: Worker }): number {

@@ -73,7 +73,7 @@ export function passingError(error: unknown): unknown {
   const state = sqlStateOf(error);
   if (state !== null && unstorableStates.has(state)) return unstorableText(error);
   if (!isPassingError(error, state)) return error;
-  return new WindlassError('unavailable', 'the database is unreachable or busy', {
+  return new WindlassError('unavailable', 'PostgreSQL is unreachable or busy', {
     cause: error,
     retryAfterMs: retryAfterMs,
   });

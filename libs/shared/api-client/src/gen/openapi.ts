@@ -4027,7 +4027,7 @@ export interface components {
                 lostInSeconds: number | null;
                 /** @description Why the last attempt to read or store it failed. */
                 error: string | null;
-                /** @description Such as `shard 17 is 41 min behind and growing; records are lost in 23 h`. */
+                /** @description Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`. */
                 summary: string;
             }[];
             /** @description The last 20, newest first. */
@@ -9512,15 +9512,6 @@ export interface operations {
             };
             /** @description unavailable: Temporarily unavailable. */
             503: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-            /** @description deadline: Timed out. */
-            504: {
                 headers: {
                     [name: string]: unknown;
                 };
