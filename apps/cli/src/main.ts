@@ -1,7 +1,46 @@
-/** The command `windlass`. */
-import { Command } from 'commander';
-import { addLockRun } from './lock-run/command.ts';
+#!/usr/bin/env node
+/** The command `windlass`: connects the program to this process. Read next: program/program.ts. */
+import { readFileSync } from 'node:fs';
+import { runProgram } from './program/program.ts';
 
-const program = new Command('windlass');
-addLockRun(program.command('lock'));
-await program.parseAsync();
+/** As shells report a process that SIGINT or SIGPIPE has ended. */
+const INTERRUPTED = 130;
+const PIPE_CLOSED = 141;
+
+const { stdin, stdout, stderr } = process;
+
+stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code === 'EPIPE') process.exit(PIPE_CLOSED);
+  stderr.write(`error: can't write the output: ${error.message}\n`);
+  process.exit(1);
+});
+// A change, or a command under a lock, goes on even if nobody reads its progress.
+stderr.on('error', () => undefined);
+
+async function ask(question: string): Promise<string> {
+  const { createInterface } = await import('node:readline');
+  stderr.write(question);
+  // Without `output`, the terminal itself handles typing and Ctrl+C.
+  const lines = createInterface({ input: stdin });
+  const { value = '' } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return value;
+}
+
+const exitCode = await runProgram(process.argv.slice(2), {
+  // The path is the same from src and from dist.
+  version: JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version,
+  env: process.env,
+  stdout: (text) => void stdout.write(text),
+  stderr: (text) => void stderr.write(text),
+  readStdin: async () => (await import('node:stream/consumers')).text(stdin),
+  isTerminal: stdout.isTTY,
+  ask: stdin.isTTY && stderr.isTTY ? ask : null,
+  onInterrupt: (text) => {
+    const end = () => stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED));
+    process.once('SIGINT', end);
+    return () => void process.off('SIGINT', end);
+  },
+});
+// `lock run` sets its own.
+process.exitCode ??= exitCode;

@@ -29,7 +29,8 @@ export async function checkSettings(
   write: boolean,
 ): Promise<readonly Finding[]> {
   const { projects } = readWorkspace(tree);
-  const apps = projects.filter((project) => kindOf(project) === Kind.App);
+  // The command line has options instead of settings. Its own test checks docs/cli.md.
+  const apps = projects.filter((each) => kindOf(each) === Kind.App && each.folder !== 'apps/cli');
   if (apps.length === 0) {
     return [{ path: 'apps', line: null, message: 'no apps found: nothing was checked' }];
   }

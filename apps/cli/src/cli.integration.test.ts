@@ -1,0 +1,252 @@
+/** Each command against a real single pod, cluster and lock manager. */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createLockClient } from '@windlass/lock-client';
+import {
+  eventually,
+  locateServers,
+  plainEnv,
+  runExample,
+  startLockmgr,
+  temporaryFolder,
+  testKubernetes,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mainFile, runWindlass } from './testing/run.ts';
+
+const podFile = new URL('../../single-pod/src/main.ts', import.meta.url).pathname;
+const hasScript = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
+const adminToken = 'the-admin-token-of-this-lock-manager';
+const folder = temporaryFolder();
+const env = { WINDLASS_CHECKOUT: folder.path, STACK: 'b', XDG_CONFIG_HOME: folder.path };
+const startServers = () =>
+  Promise.all([
+    testPostgres(),
+    testNats(),
+    testKubernetes({ kubedb: true }),
+    startLockmgr({ nodes: 1, env: { ADMIN_TOKEN: adminToken } }),
+  ]);
+let servers: Awaited<ReturnType<typeof startServers>>;
+let pod: ChildProcess;
+
+beforeAll(async () => {
+  servers = await startServers();
+  const [database, nats, cluster, lockmgr] = servers;
+  pod = spawn(process.execPath, [podFile], {
+    env: {
+      ...plainEnv(),
+      LOG_FORMAT: 'text',
+      HTTP_PORT: '0',
+      DATABASE_URL: database.url,
+      NATS_URL: nats.url,
+      NATS_SUBJECT_PREFIX: nats.prefix,
+      KUBECONFIG: cluster.kubeconfigPath,
+      DEFAULT_NAMESPACE: cluster.namespace,
+      BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
+      LOCKS_ADDRESS: lockmgr.addresses.join(','),
+      LOCKS_TOKEN: adminToken,
+      ADMIN_USERS: 'admin',
+    },
+  });
+  let log = '';
+  for (const stream of [pod.stdout, pod.stderr]) {
+    stream?.on('data', (text: Buffer) => {
+      log += text.toString();
+    });
+  }
+  await eventually(
+    () => {
+      if (!/api_listening url=\S+\s/.test(log)) throw new Error(`no API yet: ${log}`);
+    },
+    { deadlineMs: 90_000 },
+  );
+  // As the local stack leaves it.
+  const api = Number(/api_listening url=\S+:(\d+)/.exec(log)?.[1]);
+  mkdirSync(join(folder.path, '.windlass/b'), { recursive: true });
+  const state = JSON.stringify({ plan: { ports: { api } } });
+  writeFileSync(join(folder.path, '.windlass/b/state.json'), state);
+}, 240_000);
+
+afterAll(async () => {
+  if (pod.kill()) await once(pod, 'exit');
+  const [database, nats, cluster, lockmgr] = servers;
+  await Promise.all([database.drop(), nats.drop(), cluster.drop(), lockmgr.stop()]);
+  folder.remove();
+});
+
+/** Returns the output of a command that must succeed. */
+async function windlass(line: string, stdin?: string): Promise<string> {
+  const { code, stdout, stderr } = await runWindlass(line, env, stdin);
+  if (code !== 0) throw new Error(`"${line}" ended with ${code}: ${stderr}`);
+  return stdout;
+}
+
+async function failing(line: string, stdin?: string): Promise<string> {
+  const { code, stdout, stderr } = await runWindlass(line, env, stdin);
+  return `${code} ${stdout}${stderr}`;
+}
+
+function kubectl(command: string): Promise<string> {
+  const { namespace, kubeconfigPath } = servers[2];
+  const script = `${locateServers().path('kubectl')} --cache-dir=. -n ${namespace} ${command}`;
+  return runExample(script, { cwd: folder.path, env: { KUBECONFIG: kubeconfigPath } });
+}
+
+describe.concurrent('windlass', () => {
+  it('deploys and operates a deployment', async () => {
+    expect(await windlass('deploy web --image nginx:1.27')).toContain('created: revision 1 is');
+    expect(await windlass('deploy web --image nginx:1.27')).toContain('unchanged: revision 1 is');
+    expect(await windlass('scale deployment/web 2')).toContain('scaled: revision 2 is healthy');
+    await windlass('deploy web --image nginx:1.28');
+    expect(await windlass('get deployments')).toMatch(/web .* healthy +nginx:1.28 +2\/2 +3 +admin/);
+    expect(await windlass('get revision web 3')).toContain('image  nginx:1.27 -> nginx:1.28');
+    expect(await windlass('logs web --all-pods')).toMatch(/^web-\S+ KWOK/m);
+    expect(await windlass('rollback web')).toContain('rolled back');
+    expect(await windlass('pause web')).toBe('deployment web paused\n');
+    expect(await windlass('resume web')).toContain('resumed');
+    expect(await windlass('restart web --no-wait')).toContain('accepted as revision 7');
+    expect(await windlass('get pods web -o name')).toMatch(/^web-/);
+    expect(await windlass('get events web')).toContain('ScalingReplicaSet');
+    expect(await windlass('get audit web')).toContain('request.scale');
+    expect(await failing('delete web')).toMatch(/^2 .*add --yes/);
+    expect(await windlass('delete web --yes')).toBe('deployment web deleted\n');
+    expect(await windlass('deploy web --image nginx:1.29')).toContain('created');
+  });
+
+  // A crash loop takes 30 s to count as degraded. The other tests run in the meantime.
+  it('explains a rollout that fails', async () => {
+    await windlass('deploy crash --image shop:1');
+    const labels = { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' };
+    // The simulated pod is ready for a moment before it crashes.
+    const patch = JSON.stringify({
+      spec: { minReadySeconds: 300, template: { metadata: { labels } } },
+    });
+    await windlass('pause crash');
+    await kubectl(`patch deployment crash -p '${patch}'`);
+    expect(await windlass('deploy crash --image shop:2')).toContain('but paused');
+    expect(await failing('resume crash')).toMatch(
+      /^1 .*failed: .*last lines of container crash.*KWOK.*next: windlass logs/s,
+    );
+    expect(await failing('status')).toMatch(/^1 .*!! deployment crash: degraded/s);
+    expect(await windlass('why crash --context local')).toMatch(
+      /windlass logs crash.* --context local/,
+    );
+  });
+
+  it('applies files, and exports them again', async () => {
+    const variable = '{name: PGPASSWORD, database: {name: shop, key: password}}';
+    const file = `deployment: shop\nimage: a:1\nenv: [${variable}]\n---\ndatabase: shop\nengine: postgres`;
+    expect(await windlass('apply -f - --dry-run', file)).toMatch(
+      /^database shop would be created.*deployment shop would be created/s,
+    );
+    expect(await windlass('apply -f -', file)).toMatch(/^database shop: create done\ndeployment/);
+    await windlass('restart shop');
+    const exported = await windlass('export shop');
+    expect(exported).not.toMatch(/secretKeyRef|restartedAt/);
+    const unchanged = /^database shop unchanged\ndeployment shop unchanged/;
+    expect(await windlass('apply -f - --dry-run', exported)).toMatch(unchanged);
+    expect(await windlass('apply -f -', exported)).toMatch(unchanged);
+    expect(await windlass('apply -f -', await windlass('export shop -o json'))).toMatch(unchanged);
+    expect(await failing('apply -f -', 'deployment: shop\nimage: a:1\nreplcas: 1')).toMatch(
+      /^2 error: stdin, document 1 \(deployment shop\): .*replcas is not a known field/s,
+    );
+    expect(await windlass('why shop -o name')).toBe('database/shop\ndeployment/shop\n');
+  });
+
+  it('operates a database', async () => {
+    await windlass('db create orders --engine postgres');
+    for (const line of [
+      'scale orders --replicas 2',
+      'reconfigure orders --config max_connections=200',
+      'schedule-backups orders --backup-schedule none',
+      'resize orders --cpu 1',
+      'rotate-credentials orders',
+      'backup orders',
+    ]) {
+      expect(await windlass(`db ${line}`)).toMatch(/ done\n$/);
+    }
+    const backup = (await windlass('get backups orders -o name')).trim();
+    expect(await windlass(`db restore orders ${backup} copy`)).toContain('copy: create done');
+    for (const kind of ['database', 'operations', 'drift', 'connection', 'credentials', 'events']) {
+      await windlass(`get ${kind} orders`);
+    }
+    await windlass('db halt orders');
+    await windlass('db resume orders');
+    await windlass('db protect copy');
+    expect(await failing('db delete copy --yes')).toMatch(/^3 /);
+    await windlass('db unprotect copy');
+    expect(await windlass('db delete copy --delete-data --yes')).toContain('delete done');
+  });
+
+  it('retries and cancels operations', async () => {
+    await windlass('db create bad --engine postgres');
+    const { resourceName } = JSON.parse(await windlass('get db bad -o json'));
+    const annotate = `annotate --overwrite postgres ${resourceName} stand-in.windlass.dev/operations`;
+    await kubectl(`${annotate}=failed`);
+    const [, retry] = /^1 .*windlass (db retry \S+)/s.exec(await failing('db restart bad')) ?? [];
+    await kubectl(`${annotate}=stuck`);
+    expect(await failing(`${retry} --timeout 1s`)).toMatch(/^4 .*The change goes on/s);
+    const id = (await windlass('db grow bad --storage 20Gi --no-wait -o name')).trim();
+    expect(await windlass(`db cancel ${id}`)).toBe('database bad: grow cancelled\n');
+  });
+
+  it('adopts a Deployment, and gives it back', async () => {
+    await kubectl('create deployment cart --image cart:1');
+    const adopt = `adopt ${servers[2].namespace}/cart`;
+    expect(await windlass(`${adopt} --dry-run`)).toContain('would be adopted');
+    expect(await windlass(adopt)).toBe('deployment cart adopted\n');
+    expect(await windlass('unadopt cart')).toBe('deployment cart given back\n');
+  });
+
+  it('shows and releases locks', async () => {
+    const locks = createLockClient({ addresses: servers[3].addresses, clientName: 'billing' });
+    try {
+      await locks.acquire('invoice-42');
+      expect(await windlass('get locks')).toMatch(/invoice-42 +exclusive +billing #/);
+      expect(await windlass('get lock-nodes')).toContain('leads');
+      expect(await windlass('lock release invoice-42 --reason hangs -o name')).toBe('invoice-42\n');
+      expect(await failing('get lock invoice-42')).toMatch(/^3 .*Nobody holds/);
+    } finally {
+      await locks.close();
+    }
+  });
+
+  it('prints empty lists, and acts as another user', async () => {
+    expect(JSON.parse(await windlass('get dead-letters -o json'))).toEqual({ items: [] });
+    expect(await windlass('get streams -o yaml')).toBe('items: []\n');
+    expect(await windlass('get engines -o name')).toContain('postgres\n');
+    const { stdout } = await runWindlass('whoami', { ...env, WINDLASS_USER: 'ada' });
+    expect(stdout).toContain('ada (user)');
+  });
+
+  it('follows a log', async () => {
+    await windlass('deploy followed --image a:1');
+    const args = [mainFile, 'logs', 'followed', '--follow', '-o', 'json'];
+    const child = spawn(process.execPath, args, { env: { ...plainEnv(), ...env } });
+    const [line] = await once(child.stdout, 'data').finally(() => child.kill());
+    expect(String(line)).toMatch(/^\{"line":"KWOK/);
+  });
+
+  it.skipIf(!hasScript)('has colours and asks in a terminal (needs `script`)', async () => {
+    await windlass('deploy asked --image a:1');
+    const run = `'${process.execPath}' '${mainFile}'`;
+    const args = ['-qec', `${run} get deployments && ${run} delete asked`, '/dev/null'];
+    const child = spawn('script', args, {
+      env: { ...plainEnv(), ...env, TERM: 'xterm', NO_COLOR: '' },
+    });
+    let screen = '';
+    child.stdout.on('data', (text: Buffer) => {
+      screen += text.toString();
+    });
+    const ended = once(child, 'close');
+    await eventually(() => expect(screen).toContain('delete deployment asked? [y/N]'));
+    child.stdin.write('y\n');
+    await ended;
+    expect(screen).toContain('\u001b[1mNAME');
+    expect(screen).toContain('deployment asked deleted');
+  });
+});

@@ -1,0 +1,121 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { Schemas } from '@windlass/api-client';
+import { describe, expect, it } from 'vitest';
+import { chooseTarget, parseContexts, type Sources } from './config.ts';
+import { createProgram } from './program/program.ts';
+import { referenceDocument } from './testing/reference.ts';
+import { runWindlass } from './testing/run.ts';
+import { inOrder, parseDocuments } from './text/documents.ts';
+import { aligned } from './text/lines.ts';
+import { commandLine, nextSteps } from './text/next-steps.ts';
+
+/** Throws unless the program accepts the command. */
+async function parse(line: string): Promise<void> {
+  const words = (line.match(/'[^']*'|\S+/g) ?? []).slice(1);
+  const ignore = () => undefined;
+  const program = createProgram(
+    { stdout: ignore, stderr: ignore, version: '1' },
+    async () => undefined,
+  );
+  await program.parseAsync(words, { from: 'user' });
+}
+
+describe('the program', () => {
+  it('is described by docs/cli.md', () => {
+    const file = new URL('../../../docs/cli.md', import.meta.url);
+    const isUpdate = process.env['UPDATE'] === '1' && process.env['CI'] === undefined;
+    if (isUpdate) writeFileSync(file, referenceDocument());
+    expect(readFileSync(file, 'utf8')).toBe(referenceDocument());
+  });
+
+  it('accepts the examples in its help', async () => {
+    const examples = referenceDocument().match(/^ {2}windlass (?!lock run)[^|>$\n]+$/gm) ?? [];
+    expect(examples.length).toBeGreaterThan(40);
+    for (const example of examples) await parse(example);
+  });
+
+  it.each([
+    ['stauts', 'Did you mean status?'],
+    ['get deploymnets', 'Did you mean deployments?'],
+    ['get pods', 'use: windlass get pods NAME'],
+    ['get databases --waited', '--waited is no filter for databases'],
+    ['scale web many', 'Use a whole number.'],
+    ['restart web --timeout 5', 'such as 90s'],
+    ['status', 'No API is configured'],
+  ])('refuses "%s"', async (line, text) => {
+    const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});
+    expect([code, JSON.parse(stdout).error.code]).toEqual([2, 'usage']);
+    expect(stderr).toContain(text);
+  });
+});
+
+describe('next steps', () => {
+  const place = { url: 'https://eu.example.com/', context: 'eu' };
+
+  it('are commands that exist, for each action of the API', async () => {
+    const openapi = readFileSync(new URL('../../api/openapi.json', import.meta.url), 'utf8');
+    const actions: Schemas['NextStep']['action'][] =
+      JSON.parse(openapi).components.schemas.NextStep.properties.action.enum;
+    const next = actions
+      .filter((action) => action !== 'runbook')
+      .map((action) => ({ action, label: '', revision: 4, id: 'x' }));
+    const steps = nextSteps({ kind: 'database', name: 'orders', next }, place);
+    expect(steps).toHaveLength(next.length);
+    expect(steps).toContain('windlass logs database/orders --context eu');
+    for (const step of steps) await parse(step);
+  });
+
+  it('have whole addresses and quotes, and skip unknown actions', () => {
+    const next = [{ action: 'new' }, { action: 'runbook', path: '/runbooks/quota' }] as never;
+    expect(nextSteps({ kind: 'deployment', name: 'web', next }, place)).toEqual([
+      'https://eu.example.com/runbooks/quota',
+    ]);
+    expect(commandLine(place, 'why', "a'; b")).toBe(`windlass why 'a'\\''; b' --context eu`);
+  });
+});
+
+it('removes control characters before it aligns a table', () => {
+  expect(
+    aligned([
+      ['a\u001b[2J\u009b\u202e', 'x\ny'],
+      ['b', null],
+    ]),
+  ).toEqual(['a[2J  x y', 'b     -']);
+});
+
+describe('the target', () => {
+  const us = { name: 'us', url: 'https://us.example.com', tokenCommand: 'login' };
+  const eu = { name: 'eu', url: 'https://eu.example.com', user: 'ada' };
+  const local = 'http://127.0.0.1:8001';
+  const sources: Sources = { env: {}, file: 'f', contexts: [us, eu], localUrl: () => local };
+  const other = 'https://us.example.com:8443';
+
+  it.each([
+    [{}, undefined, us.url, us],
+    [{}, 'eu', eu.url, eu],
+    [{}, 'local', local, { user: 'admin' }],
+    [{ WINDLASS_USER: 'ada' }, 'local', local, { user: 'ada' }],
+    [{ WINDLASS_URL: us.url }, undefined, us.url, us],
+    [{ WINDLASS_URL: other }, undefined, other, {}],
+    [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, undefined, other, { token: 't' }],
+    [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, 'eu', eu.url, eu],
+  ])('with %j and the context %s', (env, context, url, as) => {
+    const target = chooseTarget({ ...sources, env }, context);
+    expect([target.url, target.as]).toEqual([url, as]);
+  });
+
+  it('names the wrong field of the config file', () => {
+    expect(() => parseContexts('f', () => 'contexts: [{name: a, token: b}]')).toThrow(
+      'f: contexts[0].token is not one of name, url, user, tokenCommand',
+    );
+  });
+});
+
+it.each([
+  ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
+  ['deployment: a\nimage: x\nimage: y', 'a.yaml, document 1: Map keys must be unique at line 3'],
+  ['database: a\n---\ndatabase: a', 'document 2: database a is also in a.yaml, document 1'],
+  ['# nothing', 'no documents'],
+])('refuses the file %j', (text, message) => {
+  expect(() => inOrder(parseDocuments('a.yaml', text))).toThrow(message);
+});

@@ -1,0 +1,157 @@
+/** `apply` and `export`. Read next: ../text/documents.ts. */
+import { readFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { ExitCode } from '@windlass/errors';
+import { Failure, failureOf, reasonOf } from '../failure.ts';
+import { toYaml, type View } from '../output.ts';
+import type { Session } from '../session.ts';
+import {
+  type Document,
+  databaseDocument,
+  deploymentDocument,
+  inOrder,
+  mapDatabaseVariables,
+  parseDocuments,
+} from '../text/documents.ts';
+import { fieldsOf } from '../text/lines.ts';
+import { finishOperation } from './databases.ts';
+import { assertValid, dryRunView } from './deployments.ts';
+import { databaseOf, notFound, requestOf, splitName } from './names.ts';
+import { finish } from './rollout.ts';
+import { timedOut, type WaitOptions } from './wait.ts';
+
+export type ApplyOptions = WaitOptions & {
+  readonly file: readonly string[];
+  readonly dryRun?: true;
+};
+
+const READY_INTERVAL_MS = 1_000;
+const DRY_RUN = { dryRun: 'server' } as const;
+
+export async function apply(session: Session, options: ApplyOptions): Promise<void> {
+  const read: Document[] = [];
+  for (const file of options.file) {
+    const text = await (file === '-' ? session.io.readStdin() : readFile(file, 'utf8')).catch(
+      (error: unknown) => {
+        throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
+      },
+    );
+    read.push(...parseDocuments(file === '-' ? 'stdin' : file, text));
+  }
+  await session.out.printEach(applyEach(session, inOrder(read), options));
+}
+
+async function* applyEach(session: Session, documents: Document[], options: ApplyOptions) {
+  const hasDeployments = documents.some(({ kind }) => kind === 'deployment');
+  const newDatabases = new Set<unknown>();
+  for (const document of documents) {
+    const { kind, name, place } = document;
+    try {
+      if (options.dryRun && kind === 'database') {
+        yield await tryDatabase(session, document, newDatabases);
+      } else if (options.dryRun) {
+        yield await tryDeployment(session, document, newDatabases);
+      } else if (kind === 'database') {
+        const wait = options.wait || hasDeployments;
+        yield await putDatabase(session, document, { ...options, wait });
+        if (hasDeployments) await untilReady(session, name, options);
+      } else {
+        const change = await session.api.putDeployment(name, deploymentBody(document.body));
+        yield await finish(session, change, options);
+      }
+    } catch (error) {
+      throw failureOf(error, session.advice).at(`${place} (${kind} ${name})`);
+    }
+  }
+}
+
+// The API checks the fields, and names each wrong one.
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion
+const deploymentBody = (body: object) => body as Schemas['PutDeploymentRequest'];
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion
+const databaseBody = (body: object) => body as Schemas['PutDatabase'];
+
+async function putDatabase(session: Session, { name, body }: Document, options: WaitOptions) {
+  const put = await session.api.putDatabase(name, databaseBody(body));
+  const operations: Schemas['DatabaseOperation'][] = [];
+  for (const each of put.operations) operations.push(await finishOperation(session, each, options));
+  const steps = operations.map(({ type, status }) => `${type} ${status}`).join(', ');
+  const result = steps === '' ? ` ${put.changed ? 'updated' : 'unchanged'}` : `: ${steps}`;
+  const lines = [`database ${name}${result}`];
+  return { data: { ...put, operations }, names: [`database/${name}`], lines };
+}
+
+/** A database can be unchanged and still not ready. A degraded one serves. */
+async function untilReady(session: Session, name: string, options: WaitOptions): Promise<void> {
+  const endMs = performance.now() + options.timeout;
+  for (let told = ''; performance.now() < endMs; await sleep(READY_INTERVAL_MS)) {
+    const database = await databaseOf(session, name).catch((error: unknown) => {
+      if (failureOf(error, session.advice).exitCode === ExitCode.TryAgain) return null;
+      throw error;
+    });
+    const health = database?.healthStatus ?? 'unknown';
+    if (health === 'healthy' || health === 'degraded') return;
+    if (health === 'halted') throw new Failure('conflict', 'It is halted. Resume it first.');
+    if (health !== told) session.out.note(`Waiting for database ${name}, which is ${health}…`);
+    told = health;
+  }
+  throw timedOut(session, { kind: 'database', name }, options);
+}
+
+async function tryDatabase(session: Session, document: Document, created: Set<unknown>) {
+  const { name } = document;
+  const init = {
+    params: { path: { id: name }, query: DRY_RUN },
+    body: databaseBody(document.body),
+  };
+  const dryRun = await bodyOf(session.api.PUT('/api/v1/databases/{id}', init));
+  if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
+  assertValid(dryRun);
+  const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
+  if (isNew) created.add(name);
+  const changes = [
+    ...dryRun.operations.map(({ type, change }) => `${type}: ${fieldsOf(change)}`),
+    fieldsOf(dryRun.settings),
+  ].filter(Boolean);
+  const result = changes.length === 0 ? 'unchanged' : `would be ${isNew ? 'created' : 'updated'}`;
+  const lines = [`database ${name} ${result}`, ...changes.map((change) => `  ${change}`)];
+  return { data: { database: name, ...dryRun }, names: [`database/${name}`], lines };
+}
+
+async function tryDeployment(
+  session: Session,
+  { name, body }: Document,
+  newDatabases: ReadonlySet<unknown>,
+): Promise<View> {
+  // The API can't fill in variables from a database that the dry run hasn't created.
+  const known = mapDatabaseVariables(body, (variable, database) =>
+    newDatabases.has(database)
+      ? { name: variable['name'], value: `(from the new database ${String(database)})` }
+      : variable,
+  );
+  const init = { params: { path: { id: name }, query: DRY_RUN }, body: deploymentBody(known) };
+  const dryRun = await bodyOf(session.api.PUT('/api/v1/deployments/{id}', init));
+  if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
+  const isNew = (await requestOf(session, name)) === null;
+  return dryRunView(name, isNew ? 'created' : 'updated', dryRun);
+}
+
+/** A name alone means both the database and the deployment, if both exist. */
+export async function exportAll(session: Session, texts: readonly string[]): Promise<void> {
+  const documents = new Map<string, object>();
+  for (const text of texts) {
+    const { kind, name } = splitName(text);
+    const database = (kind ?? 'database') === 'database' ? await databaseOf(session, name) : null;
+    const request = (kind ?? 'deployment') === 'deployment' ? await requestOf(session, name) : null;
+    // Applying a deleted database would bring it back.
+    const exists = database !== null && database.status !== 'deleted';
+    if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);
+    if (exists) documents.set(`database/${name}`, databaseDocument(database));
+    if (request !== null) documents.set(`deployment/${name}`, deploymentDocument(request));
+  }
+  const items = [...documents.values()];
+  const { io, out } = session;
+  if (out.format === undefined || out.format === 'yaml') io.stdout(items.map(toYaml).join('---\n'));
+  else out.print({ data: { items }, names: [...documents.keys()], lines: [] });
+}

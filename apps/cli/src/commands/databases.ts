@@ -1,0 +1,119 @@
+/** `db`: starts an operation, and waits for its end. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
+import { at, nameOf } from './names.ts';
+import { confirm, timedOut, type WaitOptions, waiting } from './wait.ts';
+
+type Operation = Schemas['DatabaseOperation'];
+
+export type DeleteOptions = WaitOptions & { readonly yes?: true; readonly deleteData?: true };
+
+/** @throws Failure unless the operation is done, or nobody waits for it */
+export async function finishOperation(
+  session: Session,
+  operation: Operation,
+  options: WaitOptions,
+): Promise<Operation> {
+  const { api, out, place } = session;
+  const { id, type, database: name } = operation;
+  if (!options.wait) return operation;
+  const owner = { kind: 'database', name } as const;
+  const last = await waiting(
+    session,
+    owner,
+    () => {
+      out.note(`Waiting for operation ${id}: ${type} ${name}…`);
+      return api.waitForOperation(id, { deadlineMs: options.timeout });
+    },
+    async (signal) => {
+      const now = await bodyOf(api.GET('/api/v1/operations/{id}', { ...at(id), signal }));
+      return now.reason || now.status;
+    },
+  );
+  if (last.status === 'done') return last;
+  if (last.endedAt === null) throw timedOut(session, owner, options);
+  const text = `The ${type} of database ${name} ended as ${last.status}: ${last.reason}`;
+  if (last.status === 'superseded') throw new Failure('superseded', text);
+  const notes = [
+    `next: ${commandLine(place, 'get', 'events', `database/${name}`)}`,
+    `      ${commandLine(place, 'db', 'retry', id)}`,
+  ];
+  throw new Failure('change-failed', text, { notes });
+}
+
+function print({ out }: Session, operation: Operation): void {
+  const { id, database, type, status, endedAt } = operation;
+  const state = endedAt === null ? `${status} as operation ${id}` : status;
+  out.print({ data: operation, names: [id], lines: [`database ${database}: ${type} ${state}`] });
+}
+
+async function report(session: Session, accepted: { operation: Operation }, options: WaitOptions) {
+  print(session, await finishOperation(session, accepted.operation, options));
+}
+
+export async function create(
+  session: Session,
+  body: Schemas['CreateDatabase'],
+  options: WaitOptions,
+) {
+  await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
+}
+
+export async function restore(
+  session: Session,
+  from: string,
+  backup: string,
+  fields: Omit<Schemas['CreateDatabase'], 'engine' | 'restore'>,
+  options: WaitOptions,
+) {
+  const database = nameOf('database', from);
+  const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', at(database)));
+  await create(session, { ...fields, engine, restore: { database, backup } }, options);
+}
+
+export async function operate(
+  session: Session,
+  name: string,
+  body: Schemas['StartOperation'],
+  options: WaitOptions,
+) {
+  const init = { ...at(nameOf('database', name)), body };
+  const call = session.api.POST('/api/v1/databases/{id}/operations', init);
+  await report(session, await bodyOf(call), options);
+}
+
+export async function remove(session: Session, text: string, options: DeleteOptions) {
+  const id = nameOf('database', text);
+  const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
+  await confirm(session, `delete database ${id} ${what}`, options.yes);
+  const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
+  const call = session.api.DELETE('/api/v1/databases/{id}', { params });
+  await report(session, await bodyOf(call), options);
+}
+
+export async function protect({ api, out }: Session, text: string, deletionProtection: boolean) {
+  const name = nameOf('database', text);
+  const init = { ...at(name), body: { deletionProtection } };
+  const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
+  const line = `database ${name} ${deletionProtection ? "can't" : 'can'} be deleted`;
+  out.print({ data, names: [`database/${name}`], lines: [line] });
+}
+
+export async function retry(session: Session, id: string, options: WaitOptions) {
+  const call = session.api.POST('/api/v1/operations/{id}/retry', { ...at(id), body: {} });
+  await report(session, await bodyOf(call), options);
+}
+
+export async function cancel(session: Session, id: string, options: WaitOptions) {
+  const { api } = session;
+  const asked = await bodyOf(api.POST('/api/v1/operations/{id}/cancel', { ...at(id), body: {} }));
+  if (!options.wait) return print(session, asked);
+  const owner = { kind: 'database', name: asked.database } as const;
+  const end = () => api.waitForOperation(id, { deadlineMs: options.timeout });
+  const last = await waiting(session, owner, end, async () => '');
+  if (last.endedAt === null) throw timedOut(session, owner, options);
+  if (last.status === 'cancelled') return print(session, last);
+  throw new Failure('conflict', `Too late to cancel: the ${last.type} ended as ${last.status}.`);
+}

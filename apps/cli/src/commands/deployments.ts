@@ -1,0 +1,178 @@
+/** The commands that change one deployment, and those for dead letters. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure, isProblem, orNull } from '../failure.ts';
+import type { View } from '../output.ts';
+import type { Session } from '../session.ts';
+import { changeLines, textOf } from '../text/lines.ts';
+import { at, defined, nameOf, requestOf } from './names.ts';
+import { type Change, finish } from './rollout.ts';
+import { confirm, type WaitOptions } from './wait.ts';
+
+type Request = Schemas['DeploymentRequest'];
+type Answer = Request | Schemas['DryRun'];
+
+export type DeployOptions = WaitOptions & { readonly image: string; readonly namespace?: string };
+export type DeleteOptions = WaitOptions & { readonly yes?: true };
+export type AdoptOptions = WaitOptions &
+  Pick<Schemas['AdoptDeploymentRequest'], 'container' | 'from'> & {
+    readonly as?: string;
+    readonly dryRun?: true;
+  };
+
+function changeOf(answer: Answer): Change {
+  if ('valid' in answer) throw new Error('the API returned a dry run that was not requested');
+  return { request: answer, changed: true };
+}
+
+async function report(session: Session, answer: Answer, options: WaitOptions): Promise<void> {
+  session.out.print(await finish(session, changeOf(answer), options));
+}
+
+export async function deploy(session: Session, text: string, options: DeployOptions) {
+  const name = nameOf('deployment', text);
+  const body = { image: options.image, ...defined({ namespace: options.namespace }) };
+  const change = await setImage(session, name, body).catch((error: unknown) => {
+    // Somebody else has just created it. Now there is something to patch.
+    if (isProblem(error, 'version-mismatch')) return setImage(session, name, body);
+    throw error;
+  });
+  session.out.print(await finish(session, change, options));
+}
+
+async function setImage(
+  session: Session,
+  name: string,
+  body: { readonly image: string; readonly namespace?: string },
+): Promise<Change> {
+  const { api } = session;
+  const request = await requestOf(session, name);
+  if (request === null) {
+    // Without the header, this PUT would remove all other fields of a deployment that exists by now.
+    const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
+    return changeOf(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
+  }
+  const isSame =
+    request.spec.image === body.image &&
+    request.namespace === (body.namespace ?? request.namespace) &&
+    request.type !== 'DELETE' &&
+    request.status !== 'FAILURE';
+  if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
+  const call = api.PATCH('/api/v1/deployments/requests/{id}', { ...at(request.id), body });
+  return changeOf(await bodyOf(call));
+}
+
+/** Another image alone isn't enough: an admission webhook may rewrite each one. */
+async function needsRepair({ api }: Session, { identifier, status, spec }: Request) {
+  if (status !== 'SUCCESS') return false;
+  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', at(identifier))));
+  if (live === null) return false;
+  const isEdited = live.outsideChanges.some(({ fields }) =>
+    fields.some((field) => field.endsWith('.image')),
+  );
+  return live.health === 'Missing' || (isEdited && live.image !== spec.image);
+}
+
+export async function operate(
+  session: Session,
+  operation: 'restart' | 'pause' | 'resume' | 'unadopt',
+  name: string,
+  options: WaitOptions,
+) {
+  const init = { ...at(nameOf('deployment', name)), body: {} };
+  const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
+  await report(session, await bodyOf(call), options);
+}
+
+export async function scale(
+  session: Session,
+  name: string,
+  replicas: number,
+  options: WaitOptions,
+) {
+  const init = { ...at(nameOf('deployment', name)), body: { replicas } };
+  const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
+  await report(session, await bodyOf(call), options);
+}
+
+export async function rollback(
+  session: Session,
+  name: string,
+  revision: number | undefined,
+  options: WaitOptions,
+) {
+  const init = { ...at(nameOf('deployment', name)), body: defined({ revision }) };
+  const call = session.api.POST('/api/v1/deployments/{id}/rollback', init);
+  await report(session, await bodyOf(call), options);
+}
+
+export async function remove(session: Session, text: string, options: DeleteOptions) {
+  const name = nameOf('deployment', text);
+  await confirm(session, `delete deployment ${name}`, options.yes);
+  const call = session.api.DELETE('/api/v1/deployments/{id}', at(name));
+  await report(session, await bodyOf(call), options);
+}
+
+export async function adopt(session: Session, text: string, options: AdoptOptions) {
+  const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(text) ?? [];
+  if (namespace === undefined || name === undefined) {
+    throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart.`);
+  }
+  const { container, from, as: id = name } = options;
+  const body = { namespace, name, ...defined({ container, from }) };
+  const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
+  const answer = await bodyOf(session.api.POST('/api/v1/deployments/{id}/adopt', { params, body }));
+  if ('valid' in answer) session.out.print(dryRunView(id, 'adopted', answer));
+  else await report(session, answer, options);
+}
+
+/** @throws Failure if the API would refuse the change */
+export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): void {
+  if (problems[0] === undefined) return;
+  const errors = problems.map(({ field, message }) => ({ field: field ?? '', message }));
+  throw new Failure(problems[0].code, 'The change would be refused.', { errors });
+}
+
+export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {
+  assertValid(dryRun);
+  // If the spec stays the same, the cluster may still be repaired.
+  const repairs = dryRun.diff.map(({ path, before, after }) => ({
+    field: path,
+    before: textOf(before ?? undefined),
+    after: textOf(after ?? undefined),
+  }));
+  const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
+  const result = lines.length === 0 && verb === 'updated' ? 'unchanged' : `would be ${verb}`;
+  return {
+    data: { deployment: name, ...dryRun },
+    names: [`deployment/${name}`],
+    lines: [`deployment ${name} ${result}`, ...lines],
+  };
+}
+
+export function replay(session: Session, ids: readonly string[], options: WaitOptions) {
+  return session.out.printEach(
+    (async function* () {
+      // All are started first, so that one failed rollout doesn't hold back the others.
+      const requests: Request[] = [];
+      for (const id of ids) {
+        const init = { ...at(id), body: {} };
+        const request = await bodyOf(session.api.POST('/api/v1/dead-letters/{id}/replay', init));
+        if (options.wait) requests.push(request);
+        else yield finish(session, changeOf(request), options);
+        session.out.note(`Replaying ${id}.`);
+      }
+      for (const request of requests) yield finish(session, changeOf(request), options);
+    })(),
+  );
+}
+
+export function drop({ api, out }: Session, ids: readonly string[]) {
+  return out.printEach(
+    (async function* () {
+      for (const id of ids) {
+        await api.DELETE('/api/v1/dead-letters/{id}', at(id));
+        yield { data: { id }, names: [id], lines: [`dead letter ${id} dropped`] };
+      }
+    })(),
+  );
+}

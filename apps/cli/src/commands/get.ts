@@ -1,0 +1,230 @@
+/** `get`: one reader per kind. program/kinds.ts has checked the arguments. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure } from '../failure.ts';
+import type { View } from '../output.ts';
+import type { KindName } from '../program/kinds.ts';
+import type { Session } from '../session.ts';
+import * as tables from '../text/columns.ts';
+import { diagnosisLines } from '../text/diagnosis.ts';
+import { aligned, changeLines, type Line, tableOf } from '../text/lines.ts';
+import { findLock } from './locks.ts';
+import { at, defined, nameOf, notFound, ownerOf } from './names.ts';
+import { watch } from './watch.ts';
+
+export type GetOptions = {
+  readonly watch?: true;
+  readonly namespace?: string;
+  readonly team?: string;
+  readonly user?: string;
+  readonly health?: string;
+  readonly search?: string;
+  readonly replayable?: true;
+  readonly scope?: 'REGIONAL' | 'GLOBAL';
+  readonly prefix?: string;
+  readonly waited?: true;
+  /** In milliseconds before now. */
+  readonly since?: number;
+  readonly limit?: number;
+};
+
+/** `name` is empty if none was given. */
+type Query = GetOptions & { readonly name: string; readonly revision: number | undefined };
+type Reader = (session: Session, query: Query) => Promise<View>;
+
+/** The API's largest page. */
+const PAGE = { limit: 200 };
+/** Histories have no end, so only the newest entries are shown by default. */
+const HISTORY_LIMIT = 50;
+const LIST_LIMIT = 10_000;
+
+export async function get(session: Session, kind: KindName, query: Query): Promise<void> {
+  const read = () => readers[kind](session, query);
+  if (query.watch) await watch(session, read);
+  else session.out.print(await read());
+}
+
+async function list<Item>(
+  { name, columns, tone }: tables.Table<Item>,
+  source: AsyncIterable<Item> | Iterable<Item>,
+  limit = LIST_LIMIT,
+): Promise<View> {
+  const items: Item[] = [];
+  let note: string | null = null;
+  for await (const item of source) {
+    if (items.length === limit) {
+      note = `These are the first ${limit}. To see more, raise --limit.`;
+      break;
+    }
+    items.push(item);
+  }
+  return {
+    data: { items },
+    names: items.map(name),
+    lines: tableOf(items, columns, Date.now(), tone),
+    note: items.length === 0 ? 'None found.' : note,
+  };
+}
+
+function one<Item>(table: tables.Table<Item>, item: Item, more: readonly Line[] = []): View {
+  const row = tableOf([item], table.columns, Date.now(), table.tone);
+  const lines = more.length === 0 ? row : [...row, '', ...more];
+  return { data: item, names: [table.name(item)], lines };
+}
+
+/** The API's words for health, which `--health` takes in any case, separated by commas. */
+function healthIn<Health extends string>(all: readonly Health[], text: string | undefined) {
+  return text?.split(',').map((word) => {
+    const health = all.find((each) => each.toLowerCase() === word.toLowerCase());
+    if (health !== undefined) return health;
+    throw new Failure('usage', `--health must be one of ${all.join(', ').toLowerCase()}.`);
+  });
+}
+
+const deploymentHealths = [
+  'Healthy',
+  'Progressing',
+  'Degraded',
+  'Suspended',
+  'Missing',
+  'Deleting',
+  'Unknown',
+] as const;
+const databaseHealths = [
+  'healthy',
+  'degraded',
+  'unhealthy',
+  'provisioning',
+  'halted',
+  'unknown',
+  'missing',
+] as const;
+
+const database = (text: string) => at(nameOf('database', text));
+
+const readers: Readonly<Record<KindName, Reader>> = {
+  deployments: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
+    if (name !== '') {
+      const call = api.GET('/api/v1/deployments/{id}', at(nameOf('deployment', name)));
+      const deployment = await bodyOf(call);
+      return one(tables.deployments, deployment, deploymentDetails(deployment));
+    }
+    const health = healthIn(deploymentHealths, rest.health);
+    const query = defined({ ...PAGE, namespace, team, user, search, health });
+    return list(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
+  },
+  revisions: async ({ api }, { name, revision, limit = HISTORY_LIMIT }) => {
+    const path = { id: nameOf('deployment', name) };
+    const history = api.list('/api/v1/deployments/{id}/history', { path, query: PAGE });
+    if (revision === undefined) return list(tables.revisions, history, limit);
+    for await (const each of history) {
+      if (each.revision === revision) return one(tables.revisions, each, changeLines(each.changes));
+    }
+    throw new Failure('not-found', `${path.id} has no revision ${revision}.`);
+  },
+  pods: async (session, query) => {
+    const { kind, name } = await ownerOf(session, query.name);
+    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, at(name)));
+    return list(tables.pods, items);
+  },
+  events: async (session, query) => {
+    const { kind, name } = await ownerOf(session, query.name);
+    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, at(name)));
+    return list(tables.events, items);
+  },
+  databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
+    if (name !== '') {
+      return one(tables.databases, await bodyOf(api.GET('/api/v1/databases/{id}', database(name))));
+    }
+    const health = healthIn(databaseHealths, rest.health);
+    const query = defined({ ...PAGE, namespace, team, user, search, health });
+    return list(tables.databases, api.list('/api/v1/databases', { query }), limit);
+  },
+  operations: ({ api }, { name, limit = HISTORY_LIMIT }) => {
+    const options = { ...database(name).params, query: PAGE };
+    return list(tables.operations, api.list('/api/v1/databases/{id}/operations', options), limit);
+  },
+  backups: async ({ api }, { name }) => {
+    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', database(name)));
+    return list(tables.backups, items);
+  },
+  drift: async ({ api }, { name }) => {
+    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', database(name)));
+    return list(tables.drift, items);
+  },
+  connection: async ({ api }, { name }) => {
+    const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', database(name)));
+    const { host, port, external } = data;
+    const lines = aligned([
+      ['in the cluster', `${host}:${port}`],
+      ['external', external && `${external.host}:${external.port}`],
+      ['database', data.database],
+      ['secret', data.secret.name],
+    ]);
+    return { data, names: [host], lines };
+  },
+  credentials: async ({ api }, { name }) => {
+    const data = await bodyOf(api.GET('/api/v1/databases/{id}/credentials', database(name)));
+    return { data, names: [data.username], lines: aligned(Object.entries(data)) };
+  },
+  engines: async ({ api }) =>
+    list(tables.engines, (await bodyOf(api.GET('/api/v1/databases/engines'))).items),
+  'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
+    if (name !== '') {
+      const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', at(name)));
+      return one(tables.deadLetters, letter, [letter.payload]);
+    }
+    const query = defined({ ...PAGE, replayable, reason: search });
+    return list(tables.deadLetters, api.list('/api/v1/dead-letters', { query }), limit);
+  },
+  locks: async (session, { name, scope = 'REGIONAL', prefix, waited, limit }) => {
+    if (name !== '') {
+      const lock = await findLock(session, scope, name);
+      const holders = lock.holderCount > 1 ? lock.holders.map(({ summary }) => summary) : [];
+      return one(tables.locks, lock, holders);
+    }
+    const query = defined({ ...PAGE, scope, prefix, waited });
+    return list(tables.locks, session.api.list('/api/v1/locks', { query }), limit);
+  },
+  'lock-nodes': async ({ api }, { scope }) => {
+    const params = { query: defined({ scope }) };
+    const data = await bodyOf(api.GET('/api/v1/locks/cluster', { params }));
+    const { names, lines } = await list(tables.lockNodes, [...data.nodes, ...data.regions]);
+    return { data, names, lines: [data.summary, ...lines] };
+  },
+  streams: async (session, { name }) => {
+    const streams = await bodyOf(session.api.GET('/api/v1/streams'));
+    const { state, summary, applications } = streams;
+    const note = state === 'current' && applications.length > 0 ? null : summary;
+    if (name === '') return { ...(await list(tables.streams, applications)), note };
+    const application = applications.find((each) => each.name === nameOf('stream', name));
+    if (application === undefined) throw notFound('stream application', name);
+    const names = [tables.streams.name(application)];
+    return { data: application, names, lines: streamDetails(session, application), note };
+  },
+  audit: ({ api }, { name, user, since, limit = HISTORY_LIMIT }) => {
+    const from = since === undefined ? undefined : new Date(Date.now() - since).toISOString();
+    const query = defined({ ...PAGE, user, target: name || undefined, since: from });
+    return list(tables.audit, api.list('/api/v1/audit', { query }), limit);
+  },
+};
+
+function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): string[] {
+  return [
+    ...(url === null ? [] : [url]),
+    ...outsideChanges.map(({ manager, fields }) => `${manager} has changed ${fields.join(', ')}`),
+  ];
+}
+
+function streamDetails({ place }: Session, application: Schemas['StreamApplication']): Line[] {
+  const nowMs = Date.now();
+  const unread = application.unread.map(({ name }) => name).join(', ');
+  return [
+    diagnosisLines({ ...application.diagnosis, next: [] }, place),
+    tableOf(application.workers, tables.workers, nowMs),
+    unread === '' ? [] : [`Nobody reads ${unread}`],
+    tableOf(application.behind, tables.behind, nowMs),
+    tableOf(application.moves, tables.moves, nowMs),
+  ]
+    .flatMap((section) => (section.length === 0 ? [] : ['', ...section]))
+    .slice(1);
+}

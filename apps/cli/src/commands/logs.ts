@@ -1,0 +1,68 @@
+/** `logs`. The lines are printed as they are, with their colours. */
+import { ExitCode } from '@windlass/errors';
+import { Failure } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { defined, type Owner, ownerOf } from './names.ts';
+
+export type LogsOptions = {
+  readonly follow?: true;
+  readonly previous?: true;
+  readonly allPods?: true;
+  readonly timestamps?: true;
+  readonly pod?: string;
+  readonly container?: string;
+  readonly tail?: number;
+  /** In milliseconds before now. */
+  readonly since?: number;
+};
+
+function queryOf({ previous, allPods, timestamps, pod, container, tail, since }: LogsOptions) {
+  const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
+  return defined({ previous, allPods, timestamps, pod, container, tailLines: tail, sinceSeconds });
+}
+
+export async function readLog({ api }: Session, { kind, name }: Owner, options: LogsOptions) {
+  const { data = '', response } = await api.GET(`/api/v1/${kind}s/{id}/logs`, {
+    params: { path: { id: name }, query: queryOf(options) },
+    parseAs: 'text',
+  });
+  return {
+    pods: response.headers.get('x-pod')?.split(',') ?? [],
+    podCount: Number(response.headers.get('x-pod-count')),
+    container: response.headers.get('x-container'),
+    lines: data === '' ? [] : data.replace(/\n$/, '').split('\n'),
+  };
+}
+
+export async function logs(session: Session, text: string, options: LogsOptions) {
+  const { api, io, out } = session;
+  const owner = await ownerOf(session, text);
+  const tellPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
+    if (pods.length >= podCount || options.pod !== undefined) return;
+    const hint = options.allPods ? '' : ' For the others, add --all-pods.';
+    out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);
+  };
+  if (!options.follow) {
+    const log = await readLog(session, owner, options);
+    tellPods(log);
+    if (out.format !== undefined) out.print({ data: log, names: log.pods, lines: [] });
+    else if (log.lines.length === 0) out.note('The log is empty.');
+    else io.stdout(`${log.lines.join('\n')}\n`);
+    return 0;
+  }
+  if (out.format === 'name') throw new Failure('usage', "--follow can't be used with -o name.");
+  const of = owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
+  for await (const event of api.followLogs(of, queryOf(options))) {
+    if (event.kind === 'ready') tellPods(event);
+    else if (event.kind === 'warning') out.note(`${event.pod}: ${event.message}`);
+    else if (event.kind === 'line') {
+      // One line per line in both formats: JSON is also YAML.
+      const start = out.format === 'yaml' ? '--- ' : '';
+      io.stdout(`${start}${out.isData ? JSON.stringify({ line: event.text }) : event.text}\n`);
+    } else if (event.reason !== 'finished') {
+      out.note(event.message);
+      return event.reason === 'access-lost' ? ExitCode.Refused : ExitCode.TryAgain;
+    }
+  }
+  return 0;
+}

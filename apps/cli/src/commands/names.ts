@@ -1,0 +1,62 @@
+/** Finds what a name means. `checkout` can also be written as `deployment/checkout`. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure, orNull } from '../failure.ts';
+import type { Session } from '../session.ts';
+
+export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
+
+export function splitName(text: string): { readonly kind: string | null; readonly name: string } {
+  const [, kind, name = text] = /^(deployment|database|db|stream)s?\/(.*)$/s.exec(text) ?? [];
+  // In a URL, these would lead to another path.
+  if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a name.`);
+  return { kind: kind === 'db' ? 'database' : (kind ?? null), name };
+}
+
+export function nameOf(wanted: Owner['kind'] | 'stream', text: string): string {
+  const { kind, name } = splitName(text);
+  if (kind === null || kind === wanted) return name;
+  const notes = kind === 'database' ? ['For databases, see `windlass db --help`.'] : [];
+  throw new Failure('usage', `This command needs a ${wanted}, not a ${kind}.`, { notes });
+}
+
+/** The parameters of a call whose path has this name or ID. */
+export function at(id: string) {
+  return { params: { path: { id } } };
+}
+
+/** Null if there is no such deployment. Unlike /deployments, this also has one that isn't applied yet. */
+export async function requestOf(
+  { api }: Session,
+  identifier: string,
+): Promise<Schemas['DeploymentRequest'] | null> {
+  const params = { query: { identifier, limit: 1 } };
+  const [request] = (await bodyOf(api.GET('/api/v1/deployments/requests', { params }))).items;
+  const isGone = request?.type === 'DELETE' && request.status === 'SUCCESS';
+  return request === undefined || isGone ? null : request;
+}
+
+export function databaseOf({ api }: Session, name: string): Promise<Schemas['Database'] | null> {
+  return orNull(bodyOf(api.GET('/api/v1/databases/{id}', at(name))));
+}
+
+/** A name alone means the deployment, or else the database. */
+export async function ownerOf(session: Session, text: string): Promise<Owner> {
+  const { kind, name } = splitName(text);
+  if (kind === 'database') return { kind, name };
+  if (kind !== null) return { kind: 'deployment', name: nameOf('deployment', text) };
+  if ((await requestOf(session, name)) !== null) return { kind: 'deployment', name };
+  if ((await databaseOf(session, name)) !== null) return { kind: 'database', name };
+  throw notFound('deployment or database', name);
+}
+
+export function notFound(what: string, name: string): Failure {
+  return new Failure('not-found', `There is no ${what} "${name}" that you can see.`);
+}
+
+/** Leaves out the fields that are undefined, as the types of the API's calls demand. */
+export function defined<Fields extends object>(
+  fields: Fields,
+): { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> };
+export function defined(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,63 @@
+/** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
+import { ApiUnreachable } from '@windlass/api-client';
+import { formatAge, pause } from '@windlass/base';
+import { Failure } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
+import type { Owner } from './names.ts';
+
+/** `timeout` is in milliseconds, for each change. */
+export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
+
+/** Short waits print no progress at all. */
+const PROGRESS_INTERVAL_MS = 2_000;
+
+function goesOn({ place }: Session, { kind, name }: Owner): string {
+  return `The change goes on. To check it: ${commandLine(place, 'why', `${kind}/${name}`)}`;
+}
+
+export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
+  const text = `${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
+  return new Failure('timeout', text, { notes: [goesOn(session, owner)] });
+}
+
+/** Waits for `end`, and prints each new text of `progress` in the meantime. */
+export async function waiting<Result>(
+  session: Session,
+  owner: Owner,
+  end: () => Promise<Result>,
+  progress: (signal: AbortSignal) => Promise<string>,
+): Promise<Result> {
+  const forget = session.io.onInterrupt(`Stopped waiting. ${goesOn(session, owner)}`);
+  const over = new AbortController();
+  const report = async () => {
+    for (let last = ''; ; ) {
+      await pause(PROGRESS_INTERVAL_MS, over.signal);
+      if (over.signal.aborted) return;
+      // `end` reports the errors that matter.
+      const text = await progress(over.signal).catch((error: unknown) =>
+        error instanceof ApiUnreachable ? "the API doesn't answer; still trying" : '',
+      );
+      if (text !== '' && text !== last) session.out.note(`  ${text}`);
+      last = text;
+    }
+  };
+  const reporting = report();
+  try {
+    return await end();
+  } catch (error) {
+    session.out.note(goesOn(session, owner));
+    throw error;
+  } finally {
+    over.abort();
+    forget();
+    await reporting;
+  }
+}
+
+export async function confirm({ io, place }: Session, action: string, yes: boolean | undefined) {
+  if (yes) return;
+  if (io.ask === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
+  const answer = await io.ask(`${place.context ?? place.url}: ${action}? [y/N] `);
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was deleted.');
+}

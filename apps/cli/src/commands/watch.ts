@@ -1,0 +1,38 @@
+/** `--watch`: asks again and again, because locks, streams and the overview have no events. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ExitCode } from '@windlass/errors';
+import { failureOf } from '../failure.ts';
+import type { View } from '../output.ts';
+import type { Session } from '../session.ts';
+
+/** The API reuses some answers for this long. */
+const WATCH_INTERVAL_MS = 2_000;
+const CLEAR_SCREEN = '\u001b[H\u001b[2J';
+
+/** Redraws a terminal. Elsewhere, prints again after a change. Only ends with a lasting error. */
+export async function watch(session: Session, read: () => Promise<View>): Promise<never> {
+  const { io, out, advice } = session;
+  const redraws = io.isTerminal && out.format === undefined;
+  const separator = out.format === 'yaml' ? '---\n' : out.format === undefined ? '\n' : '';
+  let last: string | null = null;
+  for (; ; await sleep(WATCH_INTERVAL_MS)) {
+    try {
+      const view = await read();
+      // Ages and times of reading change by themselves.
+      const state = redraws ? null : JSON.stringify(view.data, withoutReadingTimes);
+      if (state !== null && state === last) continue;
+      io.stdout(redraws ? CLEAR_SCREEN : last === null ? '' : separator);
+      out.print(view);
+      last = state;
+    } catch (error) {
+      const failure = failureOf(error, advice);
+      if (failure.exitCode !== ExitCode.TryAgain) throw failure;
+      if (last !== failure.message) out.note(`${failure.message} Trying again.`);
+      last = failure.message;
+    }
+  }
+}
+
+function withoutReadingTimes(field: string, value: unknown): unknown {
+  return ['at', 'readAt', 'asOf', 'syncedAt', 'heardAt'].includes(field) ? undefined : value;
+}

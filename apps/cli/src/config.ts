@@ -1,0 +1,124 @@
+/** Which API to call, and as whom: from --context, the environment, the config file or the checkout. */
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { isObject } from '@windlass/base';
+import { parse } from 'yaml';
+import { type Advice, Failure, reasonOf } from './failure.ts';
+import type { Io } from './io.ts';
+
+type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
+export type Context = Omit<Login, 'token'> & { readonly name: string; readonly url: string };
+export type Target = Advice & { readonly as: Login };
+
+export type Sources = {
+  readonly env: Io['env'];
+  readonly file: string;
+  readonly contexts: readonly Context[];
+  /** Null outside of a checkout. */
+  readonly localUrl: (() => string) | null;
+};
+
+const contextFields = ['name', 'url', 'user', 'tokenCommand'];
+const LOCAL = 'local';
+
+export function readTarget(env: Io['env'], contextName: string | undefined): Target {
+  const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || homedir(), '.config');
+  const file = join(folder, 'windlass', 'config.yaml');
+  const contexts = existsSync(file) ? parseContexts(file, () => readFileSync(file, 'utf8')) : [];
+  const checkout = env['WINDLASS_CHECKOUT'];
+  const localUrl = checkout ? () => localUrlOf(checkout, env) : null;
+  return chooseTarget({ env, file, contexts, localUrl }, contextName);
+}
+
+/** Invariant: a token is only sent to the origin with which it was configured. */
+export function chooseTarget(sources: Sources, contextName: string | undefined): Target {
+  const { env, file, contexts, localUrl } = sources;
+  const { WINDLASS_URL: url, WINDLASS_TOKEN: token, WINDLASS_USER: user } = env;
+  const origin = url ? originOf(url, 'WINDLASS_URL') : null;
+  const own = token ? { token: token.trim() } : user ? { user } : null;
+  const login = 'Check WINDLASS_TOKEN or WINDLASS_USER.';
+  if (url && contextName === undefined) {
+    const same = contexts.find((each) => new URL(each.url).origin === origin);
+    const address = 'Check WINDLASS_URL, and your network.';
+    return { url, as: own ?? same ?? {}, address, login };
+  }
+  const context = contexts.find(({ name }) => name === (contextName ?? name));
+  const ownFor = (to: string) => (origin === null || origin === new URL(to).origin ? own : null);
+  if (context !== undefined) {
+    const place = `the context ${context.name} in ${file}`;
+    const as = ownFor(context.url) ?? context;
+    return {
+      url: context.url,
+      as,
+      address: `Check the url of ${place}, and your network.`,
+      login: as === own ? login : `Check the user or tokenCommand of ${place}.`,
+    };
+  }
+  if (localUrl !== null && (contextName ?? LOCAL) === LOCAL) {
+    const local = localUrl();
+    const address = 'Start the local stack with `make run`, or look at it with `make status`.';
+    return { url: local, as: ownFor(local) ?? { user: 'admin' }, address, login };
+  }
+  if (contextName === undefined) {
+    throw new Failure('usage', `No API is configured. Set WINDLASS_URL, or create ${file}:`, {
+      notes: ['contexts:', '  - name: us-east', '    url: https://…', '    tokenCommand: …'],
+    });
+  }
+  const names = [...contexts.map(({ name }) => name), ...(localUrl === null ? [] : [LOCAL])];
+  const notes = names.length === 0 ? [] : [`Use one of: ${names.join(', ')}.`];
+  throw new Failure('usage', `${file} has no context "${contextName}".`, { notes });
+}
+
+export function parseContexts(file: string, read: () => string): readonly Context[] {
+  const wrong = (text: string) => new Failure('usage', `${file}: ${text}`);
+  let config: unknown;
+  try {
+    config = parse(read(), { logLevel: 'error' });
+  } catch (error) {
+    throw wrong(reasonOf(error).replace(/:?\n.*/s, ''));
+  }
+  if (config === null) return [];
+  const contexts: unknown = isObject(config) ? config['contexts'] : null;
+  if (!Array.isArray(contexts)) throw wrong('contexts must be a list');
+  return contexts.map((context: unknown, index) => {
+    const path = `contexts[${index}]`;
+    if (!isObject(context)) throw wrong(`${path} must have a name and a url`);
+    const texts: Record<string, string> = {};
+    for (const [field, value] of Object.entries(context)) {
+      if (!contextFields.includes(field)) {
+        throw wrong(`${path}.${field} is not one of ${contextFields.join(', ')}`);
+      }
+      if (typeof value !== 'string') throw wrong(`${path}.${field} must be a string`);
+      texts[field] = value;
+    }
+    const { name, url } = texts;
+    if (!name || !url) throw wrong(`${path} must have a name and a url`);
+    originOf(url, `${file}: ${path}.url`);
+    return { ...texts, name, url };
+  });
+}
+
+function originOf(text: string, place: string): string {
+  const url = URL.parse(text);
+  if (url !== null && /^https?:\/\//i.test(text) && !url.username && !url.password) {
+    if (!/\/api\/v1\/?$/.test(url.pathname)) return url.origin;
+    throw new Failure('usage', `${place} must not end with /api/v1.`);
+  }
+  throw new Failure('usage', `${place} must be an address such as https://windlass.example.com.`);
+}
+
+/** tools/stack writes the state file. As for make, STACK can also be set in .env. */
+function localUrlOf(checkout: string, env: Io['env']): string {
+  const dotEnv = join(checkout, '.env');
+  const defaults = existsSync(dotEnv) ? parseEnv(readFileSync(dotEnv, 'utf8')) : {};
+  const stack = (env['STACK'] ?? defaults['STACK']) || 'default';
+  const file = join(checkout, '.windlass', stack, 'state.json');
+  const port: unknown = existsSync(file)
+    ? JSON.parse(readFileSync(file, 'utf8')).plan?.ports?.api
+    : null;
+  if (typeof port === 'number') return `http://127.0.0.1:${port}`;
+  const command = stack === 'default' ? 'make run' : `make run STACK=${stack}`;
+  throw new Failure('unreachable', `The local stack isn't running. Start it with \`${command}\`.`);
+}

@@ -1,0 +1,93 @@
+/** Creates the client for a target: checks that the API is there, and gets the token. */
+import { spawn } from 'node:child_process';
+import { type ApiClient, ApiProblem, createApiClient } from '@windlass/api-client';
+import type { Target } from './config.ts';
+import { Failure } from './failure.ts';
+import type { Io } from './io.ts';
+
+/** A ping needs no other system, so an API that takes longer counts as gone. */
+const PING_DEADLINE_MS = 4_000;
+/** Longer than the API waits for PostgreSQL or the cluster, so that its own error arrives. */
+const CALL_DEADLINE_MS = 20_000;
+/** Enough to log in with a browser. */
+const TOKEN_DEADLINE_MS = 60_000;
+
+export async function connect(target: Target, io: Io): Promise<ApiClient> {
+  const { user, token, tokenCommand } = target.as;
+  await ping(target.url);
+  const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS };
+  if (token !== undefined) {
+    return createApiClient({ ...options, token: asHeader(token, 'WINDLASS_TOKEN') });
+  }
+  if (tokenCommand !== undefined) {
+    const renew = () => runTokenCommand(tokenCommand, io);
+    return createApiClient({ ...options, ...renewing(await renew(), renew) });
+  }
+  if (user === undefined) return createApiClient(options);
+  return createApiClient({ ...options, userId: asHeader(user, 'The user') });
+}
+
+async function ping(baseUrl: string): Promise<void> {
+  try {
+    const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS });
+    await api.GET('/api/v1/ping', { parseAs: 'text' });
+  } catch (error) {
+    // A proxy may want a login even here. The next call has one.
+    if (!(error instanceof ApiProblem) || error.status >= 500) throw error;
+  }
+}
+
+/** The error of fetch for an invalid header would show the token. */
+function asHeader(value: string, what: string): string {
+  if (/^[!-~]+$/.test(value)) return value;
+  throw new Failure('usage', `${what} must be one word of visible ASCII characters.`);
+}
+
+/** Gets a new token if the API refuses one that it has accepted before: it has expired. */
+function renewing(first: string, renew: () => Promise<string>) {
+  let token = Promise.resolve(first);
+  let accepted: string | null = null;
+  return {
+    token: () => token,
+    fetch: async (request: Request) => {
+      const sent = request.headers.get('authorization');
+      const again = request.clone();
+      const response = await fetch(request);
+      if (response.status !== 401) accepted = sent;
+      if (response.status !== 401 || sent !== accepted) return response;
+      accepted = null;
+      token = renew();
+      again.headers.set('authorization', `Bearer ${await token}`);
+      await response.body?.cancel();
+      return fetch(again);
+    },
+  };
+}
+
+export async function runTokenCommand(
+  command: string,
+  io: Pick<Io, 'env' | 'stderr'>,
+  deadlineMs = TOKEN_DEADLINE_MS,
+): Promise<string> {
+  // Without stdin, which may hold the files of `apply -f -`.
+  const child = spawn(command, { shell: true, env: io.env, stdio: ['ignore', 'pipe', 'pipe'] });
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    output += text;
+  });
+  child.stderr.setEncoding('utf8').on('data', io.stderr);
+  const { promise, resolve } = Promise.withResolvers<string | null>();
+  const timer = setTimeout(() => resolve(`didn't end within ${deadlineMs / 1_000} s`), deadlineMs);
+  child.once('error', (error) => resolve(`couldn't start: ${error.message}`));
+  child.once('close', (code, signal) =>
+    resolve(code === 0 ? null : `ended with ${signal ?? `exit code ${code}`}`),
+  );
+  const problem = await promise;
+  clearTimeout(timer);
+  if (problem === null) return asHeader(output.trim(), 'The output of the tokenCommand');
+  child.kill('SIGKILL');
+  // Its own children may still have the pipes open.
+  child.stdout.destroy();
+  child.stderr.destroy();
+  throw new Failure('unauthenticated', `The tokenCommand ${problem}.`);
+}

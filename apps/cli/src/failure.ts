@@ -1,0 +1,89 @@
+/** Why a command has failed, in words for people and with a code for programs. */
+import { ApiProblem, ApiUnreachable, type ProblemField } from '@windlass/api-client';
+import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
+
+/** The codes that aren't those of the API. */
+const ownCodes: Readonly<Record<string, ExitCode>> = {
+  usage: ExitCode.Usage,
+  'change-failed': ExitCode.Failure,
+  superseded: ExitCode.Refused,
+  unreachable: ExitCode.TryAgain,
+  timeout: ExitCode.TryAgain,
+};
+
+type More = {
+  readonly errors?: readonly ProblemField[];
+  /** Further lines, such as what to do next. */
+  readonly notes?: readonly string[];
+};
+
+export class Failure extends Error {
+  readonly code: string;
+  readonly errors: readonly ProblemField[];
+  readonly notes: readonly string[];
+
+  constructor(code: string, detail: string, { errors = [], notes = [] }: More = {}) {
+    super(detail);
+    this.code = code;
+    this.errors = errors;
+    this.notes = notes;
+  }
+
+  get exitCode(): ExitCode {
+    const entries: Readonly<Record<string, ErrorEntry>> = errorRegistry;
+    return ownCodes[this.code] ?? ExitCode[entries[this.code]?.exitCode ?? 'Failure'];
+  }
+
+  /** The same failure, with where it happened, such as a file. */
+  at(place: string): Failure {
+    return new Failure(this.code, `${place}: ${this.message}`, this);
+  }
+}
+
+export function isProblem(error: unknown, code: string): error is ApiProblem {
+  return error instanceof ApiProblem && error.code === code;
+}
+
+/** Null if the API says that it doesn't exist. */
+export async function orNull<Value>(call: Promise<Value>): Promise<Value | null> {
+  try {
+    return await call;
+  } catch (error) {
+    if (isProblem(error, 'not-found')) return null;
+    throw error;
+  }
+}
+
+/** The message of the innermost cause: fetch itself only says "fetch failed". */
+export function reasonOf(error: unknown): string {
+  if (error instanceof AggregateError) return reasonOf(error.errors[0]);
+  if (!(error instanceof Error)) return String(error);
+  return error.cause instanceof Error ? reasonOf(error.cause) : error.message;
+}
+
+/** Where the API is, and what to check if it isn't there or doesn't accept the user. */
+export type Advice = { readonly url: string; readonly address: string; readonly login: string };
+
+export function failureOf(error: unknown, advice: Advice | null): Failure {
+  if (error instanceof Failure) return error;
+  if (advice !== null && error instanceof ApiUnreachable) {
+    const isSlow = error.cause instanceof Error && error.cause.name === 'AbortError';
+    const what = isSlow ? "doesn't answer in time" : `can't be reached: ${reasonOf(error)}`;
+    const notes = [advice.address];
+    return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
+  }
+  if (advice !== null && error instanceof ApiProblem) return failureOfProblem(error, advice);
+  return new Failure('internal', `A bug in windlass: ${reasonOf(error)}`);
+}
+
+function failureOfProblem(problem: ApiProblem, advice: Advice): Failure {
+  const { status, code, detail, errors } = problem;
+  const login = status === 401 ? [advice.login] : [];
+  if (code !== 'unexpected-answer') return new Failure(code, detail, { errors, notes: login });
+  const text = `${advice.url} answered with HTTP ${status}, but not as the Windlass API does.`;
+  if (status === 401 || status === 403) {
+    return new Failure('unauthenticated', text, { notes: [advice.login] });
+  }
+  const isPassing = status >= 500 || status === 429;
+  return new Failure(isPassing ? 'unreachable' : code, text, { notes: [advice.address] });
+}

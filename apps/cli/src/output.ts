@@ -1,0 +1,65 @@
+/** Prints results in the chosen format on stdout, and everything else on stderr. */
+import { stringify } from 'yaml';
+import type { Failure } from './failure.ts';
+import type { CommonOptions, Io } from './io.ts';
+import { type Line, plain } from './text/lines.ts';
+
+/** One result, in all formats. */
+export type View = {
+  readonly data: unknown;
+  readonly names: readonly string[];
+  readonly lines: readonly Line[];
+  /** For stderr, such as why a list is empty. */
+  readonly note?: string | null;
+};
+
+export type Output = ReturnType<typeof createOutput>;
+
+const colours = { critical: 31, warning: 33, heading: 1 };
+
+export function createOutput(io: Io, format: CommonOptions['output']) {
+  const hasColour = io.isTerminal && !io.env['NO_COLOR'] && io.env['TERM'] !== 'dumb';
+  const isData = format === 'json' || format === 'yaml';
+  const note = (text: string) => io.stderr(`${plain(text)}\n`);
+
+  function paint(line: Line): string {
+    if (typeof line === 'string') return plain(line);
+    const text = plain(line.text);
+    return hasColour ? `\u001b[${colours[line.tone]}m${text}\u001b[0m` : text;
+  }
+
+  function render({ data, names, lines }: View): string {
+    if (format === 'json') return `${JSON.stringify(data, null, 2)}\n`;
+    if (format === 'yaml') return toYaml(data);
+    return (format === 'name' ? names : lines).map((line) => `${paint(line)}\n`).join('');
+  }
+
+  function print(view: View): void {
+    io.stdout(render(view));
+    if (view.note) note(view.note);
+  }
+
+  /** People see each result at once. Programs get one document, which has them as `items`. */
+  async function printEach(views: AsyncIterable<View>): Promise<void> {
+    const items: unknown[] = [];
+    for await (const view of views) {
+      if (isData) items.push(view.data);
+      else print(view);
+    }
+    if (isData) print({ data: { items }, names: [], lines: [] });
+  }
+
+  function fail({ code, message, errors, notes }: Failure): void {
+    note(`error: ${message}`);
+    for (const each of errors) note(`  ${`${each.field} ${each.message}`.trim()}`);
+    for (const each of notes) note(`  ${each}`);
+    const data = { error: { code, detail: message, errors, notes } };
+    if (isData) print({ data, names: [], lines: [] });
+  }
+
+  return { format, isData, render, print, printEach, note, fail };
+}
+
+export function toYaml(data: unknown): string {
+  return stringify(data, { lineWidth: 0, aliasDuplicateObjects: false });
+}

@@ -1,0 +1,135 @@
+/** `windlass db`. The options have the names of the API's fields. */
+import type { Schemas } from '@windlass/api-client';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { DeleteOptions } from '../commands/databases.ts';
+import type { WaitOptions } from '../commands/wait.ts';
+import type { CommonOptions } from '../io.ts';
+import { define, defineChange, parseCount, type Run } from './define.ts';
+
+const load = () => import('../commands/databases.ts');
+
+const fields = {
+  version: () => new Option('--version <version>', 'of the engine; see `get engines`'),
+  replicas: () => new Option('--replicas <count>', 'number of replicas').argParser(parseCount),
+  cpu: () => new Option('--cpu <amount>', 'of each replica, such as 500m'),
+  memory: () => new Option('--memory <amount>', 'of each replica, such as 2Gi'),
+  storage: () => new Option('--storage <amount>', 'of each volume, such as 20Gi'),
+  config: () =>
+    new Option('--config <name=value>', 'a parameter; can be repeated; "none" for none').argParser(
+      parseParameter,
+    ),
+  backupSchedule: () => new Option('--backup-schedule <cron>', 'in UTC; "none" turns it off'),
+};
+
+type Type = Schemas['StartOperation']['type'];
+type Operation = readonly [help: string, example?: string, ...takes: (keyof typeof fields)[]];
+
+/** A record, so that a new operation of the API doesn't compile until it is here. */
+const operations: Readonly<Record<Type, Operation>> = {
+  scale: ['Add or remove replicas', '--replicas 3', 'replicas'],
+  resize: ['Change CPU or memory', '--cpu 2 --memory 4Gi', 'cpu', 'memory'],
+  grow: ["Expand the volumes; they can't shrink", '--storage 20Gi', 'storage'],
+  update: ["Update the engine; it can't go back", '--version 17.2', 'version'],
+  restart: ['Restart the pods'],
+  reconfigure: ['Replace all parameters of the engine', '--config max_connections=200', 'config'],
+  'rotate-credentials': ['Set a new password\nThen restart the deployments that use it.'],
+  backup: ['Make a backup now'],
+  'schedule-backups': ['Make regular backups', "--backup-schedule '0 3 * * *'", 'backupSchedule'],
+  halt: ['Remove the pods, and keep the data'],
+  resume: ['Start the pods again'],
+  recreate: ['Bring back a deleted resource, with its data'],
+};
+
+const isType = (type: string): type is Type => Object.hasOwn(operations, type);
+
+function parseParameter(text: string, before: object | undefined): object {
+  if (text === 'none') return {};
+  const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('Use name=value.');
+  return { ...before, [name]: value };
+}
+
+type Options<Body> = Body & WaitOptions & CommonOptions;
+
+/** The options that are fields of the body. */
+function bodyOf<Body extends { backupSchedule?: string | null }>(options: Options<Body>) {
+  const { wait: _wait, timeout: _timeout, output: _output, context: _context, ...body } = options;
+  return options.backupSchedule === 'none' ? { ...body, backupSchedule: null } : body;
+}
+
+export function addDatabases(program: Command, run: Run): void {
+  const db = program
+    .command('db')
+    .aliases(['database', 'databases'])
+    .summary('Create, change, back up and delete databases')
+    .description('Create, change, back up and delete databases\nTo look at them, use `get`.');
+  addCreating(db, run);
+  for (const type of Object.keys(operations).filter(isType)) {
+    const [help, example = '', ...takes] = operations[type];
+    const command = defineChange(db, `${type} <name>`, help, `db ${type} orders ${example}`.trim());
+    for (const field of takes) {
+      command.addOption(fields[field]().makeOptionMandatory(takes.length === 1));
+    }
+    command.action((name: string, options: Options<Omit<Schemas['StartOperation'], 'type'>>) =>
+      run(load, (it, to) => it.operate(to, name, { ...bodyOf(options), type }, options)),
+    );
+  }
+  define(db, 'protect <name>', 'Block its deletion', 'db protect orders').action((name: string) =>
+    run(load, (it, to) => it.protect(to, name, true)),
+  );
+  define(db, 'unprotect <name>', 'Allow its deletion', 'db unprotect orders').action(
+    (name: string) => run(load, (it, to) => it.protect(to, name, false)),
+  );
+  defineChange(
+    db,
+    'delete <name>',
+    'Delete a database\nIts data is kept, unless you add --delete-data. Its backups are always kept.',
+    'db delete orders',
+  )
+    .option('--delete-data', 'also delete its data, permanently')
+    .option('-y, --yes', "don't ask; needed without a terminal")
+    .action((name: string, options: DeleteOptions) =>
+      run(load, (it, to) => it.remove(to, name, options)),
+    );
+  for (const [verb, help] of [
+    ['retry', 'Try a failed operation again'],
+    ['cancel', "Cancel an operation that hasn't started"],
+  ] as const) {
+    const example = `db ${verb} 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e`;
+    defineChange(
+      db,
+      `${verb} <id>`,
+      `${help}\n\`get operations NAME\` shows the IDs.`,
+      example,
+    ).action((id: string, options: WaitOptions) =>
+      run(load, (it, to) => it[verb](to, id, options)),
+    );
+  }
+}
+
+function addCreating(db: Command, run: Run): void {
+  type Fields = Omit<Schemas['CreateDatabase'], 'name'>;
+  const create = defineChange(
+    db,
+    'create <name>',
+    'Create a database',
+    'db create orders --engine postgres --storage 20Gi',
+  )
+    .requiredOption('--engine <engine>', 'postgres, mysql or redis')
+    .option('-n, --namespace <name>', 'where to create it')
+    .action((name: string, options: Options<Fields>) =>
+      run(load, (it, to) => it.create(to, { ...bodyOf(options), name }, options)),
+    );
+  const restore = defineChange(
+    db,
+    'restore <name> <backup> <new-name>',
+    'Create a new database from a backup\nThe old one stays as it is. `get backups NAME` shows its backups.',
+    'db restore orders orders-x7k2p-0123456789ab orders-copy',
+  ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
+    run(load, (it, to) => it.restore(to, from, backup, { ...bodyOf(options), name }, options)),
+  );
+  for (const command of [create, restore]) {
+    for (const option of Object.values(fields)) command.addOption(option());
+    command.option('--storage-class <name>', 'of the volumes');
+  }
+}

@@ -1,0 +1,72 @@
+/** The parts from which the commands are defined. Nothing here loads more than commander. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { formats } from '../io.ts';
+import type { Session } from '../session.ts';
+
+/** Loads a module of commands, connects to the API, and runs one of them. */
+export type Run = <Module>(
+  load: () => Promise<Module>,
+  task: (module: Module, session: Session) => Promise<number | void>,
+) => Promise<void>;
+
+/** Longer than Kubernetes takes by default to declare a rollout stuck: 10 minutes. */
+const TIMEOUT_DEFAULT = '15m';
+/** Timers overflow after 24 days. */
+const TIMEOUT_MS_MAX = 86_400_000;
+
+const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Returns milliseconds. */
+export function parseDuration(text: string): number {
+  const [, count, unit] = /^([1-9]\d{0,4})([smhd])$/.exec(text) ?? [];
+  const unitMs = Object.entries(unitsMs).find(([name]) => name === unit)?.[1];
+  if (unitMs !== undefined) return Number(count) * unitMs;
+  throw new InvalidArgumentError('Use a duration such as 90s, 5m, 2h or 1d.');
+}
+
+function parseTimeout(text: string): number {
+  if (parseDuration(text) <= TIMEOUT_MS_MAX) return parseDuration(text);
+  throw new InvalidArgumentError('Use at most 24h.');
+}
+
+export function parseCount(text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('Use a whole number.');
+}
+
+export function scopeOption(): Option {
+  const help = 'of locks: regional (default) or global';
+  return new Option('--scope <scope>', help).argParser((text) => {
+    if (/^(?:regional|global)$/i.test(text)) return text.toUpperCase();
+    throw new InvalidArgumentError('Use regional or global.');
+  });
+}
+
+export function withCommonOptions(command: Command): Command {
+  const output = new Option('-o, --output <format>', 'print for programs').choices(formats);
+  return command
+    .addOption(output.helpGroup('Common options:'))
+    .addOption(
+      new Option('--context <name>', 'the region, from the config file').helpGroup(
+        'Common options:',
+      ),
+    );
+}
+
+/** A command that calls the API. The first line of `help` is its summary. */
+export function define(parent: Command, usage: string, help: string, ...examples: string[]) {
+  const [summary = ''] = help.split('\n');
+  const command = parent.command(usage).summary(summary).description(help);
+  const lines = examples.map((example) => `  windlass ${example}`);
+  return withCommonOptions(command).addHelpText('after', ['', 'Examples:', ...lines].join('\n'));
+}
+
+/** A command that changes something, and waits until that is done. */
+export function defineChange(parent: Command, usage: string, help: string, ...examples: string[]) {
+  const timeout = new Option('--timeout <duration>', 'stop waiting after this time');
+  return define(parent, usage, help, ...examples)
+    .option('--no-wait', 'return as soon as the change is accepted')
+    .addOption(
+      timeout.argParser(parseTimeout).default(parseTimeout(TIMEOUT_DEFAULT), TIMEOUT_DEFAULT),
+    );
+}

@@ -1,0 +1,119 @@
+/** The commands for deployments, files and dead letters. */
+import { type Command, Option } from 'commander';
+import type { ApplyOptions } from '../commands/apply.ts';
+import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
+import type { WaitOptions } from '../commands/wait.ts';
+import { define, defineChange, parseCount, type Run } from './define.ts';
+
+const load = () => import('../commands/deployments.ts');
+const files = () => import('../commands/apply.ts');
+
+const DRY_RUN = 'only show what would change';
+
+export function addDeploying(program: Command, run: Run): void {
+  defineChange(
+    program,
+    'deploy <name>',
+    'Set the image of a deployment, or create it\nAll other fields stay. The exit code is 1 if the rollout fails. To catch a crash, the deployment needs a readinessProbe or minReadySeconds: set them with `apply`.',
+    'deploy checkout --image shop/co:1.9.3',
+  )
+    .requiredOption('--image <image>', 'the image to run')
+    .option('-n, --namespace <name>', 'where to create it')
+    .action((name: string, options: DeployOptions) =>
+      run(load, (it, to) => it.deploy(to, name, options)),
+    );
+  defineChange(
+    program,
+    'apply',
+    [
+      'Create or update the deployments and databases in YAML files',
+      'The first field of each document is its kind and name:',
+      '',
+      '  database: orders',
+      '  engine: postgres',
+      '  ---',
+      '  deployment: checkout',
+      '  image: shop/co:1.9.3',
+      '',
+      'Databases come first, and must be ready before deployments start, even with --no-wait. It stops at the first error, and is safe to repeat. It never deletes a deployment or database. A field that you remove from a deployment is removed.',
+    ].join('\n'),
+    'apply -f shop.yaml --dry-run',
+    'apply -f deploy/*.yaml',
+  )
+    .requiredOption('-f, --file <file...>', 'the files; - is stdin')
+    .option('--dry-run', DRY_RUN)
+    .action((options: ApplyOptions) => run(files, (it, to) => it.apply(to, options)));
+  define(
+    program,
+    'export <name...>',
+    'Print deployments and databases as a file for `apply`',
+    'export orders checkout > shop.yaml',
+    'export checkout | windlass apply -f - --context eu',
+  ).action((names: string[]) => run(files, (it, to) => it.exportAll(to, names)));
+}
+
+export function addOperations(program: Command, run: Run): void {
+  const addSimple = (operation: 'restart' | 'pause' | 'resume' | 'unadopt', help: string) =>
+    defineChange(program, `${operation} <name>`, help, `${operation} checkout`).action(
+      (name: string, options: WaitOptions) =>
+        run(load, (it, to) => it.operate(to, operation, name, options)),
+    );
+  defineChange(
+    program,
+    'rollback <name>',
+    'Go back to the last version that worked, or to a revision',
+    'rollback checkout',
+    'rollback checkout 40',
+  )
+    .argument('[revision]', '', parseCount)
+    .action((name: string, revision: number | undefined, options: WaitOptions) =>
+      run(load, (it, to) => it.rollback(to, name, revision, options)),
+    );
+  addSimple('restart', 'Replace all pods');
+  defineChange(program, 'scale <name>', 'Set the number of pods', 'scale checkout 3')
+    .argument('<replicas>', '', parseCount)
+    .action((name: string, replicas: number, options: WaitOptions) =>
+      run(load, (it, to) => it.scale(to, name, replicas, options)),
+    );
+  addSimple('pause', 'Pause the rollout');
+  addSimple('resume', 'Continue the rollout');
+  defineChange(program, 'delete <name>', 'Delete a deployment', 'delete checkout')
+    .option('-y, --yes', "don't ask; needed without a terminal")
+    .action((name: string, options: DeleteOptions) =>
+      run(load, (it, to) => it.remove(to, name, options)),
+    );
+  defineChange(
+    program,
+    'adopt <namespace/name>',
+    'Take over a running Deployment, without restarting it',
+    'adopt shop/cart --dry-run',
+    'adopt staging/cart --as cart-staging --from helm',
+  )
+    .option('--as <name>', 'its name in Windlass, if that is another one')
+    .option('-c, --container <name>', 'its main container, if it has several')
+    .addOption(
+      new Option('--from <tool>', 'what has managed it').choices(['helm', 'argocd', 'flux']),
+    )
+    .option('--dry-run', DRY_RUN)
+    .action((name: string, options: AdoptOptions) =>
+      run(load, (it, to) => it.adopt(to, name, options)),
+    );
+  addSimple('unadopt', 'Stop managing a deployment, and leave it running');
+}
+
+export function addDeadLetters(program: Command, run: Run): void {
+  defineChange(
+    program,
+    'replay <id...>',
+    'Try the changes of dead letters again',
+    'replay $(windlass get dead-letters --replayable -o name)',
+  ).action((ids: string[], options: WaitOptions) =>
+    run(load, (it, to) => it.replay(to, ids, options)),
+  );
+  define(
+    program,
+    'drop <id...>',
+    'Give up dead letters',
+    'drop 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e',
+  ).action((ids: string[]) => run(load, (it, to) => it.drop(to, ids)));
+}

@@ -1,0 +1,83 @@
+/** What `windlass get` can show. The help and the checks of its arguments come from this table. */
+import { InvalidArgumentError } from 'commander';
+
+type Kind = {
+  /** In brackets if it is optional. */
+  readonly takes: string;
+  readonly filters?: readonly string[];
+  readonly help: string;
+};
+
+const owned = ['namespace', 'team', 'user', 'health', 'search', 'limit'];
+
+const all = {
+  deployments: { takes: '[NAME]', filters: owned, help: 'health, image and pods' },
+  revisions: { takes: 'NAME [REVISION]', filters: ['limit'], help: 'who changed what' },
+  pods: { takes: 'NAME', help: 'of a deployment or database' },
+  events: { takes: 'NAME', help: 'Kubernetes events of a deployment or database' },
+  databases: { takes: '[NAME]', filters: owned, help: 'health, size and last backup' },
+  operations: { takes: 'NAME', filters: ['limit'], help: 'what was done to a database' },
+  backups: { takes: 'NAME', help: 'of a database' },
+  drift: { takes: 'NAME', help: 'how a database differs from its spec' },
+  connection: { takes: 'NAME', help: 'the address of a database' },
+  credentials: { takes: 'NAME', help: 'its user name and password; each read is recorded' },
+  engines: { takes: '', help: 'the available engines and versions' },
+  'dead-letters': {
+    takes: '[ID]',
+    filters: ['replayable', 'search', 'limit'],
+    help: 'changes that failed after all retries',
+  },
+  locks: {
+    takes: '[KEY]',
+    filters: ['scope', 'prefix', 'waited', 'limit'],
+    help: 'who holds them, and who waits',
+  },
+  'lock-nodes': { takes: '', filters: ['scope'], help: 'nodes and regions of the lock manager' },
+  streams: { takes: '[NAME]', help: 'applications; with a name: workers, lag and moves' },
+  audit: { takes: '[NAME]', filters: ['user', 'since', 'limit'], help: 'who did what' },
+} satisfies Record<string, Kind>;
+
+export type KindName = keyof typeof all;
+export const kinds: Readonly<Record<KindName, Kind>> = all;
+
+const aliases: Readonly<Record<string, KindName>> = {
+  deploy: 'deployments',
+  db: 'databases',
+  dbs: 'databases',
+  history: 'revisions',
+};
+
+const isKind = (text: string): text is KindName => Object.hasOwn(kinds, text);
+
+export function parseKind(text: string): KindName {
+  const word = text.toLowerCase();
+  const kind = [word, `${word}s`, aliases[word] ?? ''].find(isKind);
+  if (kind !== undefined) return kind;
+  const names = Object.keys(kinds);
+  const [best = ''] = names.toSorted((a, b) => likeness(word, b) - likeness(word, a));
+  throw new InvalidArgumentError(
+    likeness(word, best) >= 0.4 ? `Did you mean ${best}?` : `Use one of: ${names.join(', ')}.`,
+  );
+}
+
+/** The share of neighbouring letters that both words have, from 0 to 1 (Dice coefficient). */
+function likeness(one: string, other: string): number {
+  const [mine, theirs] = [pairsOf(one), pairsOf(other)];
+  return (2 * mine.filter((pair) => theirs.includes(pair)).length) / (mine.length + theirs.length);
+}
+
+function pairsOf(word: string): string[] {
+  return Array.from(word, (_, index) => ` ${word}`.slice(index, index + 2));
+}
+
+/** What is wrong with the arguments and filters for this kind. Null if nothing is. */
+export function misuseOf(kind: KindName, args: number, used: readonly string[]): string | null {
+  const { takes, filters = [] } = kinds[kind];
+  const words = takes.split(' ').filter(Boolean);
+  const needed = words.filter((word) => !word.startsWith('[')).length;
+  if (args < needed || args > words.length) return `use: windlass get ${kind} ${takes}`.trim();
+  const wrong = used.find((filter) => !filters.includes(filter));
+  if (wrong === undefined) return null;
+  const right = filters.map((filter) => `--${filter}`).join(', ') || 'none';
+  return `--${wrong} is no filter for ${kind}; it has ${right}`;
+}

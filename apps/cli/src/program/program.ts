@@ -1,0 +1,102 @@
+/**
+ * Defines all commands. This folder imports only commander and types, so that `--help` is fast:
+ * what a command needs is loaded when it runs. Read next: ../session.ts, ../commands.
+ */
+import { Command, CommanderError } from 'commander';
+import type { ReleaseOptions } from '../commands/locks.ts';
+import type { CommonOptions, Io } from '../io.ts';
+import { addLockRun } from '../lock-run/command.ts';
+import { addDatabases } from './databases.ts';
+import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
+import { addDeadLetters, addDeploying, addOperations } from './deployments.ts';
+import { addReading } from './reading.ts';
+
+const locks = () => import('../commands/locks.ts');
+
+/** ExitCode.Usage. Importing it would load the whole registry of errors. */
+const USAGE = 2;
+
+const moreHelp = `
+Examples:
+  windlass status
+  windlass why checkout
+  windlass deploy checkout --image shop/co:1.9.3
+
+Names:
+  A name alone means the deployment, or else the database. If both exist, write
+  database/NAME for the database.
+
+Which API, and as whom (the first that applies):
+  --context NAME   a context in ~/.config/windlass/config.yaml
+  WINDLASS_URL     with WINDLASS_TOKEN or WINDLASS_USER
+  the first context in that file
+  in a checkout, its local stack (--context local), as admin or WINDLASS_USER
+
+Exit codes:
+  1  the change failed, or status found a problem
+  2  invalid input
+  3  not allowed, or not possible in the current state
+  4  something was unavailable or slow: try again`;
+
+export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run: Run): Command {
+  const program = new Command('windlass')
+    .description('Deploy applications, run databases, and find out what is wrong.')
+    .version(io.version)
+    .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .showHelpAfterError('Add --help to see how it is used.')
+    .exitOverride()
+    .enablePositionalOptions()
+    .addHelpText('after', moreHelp);
+  withCommonOptions(program);
+  addReading(program.commandsGroup('Look:'), run);
+  addDeploying(program.commandsGroup('Deploy:'), run);
+  addOperations(program.commandsGroup('Operate a deployment:'), run);
+  addDatabases(program.commandsGroup('More:'), run);
+  addLocks(program, run);
+  addDeadLetters(program, run);
+  return program.helpCommand('help [command]', 'Show the help of a command');
+}
+
+function addLocks(program: Command, run: Run): void {
+  const lock = program.command('lock').description('Run a command under a lock, or release one');
+  addLockRun(lock);
+  define(
+    lock,
+    'release <key>',
+    'Take a lock away from its holder\nThe holder may still be working: only its token protects the resource. Without --token, this ends the hold of whoever has the lock now. Only for admins.',
+    "lock release invoice-42 --token 8841 --reason 'billing-7 hangs'",
+  )
+    .requiredOption('--reason <text>', 'why; it is logged with your name')
+    .option('--token <token>', 'only end this hold; `get locks` shows it after #', parseCount)
+    .addOption(scopeOption())
+    .action((key: string, options: ReleaseOptions) =>
+      run(locks, (it, to) => it.release(to, key, options)),
+    );
+}
+
+/** Returns the exit code. */
+export async function runProgram(args: readonly string[], io: Io): Promise<number> {
+  let exitCode = 0;
+  let options: CommonOptions = {};
+  const program = createProgram(io, async (load, task) => {
+    const [{ runTask }, module] = await Promise.all([import('../session.ts'), load()]);
+    exitCode = await runTask(io, options, (session) => task(module, session));
+  });
+  program.hook('preAction', (root, command) => {
+    options = { ...root.opts(), ...command.opts() };
+  });
+  try {
+    await program.parseAsync(args.length === 0 ? ['--help'] : args, { from: 'user' });
+    return exitCode;
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return 0;
+    // The options may not have been parsed yet.
+    const [, format] = /(?:^| )(?:-o ?|--output[ =])(json|yaml)(?: |$)/.exec(args.join(' ')) ?? [];
+    if (format === 'json' || format === 'yaml') {
+      (await import('../session.ts')).printUsageError(io, format, error.message);
+    }
+    return USAGE;
+  }
+}

@@ -1,0 +1,41 @@
+/** What every command gets. This module, and all that it imports, is loaded when a command runs. */
+import type { ApiClient } from '@windlass/api-client';
+import { readTarget } from './config.ts';
+import { connect } from './connect.ts';
+import { type Advice, Failure, failureOf } from './failure.ts';
+import type { CommonOptions, Io } from './io.ts';
+import { createOutput, type Output } from './output.ts';
+import type { Place } from './text/next-steps.ts';
+
+export type Session = {
+  readonly api: ApiClient;
+  readonly io: Io;
+  readonly out: Output;
+  readonly place: Place;
+  readonly advice: Advice;
+};
+
+/** Returns the exit code, or nothing for 0. */
+export type Task = (session: Session) => Promise<number | void>;
+
+export async function runTask(io: Io, options: CommonOptions, task: Task): Promise<number> {
+  const out = createOutput(io, options.output);
+  let advice: Advice | null = null;
+  try {
+    const target = readTarget(io.env, options.context);
+    advice = target;
+    const api = await connect(target, io);
+    const place = { url: target.url, context: options.context ?? null };
+    return (await task({ api, io, out, place, advice })) ?? 0;
+  } catch (error) {
+    const failure = failureOf(error, advice);
+    out.fail(failure);
+    return failure.exitCode;
+  }
+}
+
+/** Prints an error of commander for programs. It has already printed it for people. */
+export function printUsageError(io: Io, format: 'json' | 'yaml', message: string): void {
+  const failure = new Failure('usage', message.replace(/^error: /, ''));
+  createOutput({ ...io, stderr: () => undefined }, format).fail(failure);
+}

@@ -1,0 +1,149 @@
+/** What the real API doesn't do on demand: each error, races, outages, and tokens that expire. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { ExitCode, errorRegistry } from '@windlass/errors';
+import { eventually, plainEnv, temporaryFolder } from '@windlass/testkit';
+import { afterAll, expect, it } from 'vitest';
+import { runTokenCommand } from './connect.ts';
+import { mainFile, runWindlass } from './testing/run.ts';
+
+type Answer = readonly [status: number, body: unknown] | 'never' | 'cut';
+
+const folder = temporaryFolder();
+const servers: ReturnType<typeof createServer>[] = [];
+const request = { id: 'r', identifier: 'web', operation: 'UPDATE', revision: 2, spec: {} };
+const healthy = { ...request, waited: { outcome: 'healthy' } };
+
+afterAll(() => {
+  for (const server of servers) server.close().closeAllConnections();
+  folder.remove();
+});
+
+/** Answers each ping, and the other calls in the order of `answers`. The last one is repeated. */
+async function standIn(answers: readonly Answer[], ping: Answer = [200, {}]) {
+  const calls: IncomingMessage[] = [];
+  const server = createServer((call, response) => {
+    const answer =
+      call.url === '/api/v1/ping' ? ping : answers[Math.min(calls.push(call), answers.length) - 1];
+    if (answer === 'cut') call.socket.destroy();
+    if (typeof answer !== 'object') return;
+    response.writeHead(answer[0], { 'retry-after': '0' }).end(JSON.stringify(answer[1]));
+  });
+  servers.push(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const env = { WINDLASS_URL: url, XDG_CONFIG_HOME: folder.path };
+  return { url, env, calls, run: (line: string) => runWindlass(line, env) };
+}
+
+it('reports each error of the API with its exit code', async () => {
+  for (const [code, { status, exitCode }] of Object.entries(errorRegistry)) {
+    const errors = [{ field: 'replicas', message: 'is wrong' }];
+    const api = await standIn([[status, { code, detail: 'No\u001b.', errors }]]);
+    const result = await api.run('scale web 3 -o json');
+    expect([code, result.code]).toEqual([code, ExitCode[exitCode]]);
+    expect(result.stderr).toContain('error: No.\n  replicas is wrong\n');
+    expect(JSON.parse(result.stdout).error).toMatchObject({ code, errors });
+  }
+});
+
+it('names the address of an API that is gone, silent, or behind a broken proxy', async () => {
+  const pings: Answer[] = ['cut', 'never', [502, 'Bad Gateway']];
+  await Promise.all(
+    pings.map(async (ping) => {
+      const api = await standIn([], ping);
+      const { code, stdout, stderr } = await api.run('restart web');
+      expect([code, stdout, api.calls]).toEqual([4, '', []]);
+      expect(stderr).toContain(api.url);
+      expect(stderr).toContain('Check WINDLASS_URL');
+    }),
+  );
+});
+
+it('only patches the image if somebody else creates the deployment first', async () => {
+  const api = await standIn([
+    [200, { items: [] }],
+    [412, { code: 'version-mismatch' }],
+    [200, { items: [request] }],
+    [202, request],
+  ]);
+  expect((await api.run('deploy web --image a:2 --no-wait')).code).toBe(0);
+  expect(api.calls.map(({ method }) => method)).toEqual(['GET', 'PUT', 'GET', 'PATCH']);
+  expect(api.calls[1]?.headers['if-none-match']).toBe('*');
+});
+
+it('makes a change once and waits for it, while the API restarts', async () => {
+  const api = await standIn(['cut', [202, request], 'cut', [503, ''], [200, healthy]]);
+  expect(await api.run('restart web')).toMatchObject({ code: 0 });
+  const [first, second] = api.calls.map(({ headers }) => headers['x-request-id']);
+  expect(second).toBe(first ?? 'a key');
+});
+
+it.each([
+  [{ waited: { outcome: 'timeout' } }, 4, 'The change goes on'],
+  [{ ...healthy, revision: 3, spec: { image: 'other' } }, 3, 'replaced by revision 3'],
+])('does not report success after %j', async (last, code, text) => {
+  const api = await standIn([
+    [202, request],
+    [200, { ...request, ...last }],
+  ]);
+  const result = await api.run('restart web --timeout 1s');
+  expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(text) });
+});
+
+it('replays and drops dead letters', async () => {
+  const api = await standIn([
+    [202, { ...request, operation: 'REPLAY' }],
+    [200, healthy],
+    [204, ''],
+  ]);
+  expect((await api.run('replay a')).stdout).toBe(
+    'deployment web replayed: revision 2 is healthy\n',
+  );
+  expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
+});
+
+it('runs the tokenCommand once, and again when the token expires in a watch', async () => {
+  const list: Answer = [200, { items: [], nextCursor: null }];
+  const api = await standIn([list, [401, { code: 'unauthenticated' }]]);
+  const count = join(folder.path, 'count');
+  const tokenCommand = `printf x >> ${count}; cat ${count}`;
+  mkdirSync(join(folder.path, 'windlass'));
+  const config = { contexts: [{ name: 'a', url: api.url, tokenCommand }] };
+  writeFileSync(join(folder.path, 'windlass/config.yaml'), JSON.stringify(config));
+  const { code, stdout } = await api.run('get deployments --watch -o json');
+  expect([code, readFileSync(count, 'utf8')]).toEqual([3, 'xx']);
+  expect(stdout).toContain('"items": []');
+  const tokens = api.calls.map(({ headers }) => headers.authorization);
+  expect(tokens).toEqual(['Bearer x', 'Bearer x', 'Bearer xx']);
+  const io = { env: plainEnv(), stderr: () => undefined };
+  await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow("didn't end within");
+});
+
+function start(args: readonly string[], env: object) {
+  const child = spawn(process.execPath, [mainFile, ...args], { env: { ...plainEnv(), ...env } });
+  const seen = { stderr: '' };
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    seen.stderr += text;
+  });
+  return { child, seen, ended: once(child, 'close') };
+}
+
+it('says after Ctrl+C that the change goes on', async () => {
+  const api = await standIn([[202, request], 'never']);
+  const { child, seen, ended } = start(['restart', 'web'], api.env);
+  await eventually(() => expect(seen.stderr).toContain('Waiting'));
+  child.kill('SIGINT');
+  expect(await ended).toEqual([130, null]);
+  expect(seen.stderr).toContain('The change goes on. To check it: windlass why deployment/web');
+});
+
+it('ends quietly if nobody reads its output', async () => {
+  const { child, seen, ended } = start(['--help'], {});
+  child.stdout.destroy();
+  expect([await ended, seen.stderr]).toEqual([[141, null], '']);
+});

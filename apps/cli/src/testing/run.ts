@@ -1,0 +1,26 @@
+/** Runs `windlass` in this process, without a terminal. */
+import type { Io } from '../io.ts';
+import { runProgram } from '../program/program.ts';
+
+export const mainFile = new URL('../main.ts', import.meta.url).pathname;
+
+/** @param line the arguments, separated by spaces */
+export async function runWindlass(line: string, env: Io['env'], stdin = '') {
+  const result = { code: 0, stdout: '', stderr: '' };
+  result.code = await runProgram(line.split(' '), {
+    version: 'test',
+    // Never the config file of whoever runs the tests.
+    env: { XDG_CONFIG_HOME: import.meta.dirname, ...env },
+    stdout: (text) => {
+      result.stdout += text;
+    },
+    stderr: (text) => {
+      result.stderr += text;
+    },
+    readStdin: async () => stdin,
+    isTerminal: false,
+    ask: null,
+    onInterrupt: () => () => undefined,
+  });
+  return result;
+}

@@ -1,0 +1,229 @@
+/** The tables of `windlass get`. The longest text of each is its last column. */
+import type { Schemas } from '@windlass/api-client';
+import { formatAge } from '@windlass/base';
+import { ago, type Columns, fieldsOf, type Tone, textOf } from './lines.ts';
+
+export type Table<Item> = {
+  /** For `-o name`. Where a command takes such a thing, it takes this name. */
+  readonly name: (item: Item) => string;
+  readonly columns: Columns<Item>;
+  readonly tone?: (item: Item) => Tone | undefined;
+};
+
+const tones: Readonly<Record<string, Tone>> = {
+  degraded: 'critical',
+  unhealthy: 'critical',
+  missing: 'critical',
+  failed: 'critical',
+  failure: 'critical',
+  deadline: 'critical',
+  lost: 'critical',
+  unknown: 'warning',
+  warning: 'warning',
+  behind: 'warning',
+};
+const toneOf = (state: string) => tones[state.toLowerCase()];
+
+export const deployments: Table<Schemas['Deployment']> = {
+  name: (it) => `deployment/${it.identifier}`,
+  tone: (it) => toneOf(it.health),
+  columns: {
+    NAME: (it) => it.identifier,
+    NAMESPACE: (it) => it.namespace,
+    HEALTH: (it) => it.health.toLowerCase(),
+    IMAGE: (it) => it.image,
+    READY: (it) => `${it.readyReplicas}/${it.replicas}`,
+    REVISION: (it) => it.revision,
+    BY: (it) => it.changedBy,
+    CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
+    WHY: (it) => (it.health === 'Healthy' ? '' : it.healthMessage),
+  },
+};
+
+export const revisions: Table<Schemas['Revision']> = {
+  name: (it) => String(it.revision),
+  tone: (it) => toneOf(it.status),
+  columns: {
+    REVISION: (it) => it.revision,
+    STATUS: (it) => ({ OPEN: 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[it.status],
+    WORKED: (it) => (it.healthy ? 'yes' : '-'),
+    BY: (it) => it.createdBy,
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    CHANGE: (it) => (it.error === null ? it.summary : `${it.summary}: ${it.error.message}`),
+  },
+};
+
+export const databases: Table<Schemas['Database']> = {
+  name: (it) => `database/${it.name}`,
+  tone: (it) => (it.status === 'deleted' ? undefined : toneOf(it.healthStatus)),
+  columns: {
+    NAME: (it) => it.name,
+    NAMESPACE: (it) => it.namespace,
+    HEALTH: (it) => (it.status === 'present' ? it.healthStatus : it.status),
+    ENGINE: (it) => it.engine,
+    VERSION: (it) => it.spec.version,
+    REPLICAS: (it) => it.spec.replicas,
+    STORAGE: (it) => it.spec.storage,
+    BACKUP: (it, nowMs) => ago(it.lastBackupAt, nowMs),
+    WHY: (it) => (it.healthStatus === 'healthy' ? '' : it.healthMessage),
+  },
+};
+
+export const operations: Table<Schemas['DatabaseOperation']> = {
+  name: (it) => it.id,
+  tone: (it) => toneOf(it.status),
+  columns: {
+    ID: (it) => it.id,
+    TYPE: (it) => it.type,
+    STATUS: (it) => it.status,
+    BY: (it) => (it.origin === 'drift' ? 'drift' : it.createdBy),
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    DETAILS: (it) =>
+      [it.type === 'create' ? '' : fieldsOf(it.change), it.reason].filter(Boolean).join(': '),
+  },
+};
+
+export const backups: Table<Schemas['BackupList']['items'][number]> = {
+  name: (it) => it.name,
+  tone: (it) => toneOf(it.status),
+  columns: {
+    NAME: (it) => it.name,
+    STATUS: (it) => it.status,
+    SIZE: (it) => it.size,
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+  },
+};
+
+export const drift: Table<Schemas['DatabaseDrift']['items'][number]> = {
+  name: (it) => it.field,
+  columns: {
+    FIELD: (it) => it.field,
+    WANTED: (it) => textOf(it.wanted),
+    FOUND: (it) => textOf(it.found),
+    ACTION: (it) => it.action,
+    REASON: (it) => it.reason,
+  },
+};
+
+export const engines: Table<Schemas['EngineList']['items'][number]> = {
+  name: (it) => it.engine,
+  columns: {
+    ENGINE: (it) => it.engine,
+    OPERATOR: (it) => it.operator,
+    VERSIONS: (it) => it.versions.join(', '),
+  },
+};
+
+export const pods: Table<Schemas['Pod']> = {
+  name: (it) => it.name,
+  tone: (it) => (it.ready ? undefined : 'warning'),
+  columns: {
+    NAME: (it) => it.name,
+    READY: (it) => (it.ready ? 'yes' : 'no'),
+    STATUS: (it) => (it.deletedAt === null ? (it.reason ?? it.phase) : 'Terminating'),
+    RESTARTS: (it) => it.restarts,
+    REVISION: (it) => it.revision,
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    WHY: (it) => it.message ?? '',
+  },
+};
+
+export const events: Table<Schemas['ClusterEvent']> = {
+  name: (it) => `${it.object.kind.toLowerCase()}/${it.object.name}`,
+  tone: (it) => toneOf(it.type),
+  columns: {
+    SEEN: (it, nowMs) => ago(it.lastSeenAt, nowMs),
+    COUNT: (it) => it.count,
+    TYPE: (it) => it.type,
+    REASON: (it) => it.reason,
+    OBJECT: (it) => events.name(it),
+    MESSAGE: (it) => it.message,
+  },
+};
+
+export const deadLetters: Table<Schemas['DeadLetter']> = {
+  name: (it) => it.id,
+  columns: {
+    ID: (it) => it.id,
+    DEPLOYMENT: (it) => it.identifier,
+    REVISION: (it) => it.revision,
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    REPLAY: (it) => it.replayMessage,
+    REASON: (it) => it.reason,
+  },
+};
+
+export const audit: Table<Schemas['AuditEntry']> = {
+  name: (it) => it.id,
+  columns: {
+    TIME: (it) => it.at.replace(/\.\d+Z$/, 'Z'),
+    USER: (it) => it.userId,
+    ACTION: (it) => it.action,
+    TARGET: (it) => it.target,
+    REVISION: (it) => it.revision,
+    OUTCOME: (it) => it.outcome,
+    FROM: (it) => it.remoteAddress,
+  },
+};
+
+/** More would not fit on a line. */
+const WAITERS_SHOWN_MAX = 3;
+
+export const locks: Table<Schemas['Lock']> = {
+  name: (it) => it.key,
+  columns: {
+    KEY: (it) => it.key,
+    MODE: (it) => it.mode,
+    HELD: (it) => it.summary,
+    WAITING: ({ waiters, waiterCount }) => {
+      const names = waiters.slice(0, WAITERS_SHOWN_MAX).map(({ clientName }) => clientName);
+      const more = waiterCount - names.length;
+      return [...names, ...(more > 0 ? [`${more} more`] : [])].join(' <- ');
+    },
+  },
+};
+
+export const lockNodes: Table<Schemas['LockNode'] | Schemas['LockRegion']> = {
+  name: (it) => it.name,
+  tone: (it) => toneOf(it.state),
+  columns: {
+    NAME: (it) => it.name,
+    KIND: (it) => ('isVoter' in it ? 'node' : 'region'),
+    STATE: (it) => it.summary,
+  },
+};
+
+type Application = Schemas['StreamApplication'];
+
+export const streams: Table<Application> = {
+  name: (it) => `stream/${it.name}`,
+  tone: ({ diagnosis }) => (diagnosis.severity === 'none' ? undefined : diagnosis.severity),
+  columns: {
+    NAME: (it) => it.name,
+    STREAM: (it) => it.stream,
+    SHARDS: (it) => it.shardCount,
+    WORKERS: (it) => it.workerCount,
+    STATE: (it) => it.diagnosis.summary,
+  },
+};
+
+export const workers: Columns<Application['workers'][number]> = {
+  WORKER: (it) => it.name,
+  SHARDS: (it) => it.shards.length,
+  LAG: ({ shards }) => formatAge(Math.max(0, ...shards.map((it) => it.lagSeconds)) * 1_000),
+  STATE: (it) => it.summary,
+};
+
+export const behind: Columns<Application['behind'][number]> = {
+  BEHIND: (it) => it.name,
+  WORKER: (it) => it.worker,
+  STATE: (it) => it.summary,
+};
+
+export const moves: Columns<Application['moves'][number]> = {
+  MOVED: (it) => it.name,
+  WHEN: (it, nowMs) => ago(it.at, nowMs),
+  FROM: (it) => it.from,
+  TO: (it) => it.to,
+  REASON: (it) => it.reason,
+};

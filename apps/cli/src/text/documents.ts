@@ -1,0 +1,96 @@
+/** The files of `apply` and `export`: the first field is kind and name, the rest the body of a PUT. */
+import type { Schemas } from '@windlass/api-client';
+import { isObject } from '@windlass/base';
+import { parseAllDocuments } from 'yaml';
+import { Failure, reasonOf } from '../failure.ts';
+
+export type Document = {
+  readonly kind: 'deployment' | 'database';
+  readonly name: string;
+  readonly body: Readonly<Record<string, unknown>>;
+  /** Such as `shop.yaml, document 2`. */
+  readonly place: string;
+};
+
+export function parseDocuments(file: string, text: string): Document[] {
+  return parseAllDocuments(text, { merge: true, logLevel: 'error' }).flatMap((parsed, index) => {
+    const place = `${file}, document ${index + 1}`;
+    let value: unknown;
+    try {
+      if (parsed.errors[0] !== undefined) throw parsed.errors[0];
+      value = parsed.toJS();
+    } catch (error) {
+      throw new Failure('usage', `${place}: ${reasonOf(error).replace(/:?\n.*/s, '')}`);
+    }
+    if (value === null) return [];
+    // As `export -o json` prints them.
+    const items = isObject(value) && Array.isArray(value['items']) ? value['items'] : [value];
+    return items.map((item: unknown) => documentOf(item, place));
+  });
+}
+
+function documentOf(value: unknown, place: string): Document {
+  const [[kind, name] = [], ...rest] = isObject(value) ? Object.entries(value) : [];
+  if (kind !== 'deployment' && kind !== 'database') {
+    const found = kind === undefined ? '' : `, not "${kind}"`;
+    const wanted = '"deployment: NAME" or "database: NAME"';
+    throw new Failure('usage', `${place}: the first field must be ${wanted}${found}.`);
+  }
+  if (typeof name !== 'string' || name === '') {
+    throw new Failure('usage', `${place}: ${kind} must be a name, as a string.`);
+  }
+  return { kind, name, body: Object.fromEntries(rest), place };
+}
+
+/** Databases first. Two documents for one thing would undo each other in every run. */
+export function inOrder(documents: readonly Document[]): Document[] {
+  if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
+  const places = new Map<string, string>();
+  for (const { kind, name, place } of documents) {
+    const first = places.get(`${kind}/${name}`);
+    if (first) throw new Failure('usage', `${place}: ${kind} ${name} is also in ${first}.`);
+    places.set(`${kind}/${name}`, place);
+  }
+  return ['database', 'deployment'].flatMap((each) =>
+    documents.filter(({ kind }) => kind === each),
+  );
+}
+
+/** Replaces each variable that names a database, also in init containers. */
+export function mapDatabaseVariables(
+  container: object,
+  change: (variable: Readonly<Record<string, unknown>>, database: unknown) => object,
+): Record<string, unknown> {
+  const changed: Record<string, unknown> = { ...container };
+  const { env, initContainers } = changed;
+  if (Array.isArray(env)) {
+    changed['env'] = env.map((variable: unknown) =>
+      isObject(variable) && isObject(variable['database'])
+        ? change(variable, variable['database']['name'])
+        : variable,
+    );
+  }
+  if (Array.isArray(initContainers)) {
+    changed['initContainers'] = initContainers.map((each: unknown) =>
+      isObject(each) ? mapDatabaseVariables(each, change) : each,
+    );
+  }
+  return changed;
+}
+
+/** Without what operations set, and without the hosts and Secrets of this region's databases. */
+export function deploymentDocument(
+  request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace' | 'spec'>,
+): object {
+  const { paused: _paused, restartedAt: _restartedAt, image, ...spec } = request.spec;
+  const portable = mapDatabaseVariables(spec, ({ name, database }) => ({ name, database }));
+  return { deployment: request.identifier, namespace: request.namespace, image, ...portable };
+}
+
+export function databaseDocument(database: Schemas['Database']): object {
+  const { name, namespace, engine, deletionProtection, spec } = database;
+  const { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule } = spec;
+  const fields = { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule };
+  const set = Object.entries(fields).filter(([, value]) => value !== null);
+  return { database: name, namespace, engine, ...Object.fromEntries(set), deletionProtection };
+}
