@@ -152,11 +152,15 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const env = {
       KUBECONFIG: kubeconfigPath,
       api: `${url}/api/v1`,
+      WINDLASS_URL: url,
+      WINDLASS_USER: user,
       as: 'X-User-ID: alice',
       json: 'Content-Type: application/json',
     };
-    const examples = documents.flatMap(shellExamples).filter((each) => /curl|kubectl/.test(each));
-    const deletions = examples.filter((example) => example.includes('-X DELETE'));
+    const examples = documents
+      .flatMap(shellExamples)
+      .filter((each) => /curl|kubectl|windlass /.test(each));
+    const deletions = examples.filter((example) => /-X DELETE|windlass (db )?delete/.test(example));
     const steps = examples.filter((example) => !deletions.includes(example));
     // Readers start again, with and without deleting what they have created.
     const repeated = isRepeatable ? [...steps, ...steps, ...deletions] : [];
@@ -168,6 +172,8 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const { body: orders } = await call('GET', '/databases/orders');
       const script = example
         .replace(/^api=.*$/m, '')
+        // Its exit code is 1 if anything else has a problem.
+        .replace(/^windlass status$/m, '$& || [ $? = 1 ]')
         .replaceAll('http://localhost:8000', url)
         .replaceAll('localhost:8000', url)
         .replaceAll('X-User-ID: …', 'X-User-ID: alice')

@@ -13,6 +13,11 @@ export function apiUrlOf(state: StackState): string {
   return `http://${loopbackHost}:${state.plan.ports.api}`;
 }
 
+/** How to start the command line for this stack. */
+export function windlassCommand(stack: string): string {
+  return `${stack === 'default' ? '' : `STACK=${stack} `}tools/bin/windlass`;
+}
+
 function streamRows(plan: StackPlan): string[][] {
   if (!plan.streams) return [];
   const { aws, ports } = plan;
@@ -28,7 +33,10 @@ function userRows(plan: StackPlan): string[][] {
   const teams = exampleTeams.map(({ name, users }) => `${name} (${users.join(', ')})`).join(', ');
   const admins = process.env['ADMIN_USERS'] ?? localAdmin;
   return [
-    ['users', `any name in X-User-ID, with groups in X-User-Groups; admins: ${admins}`],
+    [
+      'users',
+      `any name in WINDLASS_USER or X-User-ID, with groups in X-User-Groups; admins: ${admins}`,
+    ],
     ...(plan.kubernetes.kind === 'own' ? [['teams', `${teams}; see docs/teams.md`]] : []),
   ];
 }
@@ -39,6 +47,7 @@ export function addressLines(folder: StackFolder, state: StackState): string[] {
   const named = (choice: typeof plan.postgres, own: string | null) =>
     choice.kind === 'external' ? choice.shown : (own ?? 'not up');
   return table([
+    ['command line', `${windlassCommand(folder.stack)} status`],
     ['API', `${api}/api/v1`],
     ['Swagger UI', `${api}/swagger/index.html`],
     ...userRows(plan),

@@ -12,7 +12,7 @@ import type { StackFolder } from '../state/folder.ts';
 import { needsCluster } from '../state/plan.ts';
 import type { ComponentStatus, StackState } from '../state/state-file.ts';
 import { isWell } from '../state/view.ts';
-import { apiUrlOf } from './addresses.ts';
+import { windlassCommand } from './addresses.ts';
 import { waitUntilReady } from './wait-ready.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function waitForStart(
   const early = (name: string) => only(name) && !needsCluster(name);
   const state = await waitUntilReady(folder, { deadlineMs, shown, only: early });
   if (only(buildName) && state.components.some((each) => isBuilding(each))) {
-    for (const line of invitation(state)) say(line);
+    for (const line of invitation(folder.stack, state)) say(line);
     await untilBuilt(folder, shown);
   }
   return waitUntilReady(folder, { deadlineMs, shown, only });
@@ -58,15 +58,13 @@ async function untilBuilt(folder: StackFolder, shown: Set<string>): Promise<void
 }
 
 /** Explains what already works without a cluster, with a command for each. */
-function invitation(state: StackState): string[] {
+function invitation(stack: string, state: StackState): string[] {
   const { lockmgr } = state.plan.ports;
   return [
     '',
     'The API and the locks work already. Try them in a second terminal, in this folder:',
     '',
-    `  curl -X PUT ${apiUrlOf(state)}/api/v1/deployments/hello \\`,
-    `    -H 'X-User-ID: ada' -H 'Content-Type: application/json' \\`,
-    `    -d '{"image": "nginx:1.27", "replicas": 2}'`,
+    `  ${windlassCommand(stack)} deploy hello --image nginx:1.27 --no-wait`,
     '',
     `  tools/bin/node libs/locks/lock-client/examples/typescript/locks.ts ${loopbackHost}:${lockmgr}`,
     '',
