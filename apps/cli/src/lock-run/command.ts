@@ -1,6 +1,43 @@
-/** `windlass lock run KEY -- COMMAND`. */
+/** `windlass lock run KEY -- COMMAND`. It must load fast for `--help`. Read next: run.ts. */
 import type { Command } from 'commander';
+import type { LockRunOptions } from './config.ts';
+
+const details = `
+The command gets the fencing token in WINDLASS_LOCK_TOKEN, and a process group
+of its own, to which signals are passed on. The lock is released when the whole
+group has ended.
+
+If the session can't be renewed, the group gets SIGTERM 5 s and SIGKILL 1 s
+before the session ends. If the lock is lost, it gets SIGKILL at once.
+If windlass itself is killed with SIGKILL, the command goes on, and only the
+token protects the resource.
+
+Environment:
+  LOCKS_ADDRESS  host:port of the lock manager, or several, with commas
+                 (default in a checkout: the local stack)
+  LOCKS_CA_FILE  the authority of its certificates; enables TLS
+
+Exit code: that of the command, or 128 + the number of the signal that ended it.
+Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
+4 if the lock manager is unavailable.
+
+Example:
+  windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
 
 export function addLockRun(lock: Command): void {
-  lock.command('run');
+  lock
+    .command('run')
+    .description('run a command while holding a lock')
+    .usage('[options] <key> -- <command...>')
+    .argument('<key>', 'the name of the lock')
+    .argument('<command...>', 'the program and its arguments')
+    .option('-w, --wait <duration>', 'give up after this time, such as 90s (default: no limit)')
+    .option('-n, --no-wait', 'give up at once if the lock is held')
+    .option('--ttl <duration>', 'time to live of the session, at least 10s', '30s')
+    .option('--global', 'take a lock that applies to all regions')
+    .addHelpText('after', details)
+    .action(async (key: string, command: string[], _own: unknown, self: Command) => {
+      const { lockRun } = await import('./run.ts');
+      process.exitCode = await lockRun(key, command, self.optsWithGlobals<LockRunOptions>());
+    });
 }

@@ -1,0 +1,103 @@
+/** The settings of `lock run`, from its options and the environment. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fail, isObject, ok, type Result } from '@windlass/base';
+
+export type LockRunOptions = {
+  readonly ttl: string;
+  /** false: `--no-wait`. */
+  readonly wait?: string | boolean;
+  readonly global?: boolean;
+  /** An option of all commands. */
+  readonly context?: string;
+};
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+export type LockRunConfig = {
+  readonly addresses: readonly string[];
+  /** PEM. Null: no TLS. */
+  readonly ca: string | null;
+  readonly scope: 'regional' | 'global';
+  readonly ttlMs: number;
+  /** 0: don't wait. Infinity: no limit. */
+  readonly waitMs: number;
+  /** What the command inherits. */
+  readonly env: Environment;
+};
+
+/** SIGTERM comes 5 s before the session ends. The rest must be enough for a failover. */
+const ttlMsMin = 10_000;
+
+const unitsMs: Readonly<Record<string, number>> = { '': 1_000, s: 1_000, m: 60_000, h: 3_600_000 };
+
+/** The error lists all problems. */
+export function readConfig(
+  options: LockRunOptions,
+  env: Environment = process.env,
+): Result<LockRunConfig, readonly string[]> {
+  const problems: string[] = [];
+  const { ttl, wait = true } = options;
+  const ttlMs = durationMs(ttl);
+  if (!(ttlMs >= ttlMsMin)) problems.push(`--ttl: must be a duration of at least 10s, is ${ttl}`);
+  const waitMs = typeof wait === 'string' ? durationMs(wait) : wait ? Infinity : 0;
+  if (Number.isNaN(waitMs)) problems.push(`--wait: must be a duration such as 90s, is ${wait}`);
+  // If it were ignored, the user would hold a lock in another region than they think.
+  if (options.context !== undefined) {
+    problems.push('--context: only chooses an API. Set LOCKS_ADDRESS to choose a lock manager');
+  }
+
+  const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
+  for (const address of given.filter((each) => !/.:\d{1,5}$/.test(each) || /^https?:/.test(each))) {
+    problems.push(`LOCKS_ADDRESS: must be host:port, is ${address}`);
+  }
+  const addresses = given.length > 0 ? given : localAddresses(env);
+  if (addresses.length === 0) {
+    const orStack = env['WINDLASS_CHECKOUT'] ? ', or start the local stack with `make run`' : '';
+    problems.push(`LOCKS_ADDRESS: set it to the host:port of the lock manager${orStack}`);
+  }
+  // The local stack has no TLS.
+  const caFile = given.length > 0 ? env['LOCKS_CA_FILE'] : undefined;
+  const ca = caFile ? readText(caFile) : ok(null);
+  if (!ca.ok) problems.push(`LOCKS_CA_FILE: ${ca.error}`);
+
+  if (!ca.ok || problems.length > 0) return fail(problems);
+  const scope = options.global === true ? 'global' : 'regional';
+  return ok({ addresses, ca: ca.value, scope, ttlMs, waitMs, env });
+}
+
+/** A number without a unit means seconds, as in flock. NaN if the text isn't a duration. */
+function durationMs(text: string): number {
+  const [, number, unit = ''] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text) ?? [];
+  return Math.round(Number(number) * (unitsMs[unit] ?? Number.NaN));
+}
+
+function localAddresses(env: Environment): readonly string[] {
+  const checkout = env['WINDLASS_CHECKOUT'];
+  if (!checkout) return [];
+  const state = readText(join(checkout, '.windlass', env['STACK'] || 'default', 'state.json'));
+  return state.ok ? stackAddresses(JSON.parse(state.value)) : [];
+}
+
+/** The lock managers of a stack's first region, from the state file of tools/stack. */
+export function stackAddresses(state: unknown): readonly string[] {
+  const plan = isObject(state) ? state['plan'] : null;
+  const ports = isObject(plan) ? plan['ports'] : null;
+  if (!isObject(ports)) return [];
+  const names = Object.keys(ports)
+    .filter((name) => /^lockmgr(?:-\d)?$/.test(name) && ports[name] !== 0)
+    .toSorted();
+  // The first node of each region has a port for the other regions.
+  const end = names.findIndex((name, index) => index > 0 && `${name}-region` in ports);
+  return names
+    .slice(0, end < 0 ? undefined : end)
+    .map((name) => `127.0.0.1:${Number(ports[name])}`);
+}
+
+function readText(path: string): Result<string, string> {
+  try {
+    return ok(readFileSync(path, 'utf8'));
+  } catch (error) {
+    return fail(error instanceof Error ? error.message : String(error));
+  }
+}

@@ -1,0 +1,159 @@
+/** `lock run` with real lock managers and processes. Most tests wait, so all run at once. */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createLockClient, type LockClient } from '@windlass/lock-client';
+import {
+  createDistance,
+  eventually,
+  freePorts,
+  type LockmgrCluster,
+  plainEnv,
+  startLockmgr,
+} from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+
+vi.setConfig({ maxConcurrency: 20 });
+
+const windlass = resolve(import.meta.dirname, '../../../../tools/bin/windlass');
+
+/** A command and its child, which both survive SIGTERM. Prints their process IDs. */
+const stubborn = `trap '' TERM; sleep 100 & trap 'echo TERM' TERM; echo $$ $!; until wait; do :; done`;
+
+const cleanUps: (() => void)[] = [];
+let single: LockmgrCluster;
+let three: LockmgrCluster;
+let rival: LockClient;
+
+beforeAll(async () => {
+  [single, three] = await Promise.all([startLockmgr({ nodes: 1 }), startLockmgr({ nodes: 3 })]);
+  rival = createLockClient({ addresses: single.addresses, clientName: 'rival' });
+});
+
+afterAll(async () => {
+  for (const cleanUp of cleanUps) cleanUp();
+  await rival.close();
+  await Promise.all([single.stop(), three.stop()]);
+});
+
+function start(args: readonly string[], addresses = single.addresses) {
+  const env = { ...plainEnv(), LOCKS_ADDRESS: addresses.join(',') };
+  const child = spawn(windlass, ['lock', 'run', ...args], { env });
+  // windlass takes its command with it.
+  cleanUps.push(() => void (child.kill('SIGCONT') && child.kill('SIGHUP')));
+  const output = { stdout: '', stderr: '' };
+  child.stdout.on('data', (text) => (output.stdout += text));
+  child.stderr.on('data', (text) => (output.stderr += text));
+  const ended = once(child, 'close').then(([code]) => ({ code, ...output }));
+  return { child, output, ended };
+}
+
+/** Returns when the script has printed its process IDs. */
+async function startScript(args: readonly string[], script: string, addresses?: readonly string[]) {
+  const run = start([...args, '--', 'sh', '-c', script], addresses);
+  await eventually(() => expect(run.output).toMatchObject({ stdout: expect.stringMatching(/\n/) }));
+  const pids = run.output.stdout.split('\n')[0]?.replaceAll(' ', ',') ?? '';
+  const living = () => {
+    const states = spawnSync('ps', ['-o', 'stat=', '-p', pids], { encoding: 'utf8' }).stdout;
+    return states.match(/^\s*[^Z\s]/gm)?.length ?? 0;
+  };
+  return { ...run, living };
+}
+
+describe.concurrent('the command is dead before anybody else gets the lock', () => {
+  it('if the network is cut', async () => {
+    const network = createDistance(0);
+    cleanUps.push(network.close);
+    const port = await network.to(Number(single.addresses[0]?.split(':')[1]), 'link');
+    const run = await startScript(['cut', '--ttl', '10s'], stubborn, [`127.0.0.1:${port}`]);
+    network.cut(['link']);
+    await rival.acquire('cut');
+    expect(run.living()).toBe(0);
+    const { code, stdout, stderr } = await run.ended;
+    expect([code, stdout]).toEqual([4, expect.stringContaining('TERM')]);
+    expect(stderr).toContain("the session can't be renewed. Stopping the command");
+  });
+
+  it('after SIGTERM, with a child that ignores it', async () => {
+    const script = `trap '' TERM; sleep 100 & trap - TERM; echo $$ $!; wait`;
+    const run = await startScript(['term'], script);
+    expect(run.living()).toBe(2);
+    run.child.kill('SIGTERM');
+    await rival.acquire('term');
+    expect(run.living()).toBe(0);
+    expect(await run.ended).toMatchObject({ code: 143, stderr: '' });
+  });
+});
+
+describe.concurrent('the command is killed without a SIGTERM', () => {
+  it('if the lock is force-released', async () => {
+    const run = await startScript(['forced'], stubborn);
+    await rival.forceRelease('forced', { reason: 'a test' });
+    const { code, stdout, stderr } = await run.ended;
+    expect([code, run.living(), stdout.includes('TERM')]).toEqual([3, 0, false]);
+    expect(stderr).toBe('windlass: forced was force-released. Stopping the command\n');
+  });
+
+  it('if windlass wakes up after the end of its session', async () => {
+    const run = await startScript(['late', '--ttl', '10s'], stubborn);
+    run.child.kill('SIGSTOP');
+    await rival.acquire('late');
+    run.child.kill('SIGCONT');
+    const { code, stdout } = await run.ended;
+    expect([code, run.living(), stdout.includes('TERM')]).toEqual([4, 0, false]);
+  });
+});
+
+describe.concurrent('lock run', () => {
+  it('goes on if the leader is killed, and after Ctrl+Z', async () => {
+    const script = 'echo $$; read line; echo "$line"; exit 7';
+    const run = await startScript(['failover', '--ttl', '15s'], script, three.addresses);
+    run.child.kill('SIGTSTP');
+    await (await three.leader()).kill();
+    // Without a renewal by the new leader, the command would have got SIGTERM by then.
+    await sleep(11_000);
+    run.child.stdin.end('from stdin\n');
+    expect(await run.ended).toEqual({
+      code: 7,
+      stdout: expect.stringMatching(/\nfrom stdin\n$/),
+      stderr: "windlass: can't be suspended while it holds failover\n",
+    });
+  });
+
+  it('says who holds the lock, waits as long as it should, and passes the token', async () => {
+    const lock = await rival.acquire('busy');
+    const held = `windlass: busy is held by rival with token ${lock.token}`;
+    const command = ['--', 'printenv', 'WINDLASS_LOCK_TOKEN'];
+    const [patient, interrupted] = [start(['busy', ...command]), start(['busy', ...command])];
+    const refused = [['-n'], ['-w', '0.2']].map((wait) => start(['busy', ...wait, ...command]));
+    expect(await Promise.all(refused.map(({ ended }) => ended))).toEqual([
+      { code: 3, stdout: '', stderr: `${held}\n` },
+      { code: 3, stdout: '', stderr: expect.stringContaining('busy is still held') },
+    ]);
+    await eventually(async () => (await rival.get('busy')).lock.waiterCount === 2);
+    interrupted.child.kill('SIGINT');
+    expect(await interrupted.ended).toMatchObject({ code: 130, stdout: '' });
+    await lock.release();
+    const { code, stdout, stderr } = await patient.ended;
+    expect([code, stderr]).toEqual([0, `${held}. Waiting\n`]);
+    expect(Number(stdout)).toBeGreaterThan(lock.token);
+  });
+
+  it("releases the lock if the command doesn't exist", async () => {
+    const stderr = "windlass: can't run no-such-program: not found\n";
+    expect(await start(['typo', '--', 'no-such-program']).ended).toMatchObject({ code: 2, stderr });
+    await eventually(async () => (await rival.tryAcquire('typo')) !== null, { deadlineMs: 10_000 });
+  });
+
+  it('asks for a global lock', async () => {
+    const { code, stderr } = await start(['everywhere', '--global', '--', 'true']).ended;
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/global/i)]);
+  });
+
+  it('reports a wrong address, although it would wait for the lock without a limit', async () => {
+    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+    const { code, stderr } = await start(['nowhere', '--', 'true'], [address]).ended;
+    expect([code, stderr]).toEqual([4, expect.stringContaining(address)]);
+  });
+});

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+import { readConfig, stackAddresses } from './config.ts';
+import { nextSignal } from './next-signal.ts';
+
+it.each([
+  [5_001, false, null, null],
+  [5_000, false, null, 'SIGTERM'],
+  [1_001, false, 3_999, null],
+  [1_000, false, 100, 'SIGKILL'],
+  // Woke up late, or the lock was taken away.
+  [900, false, null, 'SIGKILL'],
+  [0, false, null, 'SIGKILL'],
+  // Renewed after the SIGTERM.
+  [28_000, false, 4_000, 'SIGKILL'],
+  // The command has left processes behind.
+  [28_000, true, null, 'SIGTERM'],
+  [28_000, true, 3_999, null],
+  [28_000, true, 4_000, 'SIGKILL'],
+])('%i ms left, exited: %s, stopping for %s ms: %s', (remainingMs, hasExited, stoppingMs, sent) => {
+  expect(nextSignal({ remainingMs, hasExited, stoppingMs })).toBe(sent);
+});
+
+it.each([
+  [{}, { waitMs: Infinity, ttlMs: 30_000, scope: 'regional', addresses: ['a:1', 'b:2'] }],
+  [{ wait: false }, { waitMs: 0 }],
+  [{ wait: '1.5' }, { waitMs: 1_500 }],
+  [{ ttl: '2m' }, { ttlMs: 120_000 }],
+])('reads the options %j', (options, value) => {
+  const config = readConfig({ ttl: '30s', ...options }, { LOCKS_ADDRESS: 'a:1, b:2' });
+  expect(config).toMatchObject({ value });
+});
+
+it('reports all problems at once', () => {
+  expect(readConfig({ ttl: '9s', wait: 'soon', context: 'eu' }, {})).toEqual({
+    ok: false,
+    error: [
+      '--ttl: must be a duration of at least 10s, is 9s',
+      '--wait: must be a duration such as 90s, is soon',
+      '--context: only chooses an API. Set LOCKS_ADDRESS to choose a lock manager',
+      'LOCKS_ADDRESS: set it to the host:port of the lock manager',
+    ],
+  });
+});
+
+it.each(['lockmgr', 'http://lockmgr:9090'])('refuses the address %s', (address) => {
+  expect(readConfig({ ttl: '30s' }, { LOCKS_ADDRESS: address })).toEqual({
+    ok: false,
+    error: [`LOCKS_ADDRESS: must be host:port, is ${address}`],
+  });
+});
+
+it.each([
+  [{ api: 8, lockmgr: 1, 'lockmgr-http': 9, 'lockmgr-2': 2 }, [1, 2]],
+  [{ lockmgr: 1, 'lockmgr-region': 7, 'lockmgr-2': 2, 'lockmgr-2-region': 8 }, [1]],
+  [{ lockmgr: 0 }, []],
+])('finds the first region of a stack with the ports %j', (ports, found) => {
+  expect(stackAddresses({ plan: { ports } })).toEqual(found.map((port) => `127.0.0.1:${port}`));
+});

@@ -1,0 +1,26 @@
+/** Decides when the command's process group must stop. Pure. */
+
+/** How long before the end of the session the group gets SIGTERM. */
+export const termBeforeEndMs = 5_000;
+/** The same for SIGKILL. Timers can be late, and a large process takes a moment to end. */
+const killBeforeEndMs = 1_000;
+/** Time between the two, also for processes that the command leaves behind. */
+const graceMs = termBeforeEndMs - killBeforeEndMs;
+
+export type Situation = {
+  /** How long the lock is certainly held. 0: it is lost. */
+  readonly remainingMs: number;
+  /** The command has ended. Other processes of its group may still run. */
+  readonly hasExited: boolean;
+  /** Time since the first signal that this function chose. Null before that. */
+  readonly stoppingMs: number | null;
+};
+
+export function nextSignal(situation: Situation): 'SIGTERM' | 'SIGKILL' | null {
+  const { remainingMs, hasExited, stoppingMs } = situation;
+  // Also without a SIGTERM before it: if this process wakes up late, there is no time for one.
+  if (remainingMs <= killBeforeEndMs) return 'SIGKILL';
+  // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
+  if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
+  return hasExited || remainingMs <= termBeforeEndMs ? 'SIGTERM' : null;
+}

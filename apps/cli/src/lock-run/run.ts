@@ -1,0 +1,109 @@
+/** Takes the lock, runs the command, and releases the lock. Read next: supervise.ts. */
+import { hostname } from 'node:os';
+import { basename } from 'node:path';
+import { formatDuration } from '@windlass/base';
+import { ExitCode } from '@windlass/errors';
+import {
+  createLockClient,
+  type Lock,
+  type LockClient,
+  LockError,
+  type LockErrorCode,
+} from '@windlass/lock-client';
+import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
+import { say } from './say.ts';
+import { endingSignals, exitCodeOfSignal, supervise } from './supervise.ts';
+
+/** A wrong address is reported after this time. It is enough for several failovers. */
+const callDeadlineMs = 5_000;
+
+/** With the host's name, it must fit in the 255 bytes of a client's name. */
+const programNameLengthMax = 40;
+
+/** All other codes mean that a retry may succeed. */
+const exitCodes: Partial<Record<LockErrorCode, ExitCode>> = {
+  Invalid: ExitCode.Usage,
+  Held: ExitCode.Refused,
+  PermissionDenied: ExitCode.Refused,
+  Unimplemented: ExitCode.Refused,
+  Untrusted: ExitCode.Refused,
+};
+
+/** Returns the exit code. */
+export async function lockRun(
+  key: string,
+  command: readonly string[],
+  options: LockRunOptions,
+): Promise<number> {
+  const read = readConfig(options);
+  if (!read.ok) {
+    say(read.error.join('; '));
+    return ExitCode.Usage;
+  }
+  const config = read.value;
+  // If a signal ended this process while it waits, its session could still get the lock.
+  const interrupt = new AbortController();
+  let interruptCode: number | null = null;
+  for (const signal of endingSignals) {
+    process.on(signal, () => {
+      interruptCode ??= exitCodeOfSignal(signal);
+      interrupt.abort();
+    });
+  }
+  try {
+    // Closing the client releases the lock.
+    await using client = connect(config, command);
+    const lock = await take(client, key, config.waitMs, interrupt.signal);
+    return interruptCode ?? (await supervise(lock, command, config.env));
+  } catch (error) {
+    if (!(error instanceof LockError)) throw error;
+    if (interruptCode !== null) return interruptCode;
+    const exitCode = exitCodes[error.code] ?? ExitCode.TryAgain;
+    say(error.code === 'Unavailable' ? `${error.message}. Check LOCKS_ADDRESS` : error.message);
+    return exitCode;
+  }
+}
+
+function connect(
+  { addresses, ca, scope, ttlMs }: LockRunConfig,
+  [program = '']: readonly string[],
+) {
+  // Everybody can read the name, and arguments can contain secrets.
+  const name = basename(program).slice(0, programNameLengthMax);
+  const clientName = `${name} on ${hostname()} (windlass, pid ${process.pid})`;
+  const tls = ca === null ? {} : { tls: { ca } };
+  return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...tls });
+}
+
+/** @throws LockError, with the code Held if others have the lock for too long */
+async function take(
+  client: LockClient,
+  key: string,
+  waitMs: number,
+  signal: AbortSignal,
+): Promise<Lock> {
+  // Unlike a wait without a limit, this fails if no lock manager answers.
+  const free = await client.tryAcquire(key, { signal });
+  if (free !== null) return free;
+  const held = `${key} is held by ${await holderOf(client, key)}`;
+  if (waitMs === 0) throw new LockError('Held', held);
+  say(`${held}. Waiting${Number.isFinite(waitMs) ? ` up to ${formatDuration(waitMs)}` : ''}`);
+  try {
+    return await client.acquire(key, { waitMs, signal });
+  } catch (error) {
+    // With a cause, the lock manager didn't answer.
+    const isHeld = error instanceof LockError && error.code === 'WaitTimeout' && !error.cause;
+    throw isHeld ? new LockError('Held', `${key} is still held. Giving up`) : error;
+  }
+}
+
+async function holderOf(client: LockClient, key: string): Promise<string> {
+  const { holders, holderCount } = (await client.get(key)).lock;
+  const [first] = holders;
+  // It was released a moment ago.
+  if (first === undefined) return 'another client';
+  // Any client can choose its name, so it must not control the terminal.
+  const name = first.clientName.replaceAll(/\p{Cc}/gu, '?') || 'a client without a name';
+  const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
+  return `${name} with token ${first.token}${others}`;
+}

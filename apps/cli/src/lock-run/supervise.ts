@@ -1,0 +1,135 @@
+/** Runs the command, and makes sure that none of its processes outlives the lock. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { systemClock } from '@windlass/base';
+import { ExitCode } from '@windlass/errors';
+import { type Lock, LockError } from '@windlass/lock-client';
+import { nextSignal, termBeforeEndMs } from './next-signal.ts';
+import { ProcessGroup } from './process-group.ts';
+import { say } from './say.ts';
+
+/** Signals that would end this process. */
+export const endingSignals = [
+  'SIGHUP',
+  'SIGINT',
+  'SIGQUIT',
+  'SIGTERM',
+  'SIGALRM',
+  'SIGUSR2',
+] as const;
+const passedSignals = [...endingSignals, 'SIGUSR1', 'SIGWINCH'] as const;
+
+/**
+ * One long timer wouldn't count the time while the machine is suspended, and no event tells us when
+ * a group is empty. This is short compared to the second between SIGKILL and the session's end.
+ */
+const checkIntervalMs = 50;
+
+/** When the lock is lost, how long to wait for processes that SIGKILL doesn't end. */
+const giveUpMs = 10_000;
+
+/** As in a shell. */
+export function exitCodeOfSignal(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal];
+}
+
+/** Returns the exit code when the whole group has ended. The caller then releases the lock. */
+export async function supervise(
+  lock: Lock,
+  [program = '', ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<number> {
+  if (lock.remainingMs <= termBeforeEndMs) {
+    say(`${troubleOf(lock).message}. The command was not started`);
+    return troubleOf(lock).exitCode;
+  }
+  let group: ProcessGroup | null = null;
+  // Before the start, so that there is no moment in which a signal only reaches this process.
+  for (const signal of passedSignals) process.on(signal, () => group?.signal(signal));
+  process.on('SIGTSTP', () => say(`can't be suspended while it holds ${lock.key}`));
+  // After a bug in this program, nobody would watch the command.
+  process.on('exit', () => group?.signal('SIGKILL'));
+
+  let child: ChildProcess;
+  try {
+    child = spawn(program, args, {
+      // The only way in Node.js to start a process group. It also starts a session.
+      detached: true,
+      stdio: 'inherit',
+      env: { ...env, WINDLASS_LOCK_TOKEN: String(lock.token) },
+    });
+    if (child.pid === undefined) throw (await once(child, 'error'))[0];
+  } catch (error) {
+    say(`can't run ${program}: ${startProblemOf(error)}`);
+    return ExitCode.Usage;
+  }
+  group = new ProcessGroup(child.pid);
+  return watch(lock, child, group);
+}
+
+/** Events only wake it up. What to do always follows from the clock, so it is safe to be late. */
+function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<number> {
+  const { promise, resolve } = Promise.withResolvers<number>();
+  let commandCode: number | null = null;
+  let troubleCode: number | null = null;
+  let stoppingSinceMs: number | null = null;
+
+  function check(): void {
+    const nowMs = systemClock.monotonicMs();
+    const { remainingMs } = lock;
+    const hasExited = commandCode !== null;
+    const stoppingMs = stoppingSinceMs === null ? null : nowMs - stoppingSinceMs;
+    const signal = nextSignal({ remainingMs, hasExited, stoppingMs });
+    if (signal !== null) {
+      group.signal(signal);
+      stoppingSinceMs ??= nowMs;
+    }
+    // A command that has ended by itself only counts if it certainly had the lock until then.
+    const isInTrouble = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
+    if (isInTrouble && troubleCode === null) {
+      const { message, exitCode } = troubleOf(lock);
+      say(
+        `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
+      );
+      troubleCode = exitCode;
+    }
+    if (commandCode !== null && !group.isAlive()) finish(troubleCode ?? commandCode);
+    else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
+      say(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
+      child.unref();
+      finish(ExitCode.Failure);
+    }
+  }
+
+  function finish(exitCode: number): void {
+    clearInterval(timer);
+    lock.signal.removeEventListener('abort', check);
+    resolve(exitCode);
+  }
+
+  const timer = setInterval(check, checkIntervalMs);
+  lock.signal.addEventListener('abort', check);
+  child.once('exit', (code, signal) => {
+    commandCode = signal === null ? code : exitCodeOfSignal(signal);
+    check();
+  });
+  return promise;
+}
+
+function troubleOf({ key, signal }: Lock): { message: string; exitCode: ExitCode } {
+  const reason: unknown = signal.reason;
+  if (reason instanceof LockError && reason.code === 'ForceReleased') {
+    return { message: `${key} was force-released`, exitCode: ExitCode.Refused };
+  }
+  const why = reason instanceof Error ? reason.message : "the session can't be renewed";
+  const state = signal.aborted ? 'is lost' : 'is about to be lost';
+  return { message: `${key} ${state}: ${why}`, exitCode: ExitCode.TryAgain };
+}
+
+function startProblemOf(error: unknown): string {
+  if (!(error instanceof Error)) throw error;
+  const code = 'code' in error ? error.code : null;
+  if (code === 'ENOENT') return 'not found';
+  return code === 'EACCES' ? 'permission denied' : error.message;
+}
