@@ -29,7 +29,7 @@ export async function bundlePackages(
 
 /** TypeScript only writes declarations for the files that it includes. */
 function tsconfigOf(root: string, builds: readonly Build[]) {
-  const folders = builds.flatMap(({ bundledFolders }) => bundledFolders);
+  const folders = builds.filter(hasTypes).flatMap(({ bundledFolders }) => bundledFolders);
   return {
     extends: join(root, 'tsconfig.json'),
     compilerOptions: {
@@ -42,11 +42,17 @@ function tsconfigOf(root: string, builds: readonly Build[]) {
   };
 }
 
+function hasTypes({ exports }: Build): boolean {
+  return Object.keys(exports).length > 0;
+}
+
 function configOf(root: string, build: Build, tsconfig: string) {
   const entries = Object.entries(build.exports).map(([subpath, file]) => [
     entryNameOf(subpath),
     join(build.folder, file),
   ]);
+  const commands = Object.entries(build.bin ?? {});
+  for (const [name, file] of commands) entries.push([name, join(build.folder, file)]);
   return {
     // Comments in the bundle name the source files, relative to this folder.
     cwd: root,
@@ -55,7 +61,7 @@ function configOf(root: string, build: Build, tsconfig: string) {
     fixedExtension: false,
     target: `node${nodeMajorMin}`,
     tsconfig,
-    dts: { tsc: { eager: true } },
+    dts: hasTypes(build) && { tsc: { eager: true } },
     deps: {
       alwaysBundle: ['@windlass/**'],
       neverBundle: true,

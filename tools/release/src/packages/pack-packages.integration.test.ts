@@ -1,11 +1,12 @@
 /** Uses the packed files as a stranger does, in a folder outside the checkout. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import {
   eventually,
+  type LockmgrCluster,
   ownServer,
   plainEnv,
   startDynamodb,
@@ -20,7 +21,8 @@ import { packPackages } from './pack-packages.ts';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const version = '9.8.7-rc.1';
-const names = ['api-client', 'kinesis-consumer', 'lock-client'];
+const names = ['api-client', 'cli', 'kinesis-consumer', 'lock-client'];
+const libraries = names.filter((name) => name !== 'cli');
 const programDeadlineMs = 90_000;
 
 const project = temporaryFolder();
@@ -31,6 +33,12 @@ const dependenciesOf = (name: string) =>
   Object.keys(JSON.parse(read(name, 'package.json')).dependencies);
 
 let packed: readonly string[] = [];
+let lockmgr: LockmgrCluster;
+
+beforeAll(async () => {
+  lockmgr = await startLockmgr({ nodes: 1 });
+  return () => lockmgr.stop();
+});
 
 /** Like `npm install`, but without the network: only declared packages can be imported. */
 beforeAll(async () => {
@@ -61,7 +69,8 @@ describe.each(names)('@windlass/%s', (name) => {
     // The same as `attw --profile esm-only`.
     const isForEsm = (problem: object) =>
       !('resolutionKind' in problem && /^node(?:10|16-cjs)$/.test(String(problem.resolutionKind)));
-    expect(checked.types && checked.problems.filter(isForEsm)).toEqual([]);
+    const problems = checked.types ? checked.problems.filter(isForEsm) : 'no types';
+    expect(problems).toEqual(libraries.includes(name) ? [] : 'no types');
   });
 
   it('contains no logger, and no path of this machine', () => {
@@ -72,7 +81,10 @@ describe.each(names)('@windlass/%s', (name) => {
 
   it('has a README that installs this file, and needs no checkout', () => {
     const readme = read(name, 'README.md');
-    expect(readme).toContain(`npm install ./${basename(fileOf(name))}\n`);
+    const install = libraries.includes(name) ? 'npm install' : 'npm install --global';
+    expect(readme.replace(' -g ', ' --global ')).toContain(
+      `${install} ./${basename(fileOf(name))}\n`,
+    );
     expect(readme.match(/\]\((?!#|https:).*|`(?:src|libs|apps|tools)\/.*|`make .*/g)).toBeNull();
   });
 });
@@ -95,7 +107,7 @@ it('has types that pass with skipLibCheck off, and error classes that users can 
     await locks.close();
     // @ts-expect-error Types of bundled packages must not become any.
     export const checkpoint: Checkpoint = 1;`;
-  const programs = [errors, ...names.map((name) => examplesOf(name)[0] ?? ''), withoutAws()];
+  const programs = [errors, ...libraries.map((name) => examplesOf(name)[0] ?? ''), withoutAws()];
   const files = programs.map((program, index) => save(`program-${index}.mts`, program));
   const compilerOptions = {
     module: 'nodenext',
@@ -110,13 +122,39 @@ it('has types that pass with skipLibCheck off, and error classes that users can 
   expect((await node('errors.mts', errors)).stdout).toBe('404\nInvalid\n');
 });
 
+describe('the command windlass', () => {
+  function windlass(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+    const file = join(folderOf('cli'), JSON.parse(read('cli', 'package.json')).bin.windlass);
+    const PATH = [dirname(process.execPath), process.env['PATH']].join(delimiter);
+    const options = { env: { ...plainEnv(), PATH, ...env }, timeout: programDeadlineMs };
+    return promisify(execFile)(file, args, options);
+  }
+
+  it('has the version of the release', async () => {
+    expect((await windlass(['--version'])).stdout).toContain(version);
+  });
+
+  it('loads no package but commander for --help', async () => {
+    const hook = `
+      import { registerHooks } from 'node:module';
+      registerHooks({ resolve: (name, context, next) => (console.error(name), next(name, context)) });`;
+    const env = { NODE_OPTIONS: `--import ${save('print-imports.mjs', hook)}` };
+    const { stderr } = await windlass(['--help'], env);
+    expect(new Set(stderr.match(/^(?!node:|file:|[./]).+/gm))).toEqual(new Set(['commander']));
+  });
+
+  it('runs a command with a lock', async () => {
+    const args = ['lock', 'run', 'packed', '--', 'printenv', 'WINDLASS_LOCK_TOKEN'];
+    const { stdout } = await windlass(args, { LOCKS_ADDRESS: lockmgr.addresses.join(',') });
+    expect(stdout).toMatch(/^[1-9]\d*\n$/);
+  });
+});
+
 // The program of api-client needs a whole platform, so the tests of the single pod run it.
 describe('the programs of the READMEs', () => {
   it('take a lock', async () => {
-    const cluster = await startLockmgr({ nodes: 1 });
-    onTestFinished(() => cluster.stop());
     const [program = ''] = examplesOf('lock-client');
-    const [address = ''] = cluster.addresses;
+    const [address = ''] = lockmgr.addresses;
     const { stdout } = await node('lock.mjs', program.replace('127.0.0.1:9090', address));
     expect(stdout).toMatch(/^locked with token [1-9]\d*n?\n$/);
   });

@@ -4,7 +4,7 @@
  *
  * Read next: packages.ts (the list), bundle-packages.ts.
  */
-import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { packedReadme } from '../packed-readme.ts';
@@ -51,14 +51,24 @@ async function addFiles(root: string, build: Build, version: string): Promise<vo
   const readme = await readFile(join(folder, 'README.md'), 'utf8');
   await writeFile(join(target, 'README.md'), packedReadme(readme, version));
   await copyFile(join(root, 'LICENSE'), join(target, 'LICENSE'));
+  for (const command of Object.keys(build.bin ?? {})) {
+    await makeExecutable(join(target, 'dist', `${command}.js`));
+  }
 }
 
-function manifestOf({ dependencies, description, exports, name }: Build, version: string) {
+async function makeExecutable(file: string): Promise<void> {
+  const code = (await readFile(file, 'utf8')).replace(/^#!.*\n/, '');
+  await writeFile(file, `#!/usr/bin/env node\n${code}`);
+  await chmod(file, 0o755);
+}
+
+function manifestOf({ bin, dependencies, description, exports, name }: Build, version: string) {
   const entries = Object.keys(exports).map((subpath) => {
     const file = `./dist/${entryNameOf(subpath)}`;
     // Unlike `import`, `default` also lets CommonJS programs require the package.
     return [subpath, { types: `${file}.d.ts`, default: `${file}.js` }];
   });
+  const commands = Object.keys(bin ?? {}).map((command) => [command, `dist/${command}.js`]);
   // With ranges, a program can share these packages with us, and update them without us.
   const ranges = [...dependencies.keys()]
     .toSorted()
@@ -69,7 +79,7 @@ function manifestOf({ dependencies, description, exports, name }: Build, version
     description,
     license: 'Apache-2.0',
     type: 'module',
-    sideEffects: false,
+    ...(bin === undefined ? { sideEffects: false } : { bin: Object.fromEntries(commands) }),
     engines: { node: `>=${nodeMajorMin}` },
     exports: { ...Object.fromEntries(entries), './package.json': './package.json' },
     dependencies: Object.fromEntries(ranges),

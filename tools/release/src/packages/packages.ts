@@ -6,6 +6,8 @@ export type Published = {
   readonly description: string;
   /** The source file of each export. Other exports of the source package aren't packed. */
   readonly exports: Readonly<Record<string, string>>;
+  /** The source file of each command that npm installs. */
+  readonly bin?: Readonly<Record<string, string>>;
 };
 
 export const publishedPackages: readonly Published[] = [
@@ -13,6 +15,12 @@ export const publishedPackages: readonly Published[] = [
     name: '@windlass/api-client',
     description: 'A typed client for the REST API of Windlass',
     exports: { '.': 'src/index.ts' },
+  },
+  {
+    name: '@windlass/cli',
+    description: 'The command line of Windlass',
+    exports: {},
+    bin: { windlass: 'src/main.ts' },
   },
   {
     name: '@windlass/kinesis-consumer',
