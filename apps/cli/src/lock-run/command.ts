@@ -1,5 +1,5 @@
 /** `windlass lock run KEY -- COMMAND`. It must load fast for `--help`. Read next: run.ts. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { LockRunOptions } from './config.ts';
 
 const details = `
@@ -34,7 +34,12 @@ export function addLockRun(lock: Command): void {
     .option('-w, --wait <duration>', 'give up after this time, such as 90s (default: no limit)')
     .option('-n, --no-wait', 'give up at once if the lock is held')
     .option('--ttl <duration>', 'time to live of the session, at least 10s', '30s')
-    .option('--global', 'take a lock that applies to all regions')
+    .addOption(
+      new Option('--scope <scope>', 'global: a lock for all regions').choices([
+        'regional',
+        'global',
+      ]),
+    )
     .addHelpText('after', details)
     .action(async (key: string, command: string[], _own: unknown, self: Command) => {
       const { lockRun } = await import('./run.ts');

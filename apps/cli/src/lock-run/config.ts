@@ -7,7 +7,7 @@ export type LockRunOptions = {
   readonly ttl: string;
   /** false: `--no-wait`. */
   readonly wait?: string | boolean;
-  readonly global?: boolean;
+  readonly scope?: 'regional' | 'global';
   /** An option of all commands. */
   readonly context?: string;
 };
@@ -37,7 +37,7 @@ export function readConfig(
   env: Environment = process.env,
 ): Result<LockRunConfig, readonly string[]> {
   const problems: string[] = [];
-  const { ttl, wait = true } = options;
+  const { scope = 'regional', ttl, wait = true } = options;
   const ttlMs = durationMs(ttl);
   if (!(ttlMs >= ttlMsMin)) problems.push(`--ttl: must be a duration of at least 10s, is ${ttl}`);
   const waitMs = typeof wait === 'string' ? durationMs(wait) : wait ? Infinity : 0;
@@ -62,7 +62,6 @@ export function readConfig(
   if (!ca.ok) problems.push(`LOCKS_CA_FILE: ${ca.error}`);
 
   if (!ca.ok || problems.length > 0) return fail(problems);
-  const scope = options.global === true ? 'global' : 'regional';
   return ok({ addresses, ca: ca.value, scope, ttlMs, waitMs, env });
 }
 

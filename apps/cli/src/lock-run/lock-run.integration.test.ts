@@ -147,7 +147,7 @@ describe.concurrent('lock run', () => {
   });
 
   it('asks for a global lock', async () => {
-    const { code, stderr } = await start(['everywhere', '--global', '--', 'true']).ended;
+    const { code, stderr } = await start(['everywhere', '--scope=global', '--', 'true']).ended;
     expect([code, stderr]).toEqual([3, expect.stringMatching(/global/i)]);
   });
 
