@@ -154,7 +154,7 @@ function blameOf(
       Date.parse(at ?? '') >= first.createdAt.getTime() - 1_000 && fields.some(isOfPods),
   );
   if (edit !== undefined) {
-    const fields = edit.fields.filter(isOfPods).map((field) => field.split('.').at(-1));
+    const fields = edit.fields.filter(isOfPods).map((field) => field.replace(podPath, ''));
     const when = age(new Date(edit.at ?? ''));
     const cause = `${edit.manager} changed ${[...new Set(fields)].join(', ')} ${when} ago, outside of Windlass`;
     return { causes: [cause], next: worked === undefined ? [] : [rollbackTo(worked)] };
@@ -176,6 +176,9 @@ function blameOf(
   } as const;
   return { causes: [cause], next: [compare, rollbackTo(target)] };
 }
+
+/** Says nothing to the reader. Keys of labels have dots too, so the last part of a path isn't enough. */
+const podPath = /^spec\.template\.(?:spec\.|metadata\.)?(?:containers\[[^\]]*\]\.)?/;
 
 function isOfPods(field: string): boolean {
   return field.startsWith('spec.template.');

@@ -87,10 +87,13 @@ describe('a deployment', () => {
   });
 
   it('blames an edit with kubectl that came after the revision', () => {
-    const fields = ['spec.template.spec.containers[name=app].image'];
+    const fields = [
+      'spec.template.spec.containers[name=app].image',
+      'spec.template.metadata.labels.a.io/b',
+    ];
     const outsideChanges = [{ manager: 'kubectl-set', at: ago(15).toISOString(), fields }];
     expect(diagnose([worked], { outsideChanges, healthReason: 'ErrImagePull' }).slice(1)).toEqual([
-      'kubectl-set changed image 15 min ago, outside of Windlass',
+      'kubectl-set changed image, labels.a.io/b 15 min ago, outside of Windlass',
       '3 pods serve',
       'Kubernetes events; roll back to 40; /runbooks/image-pull',
     ]);
