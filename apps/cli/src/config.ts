@@ -2,11 +2,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { parseEnv } from 'node:util';
 import { isObject } from '@windlass/base';
 import { parse } from 'yaml';
 import { type Advice, Failure, reasonOf } from './failure.ts';
 import type { Io } from './io.ts';
+import { readLocalStack } from './local-stack.ts';
 
 type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
 export type Context = Omit<Login, 'token'> & { readonly name: string; readonly url: string };
@@ -109,15 +109,9 @@ function originOf(text: string, place: string): string {
   throw new Failure('usage', `${place} must be an address such as https://windlass.example.com.`);
 }
 
-/** tools/stack writes the state file. As for make, STACK can also be set in .env. */
 function localUrlOf(checkout: string, env: Io['env']): string {
-  const dotEnv = join(checkout, '.env');
-  const defaults = existsSync(dotEnv) ? parseEnv(readFileSync(dotEnv, 'utf8')) : {};
-  const stack = (env['STACK'] ?? defaults['STACK']) || 'default';
-  const file = join(checkout, '.windlass', stack, 'state.json');
-  const port: unknown = existsSync(file)
-    ? JSON.parse(readFileSync(file, 'utf8')).plan?.ports?.api
-    : null;
+  const { name: stack, ports } = readLocalStack(checkout, env);
+  const port = ports['api'];
   if (typeof port === 'number') return `http://127.0.0.1:${port}`;
   const command = stack === 'default' ? 'make run' : `make run STACK=${stack}`;
   throw new Failure('unreachable', `The local stack isn't running. Start it with \`${command}\`.`);

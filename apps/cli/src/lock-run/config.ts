@@ -1,7 +1,7 @@
 /** The settings of `lock run`, from its options and the environment. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fail, isObject, ok, type Result } from '@windlass/base';
+import { fail, ok, type Result } from '@windlass/base';
+import { readLocalStack } from '../local-stack.ts';
 
 export type LockRunOptions = {
   readonly ttl: string;
@@ -73,16 +73,11 @@ function durationMs(text: string): number {
 
 function localAddresses(env: Environment): readonly string[] {
   const checkout = env['WINDLASS_CHECKOUT'];
-  if (!checkout) return [];
-  const state = readText(join(checkout, '.windlass', env['STACK'] || 'default', 'state.json'));
-  return state.ok ? stackAddresses(JSON.parse(state.value)) : [];
+  return checkout ? stackAddresses(readLocalStack(checkout, env).ports) : [];
 }
 
-/** The lock managers of a stack's first region, from the state file of tools/stack. */
-export function stackAddresses(state: unknown): readonly string[] {
-  const plan = isObject(state) ? state['plan'] : null;
-  const ports = isObject(plan) ? plan['ports'] : null;
-  if (!isObject(ports)) return [];
+/** The lock managers of a stack's first region. */
+export function stackAddresses(ports: Readonly<Record<string, unknown>>): readonly string[] {
   const names = Object.keys(ports)
     .filter((name) => /^lockmgr(?:-\d)?$/.test(name) && ports[name] !== 0)
     .toSorted();

@@ -54,5 +54,5 @@ it.each([
   [{ lockmgr: 1, 'lockmgr-region': 7, 'lockmgr-2': 2, 'lockmgr-2-region': 8 }, [1]],
   [{ lockmgr: 0 }, []],
 ])('finds the first region of a stack with the ports %j', (ports, found) => {
-  expect(stackAddresses({ plan: { ports } })).toEqual(found.map((port) => `127.0.0.1:${port}`));
+  expect(stackAddresses(ports)).toEqual(found.map((port) => `127.0.0.1:${port}`));
 });
