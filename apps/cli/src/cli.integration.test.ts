@@ -154,6 +154,9 @@ describe.concurrent('windlass', () => {
     expect(await failing('apply -f -', 'deployment: shop\nimage: a:1\nreplcas: 1')).toMatch(
       /^2 error: stdin, document 1 \(deployment shop\): .*replcas is not a known field/s,
     );
+    const misspelt = 'deployment: early\nimage: a:1\n---\ndeployment: late\nimagee: a:1';
+    expect(await failing('apply -f -', misspelt)).toMatch(/^2 error: stdin, document 2/);
+    expect(await failing('export early')).toMatch(/^3 /);
     expect(await windlass('why shop -o name')).toBe('database/shop\ndeployment/shop\n');
   });
 

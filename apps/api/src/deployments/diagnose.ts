@@ -45,7 +45,18 @@ function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
   if (deployment === null) {
     const where = request.type === 'DELETE' ? 'gone from the cluster' : 'not in the cluster yet';
     const summary = `${where}: requested ${age(request.updatedAt)} ago`;
-    return { severity: 'none', state: 'pending', since: request.updatedAt, summary };
+    const pending = {
+      severity: 'none',
+      state: 'pending',
+      since: request.updatedAt,
+      summary,
+    } as const;
+    const [newest] = status.revisions;
+    if (newest?.status !== 'OPEN' || request.type === 'DELETE') return pending;
+    const causes = [
+      newest.error?.message ?? 'no worker has applied it yet; that needs NATS and a worker',
+    ];
+    return { ...pending, causes, next: [runbook('outbox-lag')] };
   }
   const found = lastKnownHealth(deployment, status.revisions, nowMs, age);
   const { unreadSince } = deployment;

@@ -107,6 +107,10 @@ async function changesOf({ deployments, databases, nowMs }: OverviewSources, sco
   return { items: items.slice(0, changesMax), readAtMs: nowMs() };
 }
 
+function asWord(name: string): string {
+  return name.toLowerCase().replaceAll(' ', '-');
+}
+
 /** Other names of the overview, such as a lock node, have the answer that the overview has. */
 async function why(
   { deployments, databases, streams }: OverviewSources,
@@ -125,7 +129,7 @@ async function why(
     ...(stored ?? []).flat(),
     ...(scope.userId === null ? streams.diagnose(name) : []),
   ];
-  const isNamed = (each: Diagnosis) => each.name.toLowerCase() === name.toLowerCase();
+  const isNamed = (each: Diagnosis) => asWord(each.name) === asWord(name);
   const items = found.length > 0 ? found : (await overview(scope)).problems.filter(isNamed);
   const outage = 'PostgreSQL does not answer, so deployments and databases cannot be looked up.';
   if (items.length > 0) return { items: worstFirst(items), note: stored === null ? outage : null };

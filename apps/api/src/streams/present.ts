@@ -99,7 +99,7 @@ function countsOf(situations: readonly Situation[]) {
 }
 
 function summaryOf(knowledge: Knowledge, counts: ReturnType<typeof countsOf>): string {
-  const { asOfMs, state } = freshnessOf(knowledge);
+  const { state } = freshnessOf(knowledge);
   if (counts.applications === 0) {
     if (state === 'stale') return 'unknown: the API has no connection to NATS';
     return state === 'starting' ? 'not known yet: the API has just started' : 'not connected';
@@ -109,7 +109,7 @@ function summaryOf(knowledge: Knowledge, counts: ReturnType<typeof countsOf>): s
     ...(counts.behind > 0 ? [`${formatNumber(counts.behind)} behind`] : []),
     ...(counts.unread > 0 ? [`${formatNumber(counts.unread)} unread`] : []),
   ].join(', ');
-  if (state === 'stale') return `${line}; ${describeStale(knowledge.nowMs - asOfMs)}`;
+  if (state === 'stale') return `${line}, until the API lost its connection to NATS`;
   return state === 'starting' ? `${line} so far: the API has just started` : line;
 }
 

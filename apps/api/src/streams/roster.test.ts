@@ -186,7 +186,7 @@ describe('the API itself', () => {
     api.pass(40, false);
     const stale = 'this is 40 s old: the API has no connection to NATS';
     expect(reportStreams(api.knowledge())).toMatchObject({
-      summary: `2 shards on 2 workers; ${stale}`,
+      summary: '2 shards on 2 workers, until the API lost its connection to NATS',
       problems: [],
       readAtMs: 60_000,
     });

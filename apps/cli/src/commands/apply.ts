@@ -39,7 +39,30 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
     );
     read.push(...parseDocuments(file === '-' ? 'stdin' : file, text));
   }
-  await session.out.printEach(applyEach(session, inOrder(read), options));
+  const documents = inOrder(read);
+  if (!options.dryRun && documents.length > 1) await checkFields(session, documents);
+  await session.out.printEach(applyEach(session, documents, options));
+}
+
+/**
+ * Finds a misspelt field in the last document before the first one is applied. All other problems
+ * are left to the real change, because an earlier document may solve them.
+ */
+async function checkFields({ api, advice }: Session, documents: readonly Document[]) {
+  for (const { kind, name, body, place } of documents) {
+    const params = { path: { id: name }, query: DRY_RUN };
+    const call =
+      kind === 'database'
+        ? api.PUT('/api/v1/databases/{id}', { params, body: databaseBody(body) })
+        : api.PUT('/api/v1/deployments/{id}', { params, body: deploymentBody(body) });
+    const error = await call.then(
+      () => null,
+      (thrown: unknown) => failureOf(thrown, advice),
+    );
+    if (error?.exitCode === ExitCode.Usage) throw error.at(`${place} (${kind} ${name})`);
+    // Dry runs need the cluster, but changes are accepted without it.
+    if (error?.exitCode === ExitCode.TryAgain) return;
+  }
 }
 
 async function* applyEach(session: Session, documents: Document[], options: ApplyOptions) {
@@ -111,7 +134,9 @@ async function tryDatabase(session: Session, document: Document, created: Set<un
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (isNew) created.add(name);
   const changes = [
-    ...dryRun.operations.map(({ type, change }) => `${type}: ${fieldsOf(change)}`),
+    ...dryRun.operations.map(
+      ({ type, change }) => `${type}: ${fieldsOf(type === 'create' ? document.body : change)}`,
+    ),
     fieldsOf(dryRun.settings),
   ].filter(Boolean);
   const result = changes.length === 0 ? 'unchanged' : `would be ${isNew ? 'created' : 'updated'}`;

@@ -1,5 +1,5 @@
 /** `status`, `why` and `whoami`. */
-import { bodyOf } from '@windlass/api-client';
+import { bodyOf, type Schemas } from '@windlass/api-client';
 import { ExitCode } from '@windlass/errors';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
@@ -7,10 +7,15 @@ import { aligned } from '../text/lines.ts';
 import { notFound, splitName } from './names.ts';
 import { watch } from './watch.ts';
 
+/** One word, for shells. The API reads `lock-manager` as `lock manager`. */
+function fullName({ kind, name }: Schemas['Diagnosis']): string {
+  return `${kind}/${name.replaceAll(' ', '-')}`;
+}
+
 export async function status(session: Session, options: { readonly watch?: true }) {
   const read = async () => {
     const data = await bodyOf(session.api.GET('/api/v1/overview'));
-    const names = data.problems.map(({ kind, name }) => `${kind}/${name}`);
+    const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.place) };
   };
   if (options.watch) return watch(session, read);
@@ -27,7 +32,7 @@ export async function why({ api, out, place }: Session, text: string): Promise<v
   if (items.length === 0 && all.note === null) throw notFound(kind ?? 'thing named', name);
   out.print({
     data: { ...all, items },
-    names: items.map((item) => `${item.kind}/${item.name}`),
+    names: items.map(fullName),
     lines: items.flatMap((item) => ['', ...diagnosisLines(item, place)]).slice(1),
     note: all.note,
   });

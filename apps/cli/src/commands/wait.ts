@@ -17,7 +17,7 @@ function goesOn({ place }: Session, { kind, name }: Owner): string {
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
-  const text = `${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
+  const text = `The change of ${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
   return new Failure('timeout', text, { notes: [goesOn(session, owner)] });
 }
 

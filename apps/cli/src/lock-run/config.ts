@@ -16,6 +16,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 export type LockRunConfig = {
   readonly addresses: readonly string[];
+  /** True if they are those of the local stack. */
+  readonly isLocal: boolean;
   /** PEM. Null: no TLS. */
   readonly ca: string | null;
   readonly scope: 'regional' | 'global';
@@ -43,7 +45,7 @@ export function readConfig(
   const waitMs = typeof wait === 'string' ? durationMs(wait) : wait ? Infinity : 0;
   if (Number.isNaN(waitMs)) problems.push(`--wait: must be a duration such as 90s, is ${wait}`);
   // If it were ignored, the user would hold a lock in another region than they think.
-  if (options.context !== undefined) {
+  if (options.context !== undefined && options.context !== 'local') {
     problems.push('--context: only chooses an API. Set LOCKS_ADDRESS to choose a lock manager');
   }
 
@@ -62,7 +64,7 @@ export function readConfig(
   if (!ca.ok) problems.push(`LOCKS_CA_FILE: ${ca.error}`);
 
   if (!ca.ok || problems.length > 0) return fail(problems);
-  return ok({ addresses, ca: ca.value, scope, ttlMs, waitMs, env });
+  return ok({ addresses, isLocal: given.length === 0, ca: ca.value, scope, ttlMs, waitMs, env });
 }
 
 /** A number without a unit means seconds, as in flock. NaN if the text isn't a duration. */

@@ -41,6 +41,8 @@ export async function lockRun(
     return ExitCode.Usage;
   }
   const config = read.value;
+  // The other commands may be talking to a real region.
+  if (config.isLocal) say("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
   // If a signal ended this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;

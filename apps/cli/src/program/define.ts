@@ -34,6 +34,11 @@ export function parseCount(text: string): number {
   throw new InvalidArgumentError('Use a whole number.');
 }
 
+export function parseLimit(text: string): number {
+  if (parseCount(text) > 0) return parseCount(text);
+  throw new InvalidArgumentError('Use at least 1.');
+}
+
 export function scopeOption(): Option {
   const help = 'of locks: regional (default) or global';
   return new Option('--scope <scope>', help).argParser((text) => {

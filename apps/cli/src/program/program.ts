@@ -23,8 +23,8 @@ Examples:
   windlass deploy checkout --image shop/co:1.9.3
 
 Names:
-  A name alone means the deployment, or else the database. If both exist, write
-  database/NAME for the database.
+  A deployment and a database can have the same name. Then why and export show
+  both, and logs and get need database/NAME. Only db changes databases.
 
 Which API, and as whom (the first that applies):
   --context NAME   a context in ~/.config/windlass/config.yaml

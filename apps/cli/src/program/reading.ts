@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { GetOptions } from '../commands/get.ts';
 import type { LogsOptions } from '../commands/logs.ts';
-import { define, parseCount, parseDuration, type Run, scopeOption } from './define.ts';
+import { define, parseCount, parseDuration, parseLimit, type Run, scopeOption } from './define.ts';
 import { type KindName, kinds, misuseOf, parseKind } from './kinds.ts';
 
 const status = () => import('../commands/status.ts');
@@ -86,7 +86,7 @@ function addGet(program: Command, run: Run): void {
     .option('--prefix <text>', 'only locks whose key begins with this')
     .option('--waited', 'only locks that somebody waits for')
     .option('--since <duration>', 'only newer audit entries, such as 2h', parseDuration)
-    .option('--limit <count>', 'at most this many; for histories, 50 by default', parseCount)
+    .option('--limit <count>', 'at most this many; for histories, 50 by default', parseLimit)
     .action(
       (kind: KindName, name: string | undefined, revision: number | undefined, all: GetOptions) => {
         const filters = Object.keys(all).filter(

@@ -74,7 +74,9 @@ function withoutCommonName(before: string, after: string): readonly string[] {
   const images = [before, after].map((image) => image.replace(/(:[\da-f]{12})[\da-f]{52}$/, '$1'));
   const [name, otherName] = images.map((image) => /^(.*?[:@])[^/]*$/.exec(image)?.[1]);
   if (name === undefined || name !== otherName) return images;
-  return images.map((image) => image.slice(name.length));
+  const tags = images.map((image) => image.slice(name.length));
+  // Plain numbers would look like revisions.
+  return tags.every((tag) => /^\d+$/.test(tag)) ? images : tags;
 }
 
 type Field = readonly [name: string, value: string];
