@@ -156,5 +156,5 @@ async function credentialsOf({
 
 /** fetch sends each character of a header as one byte. The API reads the groups as UTF-8. */
 function asUtf8(text: string): string {
-  return Buffer.from(text, 'utf8').toString('latin1');
+  return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 }

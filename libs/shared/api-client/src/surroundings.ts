@@ -1,6 +1,5 @@
 /** The time, random numbers and network that calls use. Tests replace them. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type Clock, type Random, systemClock, systemRandom } from '@windlass/base';
+import { type Clock, pause, type Random, systemClock, systemRandom } from '@windlass/base';
 
 export type Surroundings = {
   readonly fetch: (request: Request) => Promise<Response>;
@@ -14,11 +13,5 @@ export const systemSurroundings: Surroundings = {
   fetch: (request) => globalThis.fetch(request),
   clock: systemClock,
   random: systemRandom,
-  pause: async (durationMs, signal) => {
-    try {
-      await sleep(durationMs, undefined, { signal });
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    }
-  },
+  pause,
 };
