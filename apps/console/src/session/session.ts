@@ -1,0 +1,21 @@
+/** What every page gets once the user is known. */
+import type { ApiClient, Schemas } from '@windlass/api-client';
+import { required } from '@windlass/base';
+import { createContext, use } from 'react';
+
+export type Session = {
+  readonly api: ApiClient;
+  /** Asked again from time to time, because `jobs` can change. */
+  readonly me: Schemas['Me'];
+  /** The name of this region; null if it has none. */
+  readonly region: string | null;
+  readonly otherRegions: readonly { readonly name: string; readonly url: string }[];
+  /** Null behind a proxy. */
+  readonly signOut: (() => void) | null;
+};
+
+export const SessionContext = createContext<Session | null>(null);
+
+export function useSession(): Session {
+  return required(use(SessionContext), 'a session');
+}
