@@ -1,0 +1,60 @@
+/** Sign-in on the login page of an OpenID Connect provider. Read next: oidc.ts. */
+import { Button } from '@mantine/core';
+import { type ReactNode, useEffect, useState } from 'react';
+import { Notice } from './notice.tsx';
+import type { Login } from './oidc.ts';
+import type { ConsoleSettings, Provider } from './settings.ts';
+import { SignedIn } from './signed-in.tsx';
+
+type ByProviderProps = Pick<ConsoleSettings, 'regions'> & {
+  readonly provider: Provider;
+  readonly children: ReactNode;
+};
+
+type State =
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'signed-in'; readonly login: Login }
+  | { readonly kind: 'signed-out' }
+  | { readonly kind: 'failed'; readonly problem: string };
+
+export function ByProvider({ provider, regions, children }: ByProviderProps) {
+  const [state, setState] = useState<State>({ kind: 'waiting' });
+  useEffect(() => {
+    import('./oidc.ts')
+      .then(({ logIn }) => logIn(provider))
+      .then((login) => login !== null && setState({ kind: 'signed-in', login }))
+      .catch((error: unknown) => {
+        const problem = error instanceof Error ? error.message : String(error);
+        setState({ kind: 'failed', problem });
+      });
+  }, [provider]);
+
+  // After an error, only a click leads to the provider again. So there is no redirect loop.
+  const again = <Button onClick={() => location.reload()}>Sign in again</Button>;
+  switch (state.kind) {
+    case 'waiting':
+      return <Notice title="Signing in…" />;
+    case 'failed':
+      return (
+        <Notice title="Sign-in failed" problem={state.problem}>
+          {again}
+        </Notice>
+      );
+    case 'signed-out':
+      return <Notice title="You are signed out">{again}</Notice>;
+    case 'signed-in': {
+      const { token, logOut } = state.login;
+      const signOut = () => {
+        setState({ kind: 'signed-out' });
+        logOut();
+      };
+      return (
+        <SignedIn credentials={{ token }} regions={regions} signOut={signOut}>
+          {children}
+        </SignedIn>
+      );
+    }
+    default:
+      return state satisfies never;
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * The authorization code flow with PKCE (RFC 7636), for a public client. Tokens are only in memory,
+ * so each load of the page goes to the provider, which usually still knows the user.
+ */
+import * as oauth from 'oauth4webapi';
+import type { Provider } from './settings.ts';
+import { keepToken, type Tokens } from './token-keeper.ts';
+
+export type Login = {
+  readonly token: () => Promise<string>;
+  /** Also ends the session at the provider, if it offers that. */
+  readonly logOut: () => void;
+};
+
+/** What must survive the visit to the provider. It is used once. */
+type Attempt = { readonly state: string; readonly verifier: string; readonly page: string };
+
+const attemptKey = 'windlass.sign-in';
+const home = '/console/';
+const redirectUri = `${location.origin}${home}`;
+/** Calls of the API wait for a renewal, so it must not hang. */
+const deadlineMs = 5_000;
+
+/** Null if the browser is leaving for the login page. The messages of errors are for the user. */
+export async function logIn(provider: Provider): Promise<Login | null> {
+  if (!isSecureContext) throw new Error('Sign-in needs HTTPS. Open the console with https://.');
+  const answer = takeAnswer();
+  const server = await discover(provider);
+  if (answer === null) {
+    await visitProvider(server, provider);
+    return null;
+  }
+  const client = { client_id: provider.clientId };
+  const first = await redeem(server, provider, answer).catch(explain);
+  const token = keepToken(tokensOf(first), {
+    nowMs: Date.now,
+    refresh: async (refreshToken) => {
+      const options = optionsOf(provider);
+      const response = await oauth.refreshTokenGrantRequest(
+        server,
+        client,
+        oauth.None(),
+        refreshToken,
+        options,
+      );
+      return tokensOf(await oauth.processRefreshTokenResponse(server, client, response));
+    },
+    logInAgain: async () => {
+      // Not while the user decides on a change. And only if the provider answers: otherwise, the
+      // browser's error page would replace the last data.
+      if (document.querySelector('[role=dialog]') !== null) return;
+      await visitProvider(await discover(provider), provider);
+    },
+  });
+  const logOut = () => {
+    if (server.end_session_endpoint === undefined) return;
+    const hint = first.id_token === undefined ? {} : { id_token_hint: first.id_token };
+    visit(server.end_session_endpoint, { ...client, ...hint });
+  };
+  return { token, logOut };
+}
+
+type Answer = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
+
+/** If the provider sent the browser here: replaces the address by that of the user's page. */
+function takeAnswer(): Answer | null {
+  const parameters = new URLSearchParams(location.search);
+  const isAnswer = parameters.has('code') || parameters.has('error');
+  if (location.pathname !== home || !isAnswer) return null;
+  const attempt: Attempt | null = JSON.parse(sessionStorage.getItem(attemptKey) ?? 'null');
+  sessionStorage.removeItem(attemptKey);
+  // The page never comes from the address, and replaceState can't leave this origin.
+  history.replaceState(null, '', attempt?.page ?? home);
+  if (attempt === null || parameters.get('state') !== attempt.state) {
+    throw new Error('This answer does not belong to a sign-in that began in this tab.');
+  }
+  return { parameters, attempt };
+}
+
+async function discover(provider: Provider): Promise<oauth.AuthorizationServer> {
+  const issuer = new URL(provider.issuer);
+  try {
+    const response = await oauth.discoveryRequest(issuer, optionsOf(provider));
+    return await oauth.processDiscoveryResponse(issuer, response);
+  } catch (cause) {
+    const message = `The provider ${provider.issuer} doesn't answer, or doesn't allow calls from ${location.origin}.`;
+    throw new Error(message, { cause });
+  }
+}
+
+async function visitProvider(server: oauth.AuthorizationServer, provider: Provider): Promise<void> {
+  if (server.authorization_endpoint === undefined) {
+    throw new Error(`The provider ${provider.issuer} has no login page.`);
+  }
+  const attempt: Attempt = {
+    state: oauth.generateRandomState(),
+    verifier: oauth.generateRandomCodeVerifier(),
+    page: `${location.pathname}${location.search}${location.hash}`,
+  };
+  const challenge = await oauth.calculatePKCECodeChallenge(attempt.verifier);
+  sessionStorage.setItem(attemptKey, JSON.stringify(attempt));
+  visit(server.authorization_endpoint, {
+    client_id: provider.clientId,
+    redirect_uri: redirectUri,
+    response_type: 'code',
+    scope: provider.scope,
+    state: attempt.state,
+    code_challenge: challenge,
+    code_challenge_method: 'S256',
+  });
+}
+
+/** Replaces this page in the history. Otherwise, the back button would lead forward again. */
+function visit(endpoint: string, parameters: Readonly<Record<string, string>>): void {
+  const url = new URL(endpoint);
+  for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
+  location.replace(url);
+}
+
+async function redeem(
+  server: oauth.AuthorizationServer,
+  provider: Provider,
+  { parameters, attempt }: Answer,
+): Promise<oauth.TokenEndpointResponse> {
+  const client = { client_id: provider.clientId };
+  const response = await oauth.authorizationCodeGrantRequest(
+    server,
+    client,
+    oauth.None(),
+    oauth.validateAuthResponse(server, client, parameters, attempt.state),
+    redirectUri,
+    attempt.verifier,
+    optionsOf(provider),
+  );
+  return oauth.processAuthorizationCodeResponse(server, client, response);
+}
+
+function explain(cause: unknown): never {
+  if (
+    cause instanceof oauth.AuthorizationResponseError ||
+    cause instanceof oauth.ResponseBodyError
+  ) {
+    throw new Error(`The provider says: ${cause.error_description ?? cause.error}`, { cause });
+  }
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  throw new Error(`The provider gave no token: ${reason}`, { cause });
+}
+
+function tokensOf(response: oauth.TokenEndpointResponse): Tokens {
+  return {
+    accessToken: response.access_token,
+    refreshToken: response.refresh_token ?? null,
+    lifetimeMs: (response.expires_in ?? Number.POSITIVE_INFINITY) * 1_000,
+  };
+}
+
+function optionsOf({ issuer }: Provider) {
+  return {
+    signal: AbortSignal.timeout(deadlineMs),
+    // The API only accepts such an issuer on loopback.
+    [oauth.allowInsecureRequests]: issuer.startsWith('http:'),
+  };
+}

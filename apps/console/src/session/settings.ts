@@ -1,0 +1,25 @@
+/** What the API tells the page before anybody has signed in: apps/api/src/console/settings.ts. */
+
+export type Provider = {
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly scope: string;
+};
+
+export type ConsoleSettings = {
+  readonly signIn:
+    | { readonly kind: 'proxy' }
+    | { readonly kind: 'name' }
+    | ({ readonly kind: 'provider' } & Provider);
+  readonly regions: readonly { readonly name: string; readonly url: string }[];
+};
+
+/** The API answers from memory. */
+const deadlineMs = 10_000;
+
+export async function readSettings(): Promise<ConsoleSettings> {
+  const signal = AbortSignal.timeout(deadlineMs);
+  const response = await fetch('/console/settings.json', { signal });
+  if (!response.ok) throw new Error(`It answers with the status ${response.status}.`);
+  return response.json();
+}

@@ -1,0 +1,109 @@
+/** Creates the API client, asks who the user is, and notices when the session ends. */
+import { Button, Group, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { type ApiClientOptions, ApiProblem, createApiClient } from '@windlass/api-client';
+import { type ReactNode, useMemo, useState } from 'react';
+import { Notice } from './notice.tsx';
+import { SessionContext } from './session.ts';
+import type { ConsoleSettings } from './settings.ts';
+
+export const retryIntervalMs = 5_000;
+/** Teams and connected jobs rarely change. */
+const meIntervalMs = 30_000;
+/** Includes the client's retries. Short, so that the page soon says that something is wrong. */
+const callDeadlineMs = 8_000;
+
+type SignedInProps = Pick<ConsoleSettings, 'regions'> & {
+  /** Only the first value counts. */
+  readonly credentials: Pick<ApiClientOptions, 'userId' | 'token'>;
+  readonly signOut: (() => void) | null;
+  readonly children: ReactNode;
+};
+
+export function SignedIn({ credentials, regions, signOut, children }: SignedInProps) {
+  const [hasEnded, setEnded] = useState(false);
+  const [problem, setProblem] = useState<Error | null>(null);
+  const [api] = useState(() =>
+    createApiClient({
+      ...credentials,
+      baseUrl: location.origin,
+      deadlineMs: callDeadlineMs,
+      fetch: (request) => fetchInSession(request, setEnded),
+    }),
+  );
+  const { data: me, error } = useQuery({
+    queryKey: ['session', 'me'],
+    queryFn: ({ signal }) => api.me({ signal }),
+    retry: false,
+    refetchInterval: ({ state }) => (state.data === undefined ? retryIntervalMs : meIntervalMs),
+  });
+  // A query without data forgets its error during each new try.
+  if (error !== null && error !== problem) setProblem(error);
+  const session = useMemo(() => {
+    if (me === undefined) return null;
+    const here = regions.find(({ url }) => new URL(url).origin === location.origin);
+    const otherRegions = regions.filter((each) => each !== here);
+    return { api, me, region: here?.name ?? null, otherRegions, signOut };
+  }, [api, me, regions, signOut]);
+
+  if (session === null) return <NoSession problem={problem} signOut={signOut} />;
+  return (
+    <SessionContext value={session}>
+      {hasEnded && (
+        <Group role="alert" px={16} py={8} gap={16}>
+          <Text fw={600}>Your session has ended, so this page is no longer updated.</Text>
+          <Button onClick={() => location.reload()}>Sign in again</Button>
+        </Group>
+      )}
+      {children}
+    </SessionContext>
+  );
+}
+
+/** When their session ends, proxies redirect to a login page, or send it with 401 or 403. */
+async function fetchInSession(
+  request: Request,
+  setEnded: (hasEnded: boolean) => void,
+): Promise<Response> {
+  const response = await fetch(request);
+  const isJson = response.headers.get('content-type')?.includes('json') === true;
+  if (response.ok) setEnded(false);
+  if (response.status === 401) setEnded(true);
+  if (response.type !== 'opaqueredirect' && (response.status !== 403 || isJson)) return response;
+  setEnded(true);
+  const problem = {
+    code: 'unauthenticated',
+    title: 'Not signed in',
+    detail: 'Your session has ended.',
+  };
+  return Response.json(problem, { status: 401 });
+}
+
+function NoSession({
+  problem,
+  signOut,
+}: { readonly problem: Error | null } & Pick<SignedInProps, 'signOut'>) {
+  if (problem === null) return <Notice title="Loading…" />;
+  if (!(problem instanceof ApiProblem)) {
+    return <Notice title="Windlass" problem="The API doesn't answer. This page keeps trying." />;
+  }
+  if (problem.status >= 429) {
+    return (
+      <Notice title="Windlass" problem={`${problem.detail} This page keeps trying.`}>
+        <a href="/runbooks/">Runbooks</a>
+      </Notice>
+    );
+  }
+  return (
+    <Notice title="The API doesn't accept you" problem={problem.detail}>
+      {signOut === null && (
+        <Text>
+          The console needs a proxy that signs you in, or CONSOLE_CLIENT_ID in the API's settings.
+        </Text>
+      )}
+      <Button onClick={signOut ?? (() => location.reload())}>
+        {signOut === null ? 'Try again' : 'Sign out'}
+      </Button>
+    </Notice>
+  );
+}

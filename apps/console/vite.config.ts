@@ -1,0 +1,35 @@
+/** Builds the console into `dist`, which apps/api/src/console/route.ts serves. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { defineConfig, type Plugin } from 'vite';
+
+/** Compresses once, so that the API needn't. Browsers only accept Brotli over HTTPS. */
+const precompress: Plugin = {
+  name: 'precompress',
+  writeBundle({ dir = 'dist' }, bundle) {
+    for (const name of Object.keys(bundle).filter((each) => /\.(?:js|css)$/.test(each))) {
+      const file = join(dir, name);
+      const bytes = readFileSync(file);
+      writeFileSync(`${file}.br`, brotliCompressSync(bytes));
+      writeFileSync(`${file}.gz`, gzipSync(bytes, { level: 9 }));
+    }
+  },
+};
+
+/** For `npx vite`: the API of `make run`. */
+const api = { target: 'http://127.0.0.1:8000' };
+
+export default defineConfig({
+  base: '/console/',
+  plugins: [precompress],
+  build: {
+    // The content security policy allows no fonts in data: URLs.
+    assetsInlineLimit: 0,
+    // A test checks the compressed size instead.
+    chunkSizeWarningLimit: 1_000,
+    reportCompressedSize: false,
+    license: { fileName: 'licenses.txt' },
+  },
+  server: { proxy: { '/api': api, '/runbooks': api, '/console/settings.json': api } },
+});
