@@ -28,6 +28,7 @@ import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
+import { consoleOptionsOf } from './console/settings.ts';
 import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
@@ -150,6 +151,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     journal,
     nowMs: systemClock.nowMs,
     access: createAccess(settings, systemClock.nowMs),
+    console: consoleOptionsOf(settings),
     teams,
     namespaces: { ...safetyPolicyOf(settings), defaultNamespace: settings.defaultNamespace },
     failedLogins: createFailedLogins({ nowMs: systemClock.nowMs, log, metrics }),

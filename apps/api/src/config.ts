@@ -18,6 +18,11 @@ import { imagePatternProblem } from '@windlass/deployment-model';
 import { allowedHostPattern } from './auth/allowed-hosts.ts';
 import { jwtAlgorithms } from './auth/jwt-mode.ts';
 import { isAddressRange, isLoopback } from './auth/trusted-proxies.ts';
+import {
+  consoleRegionProblems,
+  consoleSettings,
+  consoleSignInProblems,
+} from './console/settings.ts';
 import { lockSettings } from './locks/settings.ts';
 
 /** Shorter secrets are too easy to guess. */
@@ -322,6 +327,7 @@ export const settings = defineSettings(
   {
     ...httpSettings({ port: 8000 }),
     ...accessSettings,
+    ...consoleSettings,
     ...safetySettings,
     ...streamSettings,
     ...lockSettings,
@@ -337,6 +343,8 @@ export const settings = defineSettings(
       rule(['trustedProxies'], addressProblems),
       rule(['imageAllowList'], imagePatternProblems),
       rule(['authMode', 'jwtIssuer', 'jwtAudience', 'jwtJwksUrl'], jwtModeProblems),
+      rule(['authMode', 'jwtIssuer', 'consoleClientId'], consoleSignInProblems),
+      rule(['consoleRegions'], consoleRegionProblems),
     ],
   },
 );

@@ -12,6 +12,8 @@ import { listAuditRoute } from './audit/route.ts';
 import { auditSchemas } from './audit/schemas.ts';
 import type { Access } from './auth/authenticate.ts';
 import { guardRoutes } from './auth/guard.ts';
+import { serveConsole } from './console/route.ts';
+import type { ConsoleOptions } from './console/settings.ts';
 import type { DatabaseDependencies } from './databases/dependencies.ts';
 import { databaseRoutes } from './databases/routes/index.ts';
 import { schemasOfDatabases } from './databases/schemas/index.ts';
@@ -50,6 +52,7 @@ export type ApiServerOptions = {
   readonly journal: Journal;
   readonly nowMs: () => number;
   readonly access: Access;
+  readonly console: ConsoleOptions;
   readonly teams: TeamDirectory;
   readonly namespaces: NamespaceSettings;
   readonly failedLogins: FailedLogins;
@@ -80,6 +83,7 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await serveSwaggerUi(server);
   serveStartPage(server);
   serveRunbooks(server);
+  await serveConsole(server, options.console, options.access);
   pingRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.nowMs);
   await server.register(async (api) => {
     api.decorateRequest('caller');

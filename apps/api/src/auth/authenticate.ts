@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import type { FastifyRequest } from 'fastify';
 import type { Authenticate } from '../http/caller.ts';
-import { claimedUser, createHeaderMode } from './header-mode.ts';
+import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
 import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';
 import type { RoleSettings } from './roles.ts';
 import { isLoopback } from './trusted-proxies.ts';
@@ -11,6 +11,8 @@ export type Access = {
   readonly authenticate: Authenticate;
   /** The user ID in the request, for the log. It isn't checked, and empty if there is none. */
   readonly claimedUser: (request: FastifyRequest) => string;
+  /** Whether the console may simply ask the sender of this request for a name. */
+  readonly acceptsAnyName: (request: FastifyRequest) => boolean;
   /** WWW-Authenticate header of a 401; null: none. */
   readonly challenge: string | null;
 };
@@ -38,20 +40,23 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
   const { adminUsers, adminRole, viewerUsers, viewerRole } = settings;
   const roles = { adminUsers, adminRole, viewerUsers, viewerRole };
   switch (settings.authMode) {
-    case 'header':
+    case 'header': {
+      const options = {
+        proxies: settings.trustedProxies,
+        sharedSecret: settings.proxySharedSecret,
+        loopbackOnly: isLoopback(settings.httpHost),
+        allowedHosts: settings.allowedHosts,
+        groupsHeader: settings.groupsHeader,
+        nowMs,
+        ...roles,
+      };
       return {
-        authenticate: createHeaderMode({
-          proxies: settings.trustedProxies,
-          sharedSecret: settings.proxySharedSecret,
-          loopbackOnly: isLoopback(settings.httpHost),
-          allowedHosts: settings.allowedHosts,
-          groupsHeader: settings.groupsHeader,
-          nowMs,
-          ...roles,
-        }),
+        authenticate: createHeaderMode(options),
         claimedUser,
+        acceptsAnyName: createAnyNameCheck(options),
         challenge: null,
       };
+    }
     case 'jwt':
       return {
         authenticate: createJwtMode({
@@ -67,6 +72,7 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
           ...roles,
         }),
         claimedUser: (request) => claimedTokenUser(request, settings.jwtUserClaim),
+        acceptsAnyName: () => false,
         challenge: 'Bearer realm="windlass"',
       };
     default:

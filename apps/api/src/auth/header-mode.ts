@@ -64,6 +64,24 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   };
 }
 
+/**
+ * Whether the sender of this request could name any user: it is trusted, and no proxy is between.
+ * That is so on the local stack, and with `kubectl port-forward` if loopback is trusted.
+ */
+export function createAnyNameCheck(
+  options: HeaderModeOptions,
+): (request: FastifyRequest) => boolean {
+  const judge = createPeerJudge(options);
+  const isAllowedHost = createHostCheck(options.allowedHosts);
+  return (request) => {
+    const trust = judge(request.socket.remoteAddress ?? '', undefined);
+    if (trust === 'none' || claimedUser(request) !== '') return false;
+    return ([trust, 'neighbour'] as const).every(
+      (each) => detourOf(each, request.headers, isAllowedHost) === null,
+    );
+  };
+}
+
 /** The user ID in the request, which isn't checked yet. Empty if there is none. */
 export function claimedUser(request: FastifyRequest): string {
   return header(request, 'x-user-id') ?? '';

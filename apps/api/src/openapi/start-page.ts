@@ -1,4 +1,4 @@
-/** GET /: redirects browsers to Swagger UI, and lists the main addresses for curl. */
+/** GET /: redirects browsers to the console, and lists the main addresses for curl. */
 import type { FastifyInstance } from 'fastify';
 
 export function serveStartPage(server: FastifyInstance): void {
@@ -6,10 +6,11 @@ export function serveStartPage(server: FastifyInstance): void {
     const base = `${request.protocol}://${request.host}`;
     return reply
       .code(302)
-      .header('location', '/swagger/index.html')
+      .header('location', '/console/')
       .type('text/plain; charset=utf-8')
       .send(`Windlass API
 
+Console:           ${base}/console/
 Documentation:     ${base}/swagger/index.html
 OpenAPI document:  ${base}/openapi.json
 Runbooks:          ${base}/runbooks/

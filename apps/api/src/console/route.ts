@@ -1,0 +1,90 @@
+/**
+ * GET /console/…: the files of apps/console. They need no user and no other server, so the page
+ * also loads during an outage.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import fastifyStatic from '@fastify/static';
+import type { FastifyInstance } from 'fastify';
+import type { Access } from '../auth/authenticate.ts';
+import type { ConsoleOptions } from './settings.ts';
+
+/** A bundle has a copy: see tools/check/src/bundle/console.ts. */
+const bundledDir = join(import.meta.dirname, 'console');
+const builtDir = existsSync(bundledDir)
+  ? bundledDir
+  : join(import.meta.dirname, '../../../console/dist');
+
+const notBuilt = `The console isn't built yet. Run this command, and reload the page:
+
+  npm run build --workspace @windlass/console
+`;
+
+export async function serveConsole(
+  server: FastifyInstance,
+  options: ConsoleOptions,
+  access: Pick<Access, 'acceptsAnyName'>,
+  root = builtDir,
+): Promise<void> {
+  const hidden = { schema: { hide: true } } as const;
+  await server.register(async (files) => {
+    await files.register(fastifyStatic, {
+      root,
+      serve: false,
+      preCompressed: true,
+      suppressWarning: true,
+    });
+    files.addHook('onRequest', (_request, reply, done) => {
+      reply.header('content-security-policy', contentSecurityPolicyOf(options));
+      reply.header('x-content-type-options', 'nosniff');
+      // After a sign-in, the address has a code.
+      reply.header('referrer-policy', 'same-origin');
+      done();
+    });
+    files.get('/console', hidden, (_request, reply) => reply.redirect('/console/'));
+    files.get('/console/settings.json', hidden, (request, reply) => {
+      const { provider, regions } = options;
+      const signIn =
+        provider === null
+          ? { kind: access.acceptsAnyName(request) ? 'name' : 'proxy' }
+          : { kind: 'provider', ...provider };
+      return reply.header('cache-control', 'no-store').send({ signIn, regions });
+    });
+    // Their names contain a hash of their content.
+    files.get<{ Params: { '*': string } }>('/console/assets/*', hidden, (request, reply) => {
+      const name = request.params['*'];
+      if (!/^[\w-][\w.-]*$/.test(name)) return reply.callNotFound();
+      return reply
+        .header('vary', 'accept-encoding')
+        .sendFile(`assets/${name}`, { maxAge: '1y', immutable: true });
+    });
+    // The page reads the rest of the address itself.
+    files.get('/console/*', hidden, (_request, reply) => {
+      reply.header('cache-control', 'no-cache');
+      if (!existsSync(join(root, 'index.html'))) {
+        return reply.code(503).type('text/plain; charset=utf-8').send(notBuilt);
+      }
+      // These validators come from a file's size and time, which can be the same in two images.
+      return reply.sendFile('index.html', {
+        cacheControl: false,
+        etag: false,
+        lastModified: false,
+      });
+    });
+  });
+}
+
+/** Mantine writes its theme into a style element. Scripts only come from this server's files. */
+function contentSecurityPolicyOf({ provider }: ConsoleOptions): string {
+  return [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self' 'unsafe-inline'",
+    "font-src 'self'",
+    "img-src 'self' data:",
+    `connect-src 'self'${provider === null ? '' : ` ${new URL(provider.issuer).origin}`}`,
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+  ].join('; ');
+}

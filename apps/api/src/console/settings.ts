@@ -1,0 +1,101 @@
+/** The settings of the console, and what the page is told about them. */
+import { type SettingProblem, setting } from '@windlass/config';
+import { isLoopback } from '../auth/trusted-proxies.ts';
+
+export const consoleSettings = {
+  consoleClientId: setting.string({
+    env: 'CONSOLE_CLIENT_ID',
+    optional: true,
+    maxLength: 256,
+    description:
+      'ID of the public client with which the console signs users in at JWT_ISSUER (jwt mode). Unset: a proxy must sign them in.',
+  }),
+  consoleScope: setting.string({
+    env: 'CONSOLE_SCOPE',
+    default: 'openid profile email',
+    maxLength: 1_024,
+    // RFC 6749, section 3.3.
+    pattern: /^[!#-[\]-~]+(?: [!#-[\]-~]+)*$/,
+    form: 'scopes, separated by spaces',
+    description:
+      'Scopes that the console asks for. They must result in an access token for JWT_AUDIENCE. Some providers need `offline_access` for a refresh token.',
+  }),
+  consoleRegions: setting.list({
+    env: 'CONSOLE_REGIONS',
+    default: [],
+    itemPattern: /^[A-Za-z0-9][\w.-]{0,62}=https?:\/\/\S+$/,
+    itemForm: 'names with addresses, such as `us-west=https://windlass.us-west.example.com`',
+    description:
+      'The console links to the consoles of these regions. The entry with its own address is its name, so all regions can have the same list.',
+  }),
+};
+
+type SignInSettings = {
+  readonly authMode: 'header' | 'jwt';
+  readonly jwtIssuer: string | null;
+  readonly consoleClientId: string | null;
+};
+
+type Region = { readonly name: string; readonly url: string };
+
+/** Anybody can read these. apps/console/src/session/settings.ts does. */
+export type ConsoleOptions = {
+  readonly provider: {
+    readonly issuer: string;
+    readonly clientId: string;
+    readonly scope: string;
+  } | null;
+  readonly regions: readonly Region[];
+};
+
+export function consoleOptionsOf(
+  settings: SignInSettings & {
+    readonly consoleScope: string;
+    readonly consoleRegions: readonly string[];
+  },
+): ConsoleOptions {
+  const { jwtIssuer: issuer, consoleClientId: clientId, consoleScope: scope } = settings;
+  return {
+    provider: issuer === null || clientId === null ? null : { issuer, clientId, scope },
+    regions: settings.consoleRegions
+      .map(regionOf)
+      .map(({ name, url }) => ({ name, url: new URL('/console/', url).href })),
+  };
+}
+
+function regionOf(entry: string): Region {
+  const at = entry.indexOf('=');
+  return { name: entry.slice(0, at), url: entry.slice(at + 1) };
+}
+
+export function consoleSignInProblems(given: SignInSettings): readonly SettingProblem[] {
+  if (given.consoleClientId === null) return [];
+  if (given.authMode !== 'jwt') {
+    return [{ env: 'CONSOLE_CLIENT_ID', message: 'needs AUTH_MODE=jwt' }];
+  }
+  // Another rule reports that.
+  if (given.jwtIssuer === null) return [];
+  const url = URL.parse(given.jwtIssuer);
+  if (url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname))) {
+    return [];
+  }
+  const message = 'must be an https URL, or http on loopback, if CONSOLE_CLIENT_ID is set';
+  return [{ env: 'JWT_ISSUER', message }];
+}
+
+export function consoleRegionProblems(given: {
+  readonly consoleRegions: readonly string[];
+}): readonly SettingProblem[] {
+  const regions = given.consoleRegions.map(regionOf);
+  return regions.flatMap(({ name, url }, index) => {
+    const parsed = URL.parse(url);
+    const isPlain =
+      parsed !== null && /^\/(?:console\/?)?$/.test(parsed.href.slice(parsed.origin.length));
+    const message = !isPlain
+      ? `must have only a scheme, a host and a port in the address of ${name}`
+      : regions.findIndex((each) => each.name === name) < index
+        ? `must name ${name} only once`
+        : null;
+    return message === null ? [] : [{ env: 'CONSOLE_REGIONS', message }];
+  });
+}
