@@ -159,7 +159,7 @@ spec:
       http:
         paths:
           {{- /* What users need. Metrics and health checks are only for the cluster. */}}
-          {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/swagger" "Prefix" }}
+          {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/swagger" "Prefix" }}
           - path: {{ $path }}
             pathType: {{ $type }}
             backend:

@@ -128,6 +128,7 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
         '/',
         '/api/v1/ping',
         '/swagger/static/swagger-ui.css',
+        '/console/deployments/web',
         '/openapi.json',
         '/runbooks/quota',
       ];

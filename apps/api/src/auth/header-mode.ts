@@ -69,7 +69,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
  * That is so on the local stack, and with `kubectl port-forward` if loopback is trusted.
  */
 export function createAnyNameCheck(
-  options: HeaderModeOptions,
+  options: TrustRules & Pick<HeaderModeOptions, 'allowedHosts'>,
 ): (request: FastifyRequest) => boolean {
   const judge = createPeerJudge(options);
   const isAllowedHost = createHostCheck(options.allowedHosts);

@@ -36,9 +36,6 @@ export async function serveConsole(
     });
     files.addHook('onRequest', (_request, reply, done) => {
       reply.header('content-security-policy', contentSecurityPolicyOf(options));
-      reply.header('x-content-type-options', 'nosniff');
-      // After a sign-in, the address has a code.
-      reply.header('referrer-policy', 'same-origin');
       done();
     });
     files.get('/console', hidden, (_request, reply) => reply.redirect('/console/'));

@@ -31,13 +31,14 @@ it('has a Content-Security-Policy in every answer for browsers', async () => {
   await server.close();
 }, 120_000);
 
-it('redirects browsers to Swagger UI, and shows its address to curl', async () => {
+it('redirects browsers to the console, and shows the addresses to curl', async () => {
   const server = await serverWithoutParts();
   const start = await server.inject({ url: '/', headers: { host: 'localhost:8000' } });
   expect(start.statusCode).toBe(302);
-  const location = String(start.headers.location);
-  expect(start.body).toContain(`http://localhost:8000${location}\n`);
-  const page = await server.inject({ url: location });
+  expect(start.headers.location).toBe('/console/');
+  expect(start.body).toContain('http://localhost:8000/console/\n');
+  expect(start.body).toContain('http://localhost:8000/swagger/index.html\n');
+  const page = await server.inject({ url: '/swagger/index.html' });
   expect([page.statusCode, page.body]).toEqual([200, expect.stringContaining('swagger-ui')]);
   await server.close();
 }, 120_000);

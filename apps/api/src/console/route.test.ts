@@ -1,0 +1,111 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { temporaryFolder } from '@windlass/testkit';
+import fastify from 'fastify';
+import { afterAll, expect, it } from 'vitest';
+import { createAnyNameCheck } from '../auth/header-mode.ts';
+import { serveConsole } from './route.ts';
+import { type ConsoleOptions, consoleRegionProblems, consoleSignInProblems } from './settings.ts';
+
+const folder = temporaryFolder();
+afterAll(folder.remove);
+mkdirSync(join(folder.path, 'assets'));
+for (const name of ['index.html', 'assets/a-1.js', 'assets/a-1.js.br', 'assets/a-1.js.gz']) {
+  writeFileSync(join(folder.path, name), name);
+}
+
+async function serve({
+  provider = null as ConsoleOptions['provider'],
+  proxies = [] as string[],
+  root = folder.path,
+} = {}) {
+  const server = fastify();
+  const acceptsAnyName = createAnyNameCheck({
+    proxies,
+    sharedSecret: null,
+    loopbackOnly: true,
+    allowedHosts: ['*'],
+  });
+  await serveConsole(server, { provider, regions: [] }, { acceptsAnyName }, root);
+  return server;
+}
+const server = await serve();
+
+it.each(['/console/', '/console/deployments/a.b?tab=pods', '/console/index.html'])(
+  'has the page at %s, and asks browsers not to keep it',
+  async (url) => {
+    const { statusCode, body, headers } = await server.inject(url);
+    expect([statusCode, body, headers['cache-control']]).toEqual([200, 'index.html', 'no-cache']);
+    expect(headers['content-security-policy']).toMatch(/script-src 'self';.*connect-src 'self';/);
+  },
+);
+
+it.each([
+  ['gzip, br', 'assets/a-1.js.br'],
+  ['gzip', 'assets/a-1.js.gz'],
+  ['identity', 'assets/a-1.js'],
+])('sends an asset for the encoding %s, to be kept', async (encoding, file) => {
+  const { body, headers } = await server.inject({
+    url: '/console/assets/a-1.js',
+    headers: { 'accept-encoding': encoding },
+  });
+  expect(body).toBe(file);
+  expect(headers).toMatchObject({
+    'cache-control': expect.stringContaining('immutable'),
+    'content-type': expect.stringContaining('javascript'),
+    vary: expect.stringMatching(/accept-encoding/i),
+  });
+});
+
+it.each(['old-0.js', '..%2findex.html', ''])('has no asset "%s"', async (name) => {
+  const { statusCode, headers } = await server.inject(`/console/assets/${name}`);
+  expect([statusCode, headers['cache-control']]).toEqual([404, undefined]);
+});
+
+it('says how to build the console if it is missing', async () => {
+  const { statusCode, body } = await (await serve({ root: join(folder.path, 'none') })).inject(
+    '/console/',
+  );
+  expect([statusCode, body]).toEqual([503, expect.stringContaining('npm run build')]);
+});
+
+it('lets the page call the provider, and nobody else', async () => {
+  const provider = { issuer: 'https://id.example.com/realms/a', clientId: 'a', scope: 'openid' };
+  const answer = await (await serve({ provider })).inject('/console/settings.json');
+  expect(answer.json().signIn).toEqual({ kind: 'provider', ...provider });
+  expect(answer.headers['content-security-policy']).toContain(
+    "connect-src 'self' https://id.example.com;",
+  );
+});
+
+it.each([
+  ['name', [], {}],
+  ['name', ['127.0.0.1'], {}],
+  ['proxy', ['192.0.2.7'], {}],
+  ['proxy', ['127.0.0.1'], { 'x-user-id': 'ada' }],
+  ['proxy', ['127.0.0.1'], { 'x-forwarded-for': '192.0.2.9' }],
+  ['proxy', ['127.0.0.1'], { host: 'windlass.example.com' }],
+])('signs in by %s with the proxies %j and the headers %j', async (kind, proxies, headers) => {
+  const answer = await (await serve({ proxies })).inject({
+    url: '/console/settings.json',
+    headers,
+  });
+  expect(answer.json().signIn).toEqual({ kind });
+});
+
+it('refuses settings with which the console cannot work', () => {
+  const signIn = (authMode: 'header' | 'jwt', jwtIssuer: string) =>
+    consoleSignInProblems({ authMode, jwtIssuer, consoleClientId: 'a' }).map(({ env }) => env);
+  expect(signIn('jwt', 'https://id.example.com')).toEqual([]);
+  expect(signIn('jwt', 'http://id.example.com')).toEqual(['JWT_ISSUER']);
+  expect(signIn('header', 'https://id.example.com')).toEqual(['CONSOLE_CLIENT_ID']);
+  const consoleRegions = [
+    'a=https://a.example.com/console/',
+    'b=https://u:p@b.example.com',
+    'a=http://c.example.com',
+  ];
+  expect(consoleRegionProblems({ consoleRegions }).map(({ message }) => message)).toEqual([
+    'must have only a scheme, a host and a port in the address of b',
+    'must name a only once',
+  ]);
+});
