@@ -30,7 +30,10 @@ export async function checkSettings(
 ): Promise<readonly Finding[]> {
   const { projects } = readWorkspace(tree);
   // The command line has options instead of settings. Its own test checks docs/cli.md.
-  const apps = projects.filter((each) => kindOf(each) === Kind.App && each.folder !== 'apps/cli');
+  // The console's settings are those of the API.
+  const apps = projects.filter(
+    (each) => kindOf(each) === Kind.App && !['apps/cli', 'apps/console'].includes(each.folder),
+  );
   if (apps.length === 0) {
     return [{ path: 'apps', line: null, message: 'no apps found: nothing was checked' }];
   }

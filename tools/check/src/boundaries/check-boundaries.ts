@@ -7,6 +7,7 @@ import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 import { isDevelopmentPath, isModulePath, type ParsedModule, parseModule } from '../syntax.ts';
 import { type Project, readWorkspace, type Workspace } from '../workspace.ts';
+import { browserFindings } from './browser.ts';
 import { circularImports } from './circular-imports.ts';
 import { declarationFindings } from './declarations.ts';
 import { environmentFindings } from './environment.ts';
@@ -57,6 +58,7 @@ function projectReport(project: Project, tree: SourceTree, workspace: Workspace)
       ...circularImports(modules.filter(({ path }) => !isGenerated(path))),
       ...(kindOf(project) === Kind.Pure ? product.flatMap(purityFindings) : []),
       ...product.flatMap((module: ParsedModule) => environmentFindings(project, module)),
+      ...product.flatMap((module) => browserFindings(module, workspace)),
     ],
     modules: modules.length,
     imports: imports.importsSeen,

@@ -62,5 +62,5 @@ function everywhere(): boolean {
 }
 
 function isTypeScript(path: string): boolean {
-  return path.endsWith('.ts') && !isGenerated(path);
+  return /\.tsx?$/.test(path) && !isGenerated(path);
 }

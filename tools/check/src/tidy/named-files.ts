@@ -6,14 +6,14 @@ import { isGenerated, type SourceTree } from '../source-tree.ts';
 /** A link to a file or folder of the repository. Links with a scheme go elsewhere. */
 const link = /\]\((?![a-z]+:|#)([^)\s#]+)/g;
 /** Only modules, because a name such as `errors.json` may belong to another project. */
-const moduleName = /(?<![\w:<*{$./-])(?:\.{1,2}\/)*[\w@.-]+(?:\/[\w@.-]+)*\.ts\b/g;
+const moduleName = /(?<![\w:<*{$./-])(?:\.{1,2}\/)*[\w@.-]+(?:\/[\w@.-]+)*\.tsx?\b/g;
 const comment = /^\s*(?:\/\/|\/?\*+)|\s\/\/\s/;
 
 export function namedFileFindings(tree: SourceTree): readonly Finding[] {
   const isKnown = knownNames(tree);
   return [...tree].flatMap(([path, text]) => {
     const isDocument = path.endsWith('.md');
-    if (!isDocument && !path.endsWith('.ts')) return [];
+    if (!isDocument && !/\.tsx?$/.test(path)) return [];
     return text.split('\n').flatMap((line, index) => {
       const links = isDocument ? [...line.matchAll(link)].map(([, to = '']) => to) : [];
       const isProse = isDocument || comment.test(line);
