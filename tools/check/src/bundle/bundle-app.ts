@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { type BuildFailure, build } from 'esbuild';
+import { copyConsole } from './console.ts';
 import { copyDocuments } from './documents.ts';
 import { keepLinesOnly } from './line-maps.ts';
 import { ownMaps } from './own-maps.ts';
@@ -68,6 +69,7 @@ export async function bundleApp(
       }
     }
     copyDocuments(Object.keys(metafile.inputs), dist);
+    copyConsole(Object.keys(metafile.inputs), dist);
     return ok(null);
   } catch (error) {
     if (isBuildFailure(error)) return fail(error.message);

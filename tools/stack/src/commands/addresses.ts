@@ -47,6 +47,7 @@ export function addressLines(folder: StackFolder, state: StackState): string[] {
   const named = (choice: typeof plan.postgres, own: string | null) =>
     choice.kind === 'external' ? choice.shown : (own ?? 'not up');
   return table([
+    ['console', `${api}/console/`],
     ['command line', `${windlassCommand(folder.stack)} status`],
     ['API', `${api}/api/v1`],
     ['Swagger UI', `${api}/swagger/index.html`],

@@ -32,6 +32,7 @@ import { planVariable } from '../supervisor/start-arguments.ts';
 import { errorMessage } from '../system-errors.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
+import { buildConsole } from './build-console.ts';
 import { CommandFailure } from './failure.ts';
 import { cleanUp } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
@@ -53,7 +54,7 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
     say(`\nthe stack keeps running in the background: see ${see.join(', ')}`);
     process.exit(exitInterrupted);
   });
-  const state = await waitForStart(folder, settings);
+  const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
   const readyAfter = formatDuration(performance.now() - startedMs);
   if (isNew) good(`everything is ready after ${readyAfter}`);
   else say('everything is ready');
