@@ -1,5 +1,6 @@
 /** `npm run bench -- <name>` runs one benchmark. Without a name, it lists them. */
 import { benchAccept } from './benches/accept.ts';
+import { benchConsole } from './benches/console.ts';
 import { benchDatabases } from './benches/databases.ts';
 import { benchDeployments } from './benches/deployments.ts';
 import { benchFailover } from './benches/failover.ts';
@@ -14,6 +15,7 @@ import { printMachine } from './parts/report.ts';
 
 const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void>>> = {
   accept: benchAccept,
+  console: benchConsole,
   databases: benchDatabases,
   deployments: benchDeployments,
   failover: benchFailover,

@@ -4,6 +4,7 @@
  * Tests: run/. Launchers: servers/. Scripts: scripts/. Lease consumers and their records: streams/,
  * a separate export.
  */
+export { findChromium } from './chromium.ts';
 export {
   documentedArguments,
   runExample,

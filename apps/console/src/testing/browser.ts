@@ -1,0 +1,74 @@
+/** What the tests do with a page: open it, use it by pointer or keyboard, and let axe judge it. */
+import { eventually } from '@windlass/testkit';
+import axe from 'axe-core';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { patience } from './stack.ts';
+
+export const phone = { width: 360, height: 740 };
+export const desktop = { width: 1_440, height: 900 };
+/** More than any page has controls. */
+const tabsMax = 150;
+
+/** A new browser profile. @param user null: not signed in */
+export async function newPage(browser: Browser, user: string | null, viewport = desktop) {
+  const context = await browser.newContext({ viewport });
+  context.setDefaultTimeout(patience.deadlineMs);
+  if (user !== null)
+    await context.addInitScript((name) => localStorage.setItem('windlass.user', name), user);
+  const page = await context.newPage();
+  /** Exceptions, and whatever the content security policy has refused. */
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('console', (message) => {
+    if (message.text().includes('Content Security Policy')) errors.push(message.text());
+  });
+  return { page, errors };
+}
+
+/** Waits until the text is visible. The error contains what the page says instead. */
+export function sees(where: Page | Locator, text: RegExp): Promise<void> {
+  const locator = 'goto' in where ? where.locator('body') : where;
+  return eventually(async () => {
+    const shown = await locator.innerText();
+    if (!text.test(shown)) throw new Error(`${text} isn't in:\n${shown}`);
+  }, patience);
+}
+
+export function byPointer(target: Locator): Promise<void> {
+  return target.click();
+}
+
+/** Presses Tab until the target has the focus, and then Enter. */
+export async function byKeyboard(target: Locator): Promise<void> {
+  await eventually(() => target.isEnabled(), patience);
+  const { keyboard } = target.page();
+  for (let tabs = 0; tabs < tabsMax; tabs += 1) {
+    if (await target.evaluate((element) => element === document.activeElement)) {
+      if (!(await target.evaluate((element) => element.matches('input, textarea'))))
+        await keyboard.press('Enter');
+      return;
+    }
+    await keyboard.press('Tab');
+  }
+  throw new Error(`the keyboard doesn't reach ${String(target)}`);
+}
+
+/** What axe finds in light and dark, and whether the page is wider than the screen. */
+export async function defectsOf(page: Page): Promise<readonly string[]> {
+  await page.evaluate(axe.source);
+  const defects: string[] = [];
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
+    const { violations } = await page.evaluate<axe.AxeResults>(`
+      Promise.allSettled(document.getAnimations().map((each) => each.finished))
+        .then(() => axe.run({ resultTypes: ['violations'] }))`);
+    defects.push(
+      ...violations.flatMap(({ id, nodes }) =>
+        nodes.map(({ html }) => `${colorScheme}, ${id}: ${html}`),
+      ),
+    );
+  }
+  const isTooWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+  return isTooWide ? [...defects, 'wider than the screen'] : defects;
+}
