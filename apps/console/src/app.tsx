@@ -1,0 +1,57 @@
+/** The frame and the routes. Only the overview is in the first download. */
+import { type ComponentType, lazy, Suspense } from 'react';
+import { Route, Router, Switch, useLocation } from 'wouter';
+import { DialogHost } from './dialogs/host.tsx';
+import { OverviewPage } from './pages/overview.tsx';
+import { ErrorBoundary } from './parts/error-boundary.tsx';
+import { Header } from './parts/header.tsx';
+import { Note, Page } from './parts/page.tsx';
+
+const pages: Readonly<Record<string, ComponentType>> = {
+  '/': OverviewPage,
+  '/deployments': lazy(() => import('./pages/deployments.tsx')),
+  '/deployments/:name': lazy(() => import('./pages/deployment.tsx')),
+  '/databases': lazy(() => import('./pages/databases.tsx')),
+  '/databases/:name': lazy(() => import('./pages/database.tsx')),
+  '/dead-letters': lazy(() => import('./pages/dead-letters.tsx')),
+  '/locks': lazy(() => import('./pages/locks.tsx')),
+  '/streams': lazy(() => import('./pages/streams.tsx')),
+  '/audit': lazy(() => import('./pages/audit.tsx')),
+};
+
+export function App() {
+  return (
+    <Router base="/console">
+      <div className="frame">
+        <Header />
+        <main>
+          <DialogHost>
+            <Routes />
+          </DialogHost>
+        </main>
+      </div>
+    </Router>
+  );
+}
+
+function Routes() {
+  const [path] = useLocation();
+  return (
+    <ErrorBoundary key={path}>
+      <Suspense fallback={<Note>Loading…</Note>}>
+        <Switch>
+          {Object.entries(pages).map(([pattern, Content]) => (
+            <Route key={pattern} path={pattern}>
+              <Content />
+            </Route>
+          ))}
+          <Route>
+            <Page title="Page not found">
+              <Note>No page has this address. Choose one from the menu.</Note>
+            </Page>
+          </Route>
+        </Switch>
+      </Suspense>
+    </ErrorBoundary>
+  );
+}

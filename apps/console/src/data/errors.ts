@@ -1,0 +1,32 @@
+import { ApiProblem, ApiUnreachable, UNEXPECTED_ANSWER } from '@windlass/api-client';
+
+export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiProblem {
+  return error instanceof ApiProblem && statuses.includes(error.status);
+}
+
+/** The API works, and says no. Waiting doesn't help, and the last answer is no longer true. */
+export function isRefusal(error: unknown): boolean {
+  return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
+}
+
+export function isSilence(error: Error): boolean {
+  return error instanceof ApiUnreachable || error.name === 'TimeoutError';
+}
+
+export function sentenceOf(error: Error): string {
+  if (isSilence(error)) return "The API doesn't answer.";
+  if (!(error instanceof ApiProblem)) return error.message;
+  // The text is then a proxy's error page.
+  if (error.code === UNEXPECTED_ANSWER) return `The API doesn't answer (HTTP ${error.status}).`;
+  const fields = error.errors.map(({ field, message }) => `${field} ${message}.`);
+  return [error.detail, ...fields].join(' ');
+}
+
+export async function nullIfMissing<Body>(call: Promise<Body>): Promise<Body | null> {
+  try {
+    return await call;
+  } catch (error) {
+    if (hasStatus(error, 404)) return null;
+    throw error;
+  }
+}

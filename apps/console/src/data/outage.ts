@@ -1,0 +1,18 @@
+import { useQueryClient } from '@tanstack/react-query';
+import { useCallback, useSyncExternalStore } from 'react';
+import { isRefusal } from './errors.ts';
+
+/** The oldest answer on the page whose renewal has failed. Null if all are current. */
+export function useOutage(): { readonly error: Error; readonly answeredAtMs: number } | null {
+  const cache = useQueryClient().getQueryCache();
+  const subscribe = useCallback((listener: () => void) => cache.subscribe(listener), [cache]);
+  const oldest = useSyncExternalStore(subscribe, () =>
+    cache
+      .findAll({ queryKey: ['poll'], type: 'active' })
+      .map((query) => query.state)
+      .filter(({ data, error }) => data !== undefined && error !== null && !isRefusal(error))
+      .toSorted((a, b) => a.dataUpdatedAt - b.dataUpdatedAt)
+      .at(0),
+  );
+  return oldest?.error ? { error: oldest.error, answeredAtMs: oldest.dataUpdatedAt } : null;
+}

@@ -1,0 +1,67 @@
+/** Where the API's names and next steps lead. */
+import type { Schemas } from '@windlass/api-client';
+import type { Dialog } from '../dialogs/dialog.ts';
+
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name'>;
+
+export type Target =
+  | { readonly kind: 'page'; readonly path: string }
+  | { readonly kind: 'runbook'; readonly path: string }
+  | { readonly kind: 'dialog'; readonly dialog: Dialog };
+
+/** Null if it has no page. */
+export function pathOf({ kind, name }: Subject): string | null {
+  switch (kind) {
+    case 'deployment':
+    case 'database':
+      return `/${kind}s/${encodeURIComponent(name)}`;
+    case 'dead-letters':
+      return '/dead-letters';
+    case 'locks':
+      // A diagnosis has no scope. Those of GLOBAL locks are named after it, or `region/node`.
+      return /^GLOBAL|\//.test(name) ? '/locks?scope=GLOBAL' : '/locks';
+    case 'stream':
+      return `/streams?application=${encodeURIComponent(name)}`;
+    default:
+      return null;
+  }
+}
+
+const page = (path: string): Target => ({ kind: 'page', path });
+const open = (dialog: Dialog): Target => ({ kind: 'dialog', dialog });
+
+/** Null for an action of a newer API. */
+export function targetOf(subject: Subject, step: Schemas['NextStep']): Target | null {
+  const { kind, name } = subject;
+  const { action, revision, id, path } = step;
+  switch (action) {
+    case 'runbook':
+      return path?.startsWith('/runbooks/') ? { kind: 'runbook', path } : null;
+    case 'logs':
+    case 'events':
+    case 'backups':
+      return page(`${pathOf(subject)}?tab=${action}${step.previous ? '&previous=true' : ''}`);
+    case 'dead-letters':
+      return page('/dead-letters');
+    case 'locks':
+      return page(pathOf({ kind: 'locks', name }) ?? '/locks');
+    case 'streams':
+      return page((kind === 'stream' && pathOf(subject)) || '/streams');
+    case 'compare':
+      return revision === undefined ? null : open({ kind: 'compare', name, revision });
+    case 'rollback':
+      return open({ kind: 'deployment', name, action, revision });
+    case 'restart':
+    case 'resume':
+      return open({ kind: kind === 'database' ? kind : 'deployment', name, action });
+    case 'backup':
+      return open({ kind: 'database', name, action });
+    case 'retry':
+      return id === undefined ? null : open({ kind: 'operation', name, action, id });
+    case 'replay':
+    case 'drop':
+      return id === undefined ? null : open({ kind: 'dead-letter', action, id });
+    default:
+      return null;
+  }
+}

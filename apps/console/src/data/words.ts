@@ -1,0 +1,39 @@
+/** Values as text, in the words of the command line. */
+import type { Schemas } from '@windlass/api-client';
+
+export type Tone = 'critical' | 'warning' | 'quiet';
+
+const critical = ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost'];
+const warning = ['warning', 'unknown', 'behind', 'silent', 'unable'];
+
+export function toneOf(state: string): Tone | undefined {
+  if (critical.includes(state.toLowerCase())) return 'critical';
+  return warning.includes(state.toLowerCase()) ? 'warning' : undefined;
+}
+
+export function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+/** Such as `resize: cpu 2, memory 4Gi`. */
+export function operationText({ type, change }: Schemas['DatabaseOperation']): string {
+  const fields = Object.entries(change).map(([field, value]) => `${field} ${textOf(value)}`);
+  return type === 'create' || fields.length === 0 ? type : `${type}: ${fields.join(', ')}`;
+}
+
+export function databaseState({ status, healthStatus }: Schemas['Database']): string {
+  return status === 'present' ? healthStatus : status;
+}
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Local time, such as `03:12`. Other days than today have their date. */
+export function clockText(time: Date, now: Date, withSeconds = false): string {
+  const two = (number: number) => String(number).padStart(2, '0');
+  const parts = [time.getHours(), time.getMinutes(), ...(withSeconds ? [time.getSeconds()] : [])];
+  const clock = parts.map(two).join(':');
+  if (time.toDateString() === now.toDateString()) return clock;
+  return `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${clock}`;
+}

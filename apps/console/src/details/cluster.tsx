@@ -1,0 +1,94 @@
+/** What deployments and databases have in the cluster. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatCount } from '@windlass/base';
+import { usePoll } from '../data/poll.ts';
+import { type Column, DataTable } from '../parts/data-table.tsx';
+import { Loaded } from '../parts/page.tsx';
+import { Ago, State } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+import type { Subject, Tab } from './details.tsx';
+import { Logs } from './logs.tsx';
+
+export function clusterTabs(subject: Subject): Tab[] {
+  return [
+    { id: 'pods', label: 'Pods', content: <Pods {...subject} /> },
+    { id: 'logs', label: 'Logs', content: <Logs {...subject} /> },
+    { id: 'events', label: 'Kubernetes events', content: <Events {...subject} /> },
+  ];
+}
+
+function PodState({ pod }: { readonly pod: Schemas['Pod'] }) {
+  if (pod.deletedAt !== null) return 'Terminating';
+  if (pod.ready) return 'ready';
+  return <State of="warning">{pod.reason ?? `${pod.phase}, not ready`}</State>;
+}
+
+const podColumns: readonly Column<Schemas['Pod']>[] = [
+  { title: 'Name', widthRem: 22, phone: 'name', cell: (it) => it.name },
+  { title: 'Status', widthRem: 12, phone: 'state', cell: (it) => <PodState pod={it} /> },
+  { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
+  { title: 'Restarts', widthRem: 6, phone: 'hidden', cell: (it) => it.restarts },
+  { title: 'Created', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Why', cell: (it) => it.message },
+];
+
+function Pods({ kind, name }: Subject) {
+  const { api } = useSession();
+  const answer = usePoll([kind, name, 'pods'], (signal) =>
+    bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params: { path: { id: name } }, signal })),
+  );
+  const columns = podColumns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
+  return (
+    <Loaded answer={answer}>
+      {({ items }) => (
+        <DataTable
+          label="Pods"
+          items={items}
+          columns={columns}
+          keyOf={(it) => it.name}
+          empty="It has no pods."
+        />
+      )}
+    </Loaded>
+  );
+}
+
+const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
+  { title: 'Seen', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.lastSeenAt} /> },
+  {
+    title: 'Reason',
+    widthRem: 14,
+    phone: 'name',
+    cell: (it) => <State of={it.type}>{it.reason}</State>,
+  },
+  {
+    title: 'Object',
+    widthRem: 20,
+    phone: 'hidden',
+    cell: ({ object }) => `${object.kind.toLowerCase()}/${object.name}`,
+  },
+  {
+    title: 'Message',
+    cell: (it) => (it.count > 1 ? `${it.message} (${formatCount(it.count, 'time')})` : it.message),
+  },
+];
+
+function Events({ kind, name }: Subject) {
+  const { api } = useSession();
+  const answer = usePoll([kind, name, 'events'], (signal) =>
+    bodyOf(api.GET(`/api/v1/${kind}s/{id}/events`, { params: { path: { id: name } }, signal })),
+  );
+  return (
+    <Loaded answer={answer}>
+      {({ items }) => (
+        <DataTable
+          label="Kubernetes events"
+          items={items}
+          columns={eventColumns}
+          keyOf={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
+          empty="There are no events. Kubernetes usually keeps them for an hour."
+        />
+      )}
+    </Loaded>
+  );
+}

@@ -1,0 +1,110 @@
+/** The tabs that only databases have. */
+import { Button } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { useState } from 'react';
+import { useOnce, usePoll } from '../data/poll.ts';
+import { type Column, DataTable } from '../parts/data-table.tsx';
+import { Loaded, Note } from '../parts/page.tsx';
+import { Ago, State } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+type Named = { readonly name: string };
+
+function Values(props: { readonly label: string; readonly of: Record<string, string | null> }) {
+  return (
+    <DataTable
+      headless
+      label={props.label}
+      items={Object.entries(props.of).filter(([, value]) => value !== null)}
+      keyOf={([field]) => field}
+      columns={[
+        { title: 'Field', widthRem: 8, phone: 'name', cell: ([field]) => field },
+        { title: 'Value', cell: ([, value]) => <code>{value}</code> },
+      ]}
+    />
+  );
+}
+
+export function Connection({ name }: Named) {
+  const { api } = useSession();
+  const answer = usePoll(['database', name, 'connection'], (signal) =>
+    bodyOf(
+      api.GET('/api/v1/databases/{id}/connection', { params: { path: { id: name } }, signal }),
+    ),
+  );
+  return (
+    <Loaded answer={answer}>
+      {({ host, port, database, secret, external }) => (
+        <Values
+          label="Connection"
+          of={{
+            Address: `${host}:${port}`,
+            External: external && `${external.host}:${external.port}`,
+            Database: database,
+            Secret: `${secret.name} (${secret.usernameKey}, ${secret.passwordKey})`,
+          }}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+export function Credentials({ name }: Named) {
+  const [isShown, setIsShown] = useState(false);
+  return (
+    <>
+      <Note>Each look is recorded in the audit trail.</Note>
+      <Button my="sm" onClick={() => setIsShown(!isShown)}>
+        {isShown ? 'Hide credentials' : 'Show credentials'}
+      </Button>
+      {isShown && <ShownCredentials name={name} />}
+    </>
+  );
+}
+
+function ShownCredentials({ name }: Named) {
+  const { api } = useSession();
+  const answer = useOnce(['database', name, 'credentials'], (signal) =>
+    bodyOf(
+      api.GET('/api/v1/databases/{id}/credentials', { params: { path: { id: name } }, signal }),
+    ),
+  );
+  return (
+    <Loaded once answer={answer}>
+      {(it) => <Values label="Credentials" of={{ User: it.username, Password: it.password }} />}
+    </Loaded>
+  );
+}
+
+const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] = [
+  { title: 'Status', widthRem: 8, phone: 'state', cell: (it) => <State of={it.status} /> },
+  { title: 'Created', widthRem: 10, cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Size', widthRem: 8, cell: (it) => it.size },
+  { title: 'Name', phone: 'name', cell: (it) => <code>{it.name}</code> },
+];
+
+export function Backups({ name }: Named) {
+  const { api } = useSession();
+  const answer = usePoll(['database', name, 'backups'], (signal) =>
+    bodyOf(api.GET('/api/v1/databases/{id}/backups', { params: { path: { id: name } }, signal })),
+  );
+  return (
+    <Loaded answer={answer}>
+      {({ items }) => (
+        <>
+          <Note>
+            A restore creates a new database, and leaves this one as it is:{' '}
+            <code>windlass db restore {name} BACKUP NEW_NAME</code>
+          </Note>
+          <DataTable
+            label="Backups"
+            items={items}
+            columns={backupColumns}
+            keyOf={(it) => it.name}
+            empty="There is no backup yet."
+          />
+        </>
+      )}
+    </Loaded>
+  );
+}

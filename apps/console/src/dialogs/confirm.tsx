@@ -1,0 +1,135 @@
+/** Every change asks in this way: a question, the consequences, and two buttons. */
+import { Button, Group, Modal, Stack } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import { newUuid } from '@windlass/base';
+import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
+import { hasStatus, isSilence, sentenceOf } from '../data/errors.ts';
+import { capitalized } from '../data/words.ts';
+import { DataTable } from '../parts/data-table.tsx';
+import { Failure } from '../parts/page.tsx';
+import { Quiet } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+import { useDialogs } from './dialog.ts';
+
+export function Frame(props: {
+  readonly title: string;
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}) {
+  return (
+    // The second half of a double click lands outside. The host returns the focus.
+    <Modal.Root
+      opened
+      size="40rem"
+      xOffset="sm"
+      padding="md"
+      shadow="none"
+      onClose={props.onClose}
+      closeOnClickOutside={false}
+      returnFocus={false}
+      transitionProps={{ duration: 0 }}
+    >
+      <Modal.Overlay />
+      <Modal.Content bd="1px solid var(--line)">
+        <Modal.Title p="md" pb={0} fz="1.25rem" lh="1.75rem" fw={600}>
+          {props.title}
+        </Modal.Title>
+        <Modal.Body>{props.children}</Modal.Body>
+      </Modal.Content>
+    </Modal.Root>
+  );
+}
+
+export function Confirm(props: {
+  /** Such as `restart checkout?`. It follows the name of the region. */
+  readonly question: string;
+  readonly verb: string;
+  /** Makes the change, and returns a sentence about it. Null until its consequences are shown. */
+  readonly change: ((requestId: string) => Promise<string>) | null;
+  /** Reads the consequences again, because somebody else was faster. */
+  readonly onOutdated?: () => void;
+  readonly children: ReactNode;
+}) {
+  const { question, verb, change, onOutdated, children } = props;
+  const { region } = useSession();
+  const { cancel, finish } = useDialogs();
+  // The same for each try, so that a try after a lost answer changes nothing twice.
+  const [requestId] = useState(newUuid);
+  // `isPending` only changes with the next render, which a double click can beat.
+  const isSent = useRef(false);
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: (send: NonNullable<typeof change>) => send(requestId),
+    onSuccess: finish,
+    onError: (failure) => {
+      isSent.current = false;
+      if (hasStatus(failure, 412)) onOutdated?.();
+    },
+  });
+  const submit = (event: SyntheticEvent) => {
+    event.preventDefault();
+    if (change === null || isSent.current) return;
+    isSent.current = true;
+    mutate(change);
+  };
+  // Not `disabled`, which would take the focus away.
+  const off = (isOff: boolean) => ({ 'aria-disabled': isOff, mod: { disabled: isOff } });
+  const close = () => {
+    if (!isSent.current) cancel();
+  };
+  return (
+    <Frame title={region ? `${region}: ${question}` : capitalized(question)} onClose={close}>
+      <form onSubmit={submit}>
+        <Stack gap="sm">
+          {children}
+          {error && <Failure>{failureText(error)}</Failure>}
+          <Group justify="end" gap="sm" mt="sm">
+            {isPending && <Quiet>Sending…</Quiet>}
+            <Button onClick={close} {...off(isPending)}>
+              Cancel
+            </Button>
+            <Button type="submit" variant="filled" {...off(change === null || isPending)}>
+              {verb}
+            </Button>
+          </Group>
+        </Stack>
+      </form>
+    </Frame>
+  );
+}
+
+function failureText(error: Error): string {
+  if (hasStatus(error, 412)) {
+    return 'Somebody else has changed it in the meantime, so nothing was done. Above is what would happen now.';
+  }
+  const doubt = isSilence(error) ? ' The change may have been made. It is safe to try again.' : '';
+  return sentenceOf(error) + doubt;
+}
+
+export type FieldChange = {
+  readonly field: string;
+  readonly before: string | null;
+  readonly after: string | null;
+};
+
+export function Changes(props: { readonly of: readonly FieldChange[]; readonly empty?: string }) {
+  return (
+    <DataTable
+      headless
+      label="Changes"
+      items={props.of}
+      empty={props.empty ?? ''}
+      keyOf={(it) => it.field}
+      columns={[
+        { title: 'Field', widthRem: 10, phone: 'name', cell: (it) => it.field },
+        {
+          title: 'Change',
+          cell: (it) => (
+            <>
+              <code>{it.before ?? '(none)'}</code> {'->'} <code>{it.after ?? '(none)'}</code>
+            </>
+          ),
+        },
+      ]}
+    />
+  );
+}

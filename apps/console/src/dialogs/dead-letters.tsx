@@ -1,0 +1,77 @@
+import { bodyOf } from '@windlass/api-client';
+import { formatCount } from '@windlass/base';
+import { useOnce } from '../data/poll.ts';
+import { Failure, Loaded } from '../parts/page.tsx';
+import { useSession } from '../session/session.ts';
+import { Confirm } from './confirm.tsx';
+import { RevisionChanges } from './deployment.tsx';
+import type { DialogOf } from './dialog.ts';
+
+export function DeadLetterDialog({ action, id }: DialogOf<'dead-letter'>) {
+  const { api } = useSession();
+  const params = { path: { id } };
+  const answer = useOnce(['dead-letter', id], (signal) =>
+    bodyOf(api.GET('/api/v1/dead-letters/{id}', { params, signal })),
+  );
+  const letter = answer.data;
+  const what = letter?.identifier
+    ? `revision ${letter.revision} of ${letter.identifier}`
+    : 'this dead letter';
+  const replay = async () => {
+    const call = api.POST('/api/v1/dead-letters/{id}/replay', { params, body: {} });
+    const { identifier, revision } = await bodyOf(call);
+    return `${identifier}: replay accepted as revision ${revision}.`;
+  };
+  const drop = async () => {
+    await api.DELETE('/api/v1/dead-letters/{id}', { params });
+    return `Dropped ${what}.`;
+  };
+  const isPossible = letter !== undefined && (action === 'drop' || letter.replayable);
+  return (
+    <Confirm
+      question={`${action} ${what}?`}
+      verb={action === 'drop' ? 'Drop' : 'Replay'}
+      change={isPossible ? { replay, drop }[action] : null}
+    >
+      <Loaded once answer={answer}>
+        {({ identifier, revision, attempts, reason, replayMessage }) => (
+          <>
+            <div>
+              It failed after {formatCount(attempts, 'try', 'tries')}: {reason}
+            </div>
+            {identifier !== null && revision !== null && (
+              <RevisionChanges name={identifier} revision={revision} />
+            )}
+            {!isPossible && <Failure>It can't be replayed: {replayMessage}</Failure>}
+            {isPossible && action === 'replay' && (
+              <div>The same change is tried again, as a new revision.</div>
+            )}
+            {action === 'drop' && (
+              <div>It can't be replayed afterwards. The cluster stays as it is.</div>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Confirm>
+  );
+}
+
+/** Only those that the user has seen are replayed, even if more have arrived since. */
+export function DeadLettersDialog({ letters }: DialogOf<'dead-letters'>) {
+  const { api } = useSession();
+  const replay = async () => {
+    const body = { ids: letters.map(({ id }) => id) };
+    const { replayed } = await bodyOf(api.POST('/api/v1/dead-letters/replay', { body }));
+    return `Replayed ${replayed} of ${formatCount(letters.length, 'dead letter')}.`;
+  };
+  return (
+    <Confirm
+      question={`replay ${formatCount(letters.length, 'dead letter')}?`}
+      verb="Replay"
+      change={replay}
+    >
+      <div>{letters.map((it) => `${it.identifier} (revision ${it.revision})`).join(', ')}</div>
+      <div>Each change is tried again, as a new revision.</div>
+    </Confirm>
+  );
+}

@@ -1,0 +1,186 @@
+import { Button, Group, TextInput } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
+import { assert } from '@windlass/base';
+import { useState } from 'react';
+import { useOnce } from '../data/poll.ts';
+import { textOf } from '../data/words.ts';
+import { Failure, Loaded, Note } from '../parts/page.tsx';
+import { Ago } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+import { Changes, Confirm, Frame } from './confirm.tsx';
+import { type DialogOf, useDialogs } from './dialog.ts';
+import { useSeen } from './seen.ts';
+
+type Change = DialogOf<'deployment'>;
+
+/** Each dry run is a call to the cluster. */
+const TYPING_PAUSE_MS = 300;
+
+const verbs = {
+  rollback: 'Roll back',
+  restart: 'Restart',
+  scale: 'Scale',
+  pause: 'Pause',
+  resume: 'Resume',
+};
+
+function questionOf({ action, name, revision }: Change): string {
+  if (action !== 'rollback') return `${action} ${name}?`;
+  return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
+}
+
+/** The dry run and the change are the same call. */
+function send(
+  api: ApiClient,
+  { action, name, revision, replicas }: Change & { readonly replicas: number },
+  how: {
+    readonly query?: { readonly dryRun: 'server' };
+    readonly header?: { readonly 'If-Match': string; readonly 'X-Request-ID': string };
+  },
+  signal: AbortSignal | null = null,
+) {
+  const init = { params: { path: { id: name }, ...how }, signal };
+  if (action === 'scale') {
+    return bodyOf(api.POST('/api/v1/deployments/{id}/scale', { ...init, body: { replicas } }));
+  }
+  if (action === 'rollback') {
+    const body = revision === undefined ? {} : { revision };
+    return bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { ...init, body }));
+  }
+  return bodyOf(api.POST(`/api/v1/deployments/{id}/${action}`, { ...init, body: {} }));
+}
+
+export function DeploymentDialog(change: Change) {
+  const { name, action } = change;
+  const { api } = useSession();
+  const seen = useSeen<Schemas['Deployment']>(['deployment', name], (signal) =>
+    api.GET('/api/v1/deployments/{id}', { params: { path: { id: name } }, signal }),
+  );
+  const [typed, setTyped] = useState('');
+  const [settled] = useDebouncedValue(typed, TYPING_PAUSE_MS);
+  const wanted = { ...change, replicas: Number(settled) };
+  const isComplete = action !== 'scale' || (typed === settled && /^\d+$/.test(settled));
+  const etag = seen.data?.etag;
+  // After the version was read: if anything changes in between, If-Match fails.
+  const dryRun = useOnce(['dry-run', wanted, etag, isComplete], async (signal) => {
+    if (etag === undefined || !isComplete) return null;
+    const result = await send(api, wanted, { query: { dryRun: 'server' } }, signal);
+    assert('valid' in result, 'the API returns a dry run');
+    return result;
+  });
+  const apply = async (version: string, requestId: string) => {
+    const header = { 'If-Match': version, 'X-Request-ID': requestId };
+    const result = await send(api, wanted, { header });
+    assert('revision' in result, 'the API returns a request');
+    return `${name}: ${action} accepted as revision ${result.revision}.`;
+  };
+  return (
+    <Confirm
+      question={questionOf(change)}
+      verb={verbs[action]}
+      change={etag !== undefined && dryRun.data?.valid ? (id) => apply(etag, id) : null}
+      onOutdated={seen.readAgain}
+    >
+      {action === 'scale' && (
+        <TextInput
+          label="Replicas"
+          description={seen.data && `Now: ${seen.data.body.replicas}`}
+          inputMode="numeric"
+          w="10rem"
+          value={typed}
+          onChange={({ target }) => setTyped(target.value.trim())}
+        />
+      )}
+      <Loaded once answer={seen}>
+        {({ body }) => (
+          <>
+            <div data-tone="quiet">
+              It has revision {body.revision}
+              {body.changedBy && ` by ${body.changedBy}, `}
+              <Ago at={body.changedAt} />.
+            </div>
+            <Loaded once answer={dryRun}>
+              {(result) =>
+                result ? <Consequences of={result} /> : <Note>Enter a number of pods.</Note>
+              }
+            </Loaded>
+          </>
+        )}
+      </Loaded>
+    </Confirm>
+  );
+}
+
+function Consequences({
+  of: { valid, problems, changes, diff },
+}: {
+  readonly of: Schemas['DryRun'];
+}) {
+  // The spec can be the same while the cluster differs, as after an edit with kubectl.
+  const inCluster = diff.map(({ object, path, before, after }) => ({
+    field: `${object} ${path}`,
+    before: before === null ? null : textOf(before),
+    after: after === null ? null : textOf(after),
+  }));
+  return (
+    <>
+      <Changes
+        of={changes.length > 0 ? changes : inCluster}
+        empty={valid ? 'Nothing would change.' : ''}
+      />
+      {valid && <div>The cluster would accept it.</div>}
+      {problems.map(({ field, message }) => (
+        <Failure key={`${field} ${message}`}>
+          It would be refused: {field} {message}
+        </Failure>
+      ))}
+    </>
+  );
+}
+
+/** Shows what a revision has changed. */
+export function RevisionChanges({
+  name,
+  revision,
+}: {
+  readonly name: string;
+  readonly revision: number;
+}) {
+  const { api } = useSession();
+  const answer = useOnce(['revision', name, revision], async (signal) => {
+    const options = { path: { id: name }, signal };
+    for await (const each of api.list('/api/v1/deployments/{id}/history', options)) {
+      if (each.revision === revision) return each;
+    }
+    return null;
+  });
+  return (
+    <Loaded once answer={answer}>
+      {(found) =>
+        found === null ? (
+          <Note>This revision is no longer in the history.</Note>
+        ) : (
+          <>
+            <Note>
+              Requested by {found.createdBy}, <Ago at={found.createdAt} />.
+            </Note>
+            <Changes of={found.changes} empty={found.summary} />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}
+
+export function CompareDialog({ name, revision }: DialogOf<'compare'>) {
+  const { cancel } = useDialogs();
+  return (
+    <Frame title={`What revision ${revision} of ${name} changed`} onClose={cancel}>
+      <RevisionChanges name={name} revision={revision} />
+      <Group justify="end" mt="md">
+        <Button onClick={cancel}>Close</Button>
+      </Group>
+    </Frame>
+  );
+}

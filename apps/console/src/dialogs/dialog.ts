@@ -1,0 +1,47 @@
+import type { Schemas } from '@windlass/api-client';
+import { required } from '@windlass/base';
+import { createContext, use } from 'react';
+
+/** What a button asks for. The dialog reads the rest itself. */
+export type Dialog =
+  | {
+      readonly kind: 'deployment';
+      readonly name: string;
+      readonly action: 'rollback' | 'restart' | 'scale' | 'pause' | 'resume';
+      readonly revision?: number | undefined;
+    }
+  | { readonly kind: 'compare'; readonly name: string; readonly revision: number }
+  | {
+      readonly kind: 'database';
+      readonly name: string;
+      readonly action: 'restart' | 'scale' | 'resize' | 'grow' | 'backup' | 'resume';
+    }
+  | {
+      readonly kind: 'operation';
+      /** Of the database. */
+      readonly name: string;
+      readonly action: 'retry' | 'cancel';
+      readonly id: string;
+    }
+  | { readonly kind: 'dead-letter'; readonly action: 'replay' | 'drop'; readonly id: string }
+  | { readonly kind: 'dead-letters'; readonly letters: readonly Schemas['DeadLetter'][] }
+  | {
+      readonly kind: 'lock';
+      readonly scope: Schemas['ForceRelease']['scope'];
+      readonly lock: Schemas['Lock'];
+    };
+
+export type DialogOf<Kind extends Dialog['kind']> = Extract<Dialog, { readonly kind: Kind }>;
+
+export type Dialogs = {
+  readonly open: (dialog: Dialog) => void;
+  readonly cancel: () => void;
+  /** After a change: shows its result, and a sentence about it. */
+  readonly finish: (notice: string) => Promise<void>;
+};
+
+export const DialogsContext = createContext<Dialogs | null>(null);
+
+export function useDialogs(): Dialogs {
+  return required(use(DialogsContext), 'a host for dialogs');
+}

@@ -1,0 +1,89 @@
+/** Holds the open dialog, apart from the rows and buttons that a poll can remove. */
+import { useQueryClient } from '@tanstack/react-query';
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
+import { useLocation } from 'wouter';
+import { sentenceOf } from '../data/errors.ts';
+import { useOutage } from '../data/outage.ts';
+import { pathOf } from '../data/steps.ts';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
+import { focusHeading } from '../parts/page.tsx';
+import { Time } from '../parts/text.tsx';
+import { type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
+
+const AnyDialog = lazy(() => import('./any-dialog.tsx'));
+
+/** Long enough to read it after a look at the page. */
+const NOTICE_MS = 15_000;
+
+export function DialogHost({ children }: { readonly children: ReactNode }) {
+  const queryClient = useQueryClient();
+  const [path, navigate] = useLocation();
+  const [dialog, setDialog] = useState<Dialog | null>(null);
+  const [notice, setNotice] = useState<string | null>(null);
+  const opener = useRef<Element | null>(null);
+
+  useEffect(() => setDialog(null), [path]);
+  useEffect(() => {
+    if (dialog !== null) return;
+    if (opener.current instanceof HTMLElement && opener.current.isConnected) opener.current.focus();
+    else focusHeading();
+  }, [dialog]);
+  useEffect(() => {
+    const timer = setTimeout(() => setNotice(null), NOTICE_MS);
+    return () => clearTimeout(timer);
+  }, [notice]);
+
+  const dialogs: Dialogs = {
+    open: (next) => {
+      opener.current = document.activeElement;
+      setNotice(null);
+      setDialog(next);
+    },
+    cancel: () => setDialog(null),
+    finish: async (text) => {
+      // While the dialog covers the lists, their rows may move.
+      await queryClient.invalidateQueries({ queryKey: ['poll'] });
+      opener.current = null;
+      setDialog(null);
+      setNotice(text);
+      const result = dialog && resultPathOf(dialog);
+      if (result && result !== path) navigate(result);
+    },
+  };
+  return (
+    <DialogsContext value={dialogs}>
+      {dialog && (
+        <ErrorBoundary>
+          <Suspense>
+            <AnyDialog dialog={dialog} />
+          </Suspense>
+        </ErrorBoundary>
+      )}
+      {children}
+      <div className="notices" role="status">
+        {notice && <p>{notice}</p>}
+        <OutageNotice />
+      </div>
+    </DialogsContext>
+  );
+}
+
+/** The page on which one sees whether the change has helped. */
+function resultPathOf(dialog: Dialog): string | null {
+  if (!('name' in dialog)) return null;
+  return pathOf({
+    kind: dialog.kind === 'deployment' ? 'deployment' : 'database',
+    name: dialog.name,
+  });
+}
+
+function OutageNotice() {
+  const outage = useOutage();
+  if (outage === null) return null;
+  return (
+    <p data-tone="warning">
+      {sentenceOf(outage.error)} This page shows the state of{' '}
+      <Time at={new Date(outage.answeredAtMs).toISOString()} seconds />, and keeps trying.
+    </p>
+  );
+}

@@ -1,0 +1,47 @@
+import { NativeSelect, TextInput } from '@mantine/core';
+import { bodyOf } from '@windlass/api-client';
+import { useState } from 'react';
+import { useSession } from '../session/session.ts';
+import { Confirm } from './confirm.tsx';
+import type { DialogOf } from './dialog.ts';
+
+/** The token is the one that the user saw, so this never hits the next holder. */
+export function LockDialog({ scope, lock: { key, holders } }: DialogOf<'lock'>) {
+  const { api } = useSession();
+  const [token, setToken] = useState(String(holders[0]?.token));
+  const [reason, setReason] = useState('');
+  const release = async () => {
+    const body = { scope, key, token: Number(token), reason: reason.trim() };
+    const { summary } = await bodyOf(api.POST('/api/v1/locks/force-release', { body }));
+    return summary;
+  };
+  return (
+    <Confirm
+      question={`force-release the ${scope} lock ${key}?`}
+      verb="Force-release"
+      change={reason.trim() === '' ? null : release}
+    >
+      {holders.length === 1 ? (
+        <div>Held by {holders[0]?.summary}</div>
+      ) : (
+        <NativeSelect
+          label="Holder"
+          value={token}
+          data={holders.map((it) => ({ value: String(it.token), label: it.summary }))}
+          onChange={({ target }) => setToken(target.value)}
+        />
+      )}
+      <div>
+        The holder isn't stopped: only its token is refused. It may still be working when the next
+        one gets the lock.
+      </div>
+      <TextInput
+        label="Reason"
+        description="It is logged with your name."
+        aria-required
+        value={reason}
+        onChange={({ target }) => setReason(target.value)}
+      />
+    </Confirm>
+  );
+}

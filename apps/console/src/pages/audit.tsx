@@ -1,0 +1,58 @@
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { useFilters } from '../data/address.ts';
+import { usePagedList } from '../data/poll.ts';
+import { type Column, PagedTable } from '../parts/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
+import { Page } from '../parts/page.tsx';
+import { State, Time } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+const HOUR_MS = 3_600_000;
+const periods = { '': 'any', '1h': 'last hour', '24h': 'last 24 hours', '168h': 'last 7 days' };
+
+const columns: readonly Column<Schemas['AuditEntry']>[] = [
+  { title: 'Time', widthRem: 12, phone: 'state', cell: (it) => <Time at={it.at} seconds /> },
+  { title: 'User', widthRem: 12, cell: (it) => it.userId },
+  { title: 'Action', widthRem: 14, cell: (it) => it.action },
+  { title: 'Target', phone: 'name', cell: (it) => it.target },
+  { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
+  {
+    title: 'Outcome',
+    widthRem: 10,
+    cell: ({ outcome }) =>
+      outcome === 'accepted' ? outcome : <State of="warning">{outcome}</State>,
+  },
+  { title: 'From', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
+];
+
+export default function AuditPage() {
+  const { api } = useSession();
+  const filters = useFilters('user', 'target', 'last');
+  const list = usePagedList(['audit', filters], (position, signal) => {
+    const { last = '', ...rest } = filters;
+    const since = new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS);
+    const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };
+    const query = { ...rest, ...period, ...position };
+    return bodyOf(api.GET('/api/v1/audit', { params: { query }, signal }));
+  });
+  return (
+    <Page title="Audit">
+      <Filters>
+        <SelectFilter name="last" label="Time" options={periods} />
+        <TextFilter name="user" label="User" />
+        <TextFilter name="target" label="Target (whole name)" />
+      </Filters>
+      <PagedTable
+        label="Audit"
+        list={list}
+        columns={columns}
+        keyOf={(it) => it.id}
+        empty={
+          Object.keys(filters).length > 0
+            ? 'No entry matches these filters.'
+            : 'There are no entries yet. Each change appears here.'
+        }
+      />
+    </Page>
+  );
+}

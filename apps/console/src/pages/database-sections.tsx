@@ -1,0 +1,159 @@
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatAge } from '@windlass/base';
+import { sentenceOf } from '../data/errors.ts';
+import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
+import { operationText, textOf } from '../data/words.ts';
+import { DialogLink } from '../dialogs/openers.tsx';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
+import { Note, Section } from '../parts/page.tsx';
+import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+type Operation = Schemas['DatabaseOperation'];
+
+/** Few enough to keep the tabs in sight. */
+const OPERATIONS_PER_PAGE = 10;
+
+export function useOperations(name: string): PagedList<Operation> {
+  const { api } = useSession();
+  return usePagedList(
+    ['database', name, 'operations'],
+    (query, signal) => {
+      const params = { path: { id: name }, query };
+      return bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
+    },
+    OPERATIONS_PER_PAGE,
+  );
+}
+
+function Progress({ of: it }: { readonly of: Operation }) {
+  const { status, startedAt, endedAt, reason } = it;
+  if (status === 'done' && startedAt !== null && endedAt !== null) {
+    return `done in ${formatAge(Date.parse(endedAt) - Date.parse(startedAt))}`;
+  }
+  if (status !== 'running' || startedAt === null) {
+    return <State of={status}>{reason === '' ? status : `${status}: ${reason}`}</State>;
+  }
+  return (
+    <>
+      running for <Age at={startedAt} />
+      {reason && `: ${reason}`}{' '}
+      <Quiet>
+        (deadline <Time at={it.deadline} />)
+      </Quiet>
+    </>
+  );
+}
+
+function actionsOf(
+  { id, database: name, type, status, cancellable }: Operation,
+  canChange: boolean,
+) {
+  const hasFailed = status === 'failed' || status === 'deadline';
+  if (!hasFailed && !(cancellable && canChange)) return null;
+  const [action, text] = hasFailed
+    ? (['retry', 'Retry…'] as const)
+    : (['cancel', 'Cancel…'] as const);
+  return (
+    <div className="steps">
+      {hasFailed && <RunbookLink path="/runbooks/operation-failed">runbook</RunbookLink>}
+      {canChange && (
+        <DialogLink label={`${text} ${type}`} dialog={{ kind: 'operation', name, action, id }}>
+          {text}
+        </DialogLink>
+      )}
+    </div>
+  );
+}
+
+export function Operations(props: {
+  readonly list: PagedList<Operation>;
+  readonly canChange: boolean;
+}) {
+  const { list, canChange } = props;
+  const columns: readonly Column<Operation>[] = [
+    { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+    {
+      title: 'Operation',
+      widthRem: 20,
+      phone: 'name',
+      cell: (it) => (
+        <>
+          {operationText(it)}{' '}
+          <Quiet>{it.origin === 'drift' ? '(drift)' : `by ${it.createdBy}`}</Quiet>
+        </>
+      ),
+    },
+    { title: 'Status', cell: (it) => <Progress of={it} /> },
+    { title: ACTIONS, widthRem: 9, cell: (it) => actionsOf(it, canChange) },
+  ];
+  const table = { headless: true, columns, keyOf: (it: Operation) => it.id };
+  const open = (title: string, status: Operation['status']) => {
+    const items = list.data?.filter((it) => it.status === status).toReversed() ?? [];
+    return (
+      items.length > 0 && (
+        <Section title={title}>
+          <DataTable {...table} label={title} items={items} />
+        </Section>
+      )
+    );
+  };
+  const ended = { ...list, data: list.data?.filter((it) => it.endedAt !== null) };
+  return (
+    <>
+      {open('Now', 'running')}
+      {open('Next', 'queued')}
+      <Section title="Before">
+        <PagedTable {...table} label="Before" list={ended} empty="No operation has ended yet." />
+      </Section>
+    </>
+  );
+}
+
+export function Drift({ name }: { readonly name: string }) {
+  const { api } = useSession();
+  const { data, error } = usePoll(['database', name, 'drift'], (signal) =>
+    bodyOf(api.GET('/api/v1/databases/{id}/drift', { params: { path: { id: name } }, signal })),
+  );
+  if (data === undefined ? error === null : data.items.length === 0) return null;
+  return (
+    <Section title="Drift">
+      {data === undefined && error && <Note>Unknown. {sentenceOf(error)}</Note>}
+      {data?.items.map(({ field, wanted, found, reason }) => (
+        <div key={field} className="line prose">
+          {`${field} ${textOf(wanted)} -> ${textOf(found)}`} <Quiet>{reason}</Quiet>
+        </div>
+      ))}
+    </Section>
+  );
+}
+
+export function BackupSummary(props: {
+  readonly of: Schemas['Database'];
+  readonly canChange: boolean;
+}) {
+  const { name, spec, lastBackupAt } = props.of;
+  return (
+    <Section title="Backups">
+      <div className="line prose">
+        {lastBackupAt === null ? 'no good one is known' : 'last good one '}
+        <Ago at={lastBackupAt} />
+        {spec.backupSchedule === null ? (
+          ', no schedule'
+        ) : (
+          <>
+            , schedule <code>{spec.backupSchedule}</code> (UTC)
+          </>
+        )}
+        <div className="steps">
+          {props.canChange && (
+            <DialogLink dialog={{ kind: 'database', name, action: 'backup' }}>
+              Back up now…
+            </DialogLink>
+          )}
+          <PageLink to={`/databases/${name}?tab=backups`}>how to restore</PageLink>
+        </div>
+      </div>
+    </Section>
+  );
+}

@@ -1,0 +1,108 @@
+/** One database: what is being done to it, what waits, and whether it could be restored. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatCount } from '@windlass/base';
+import { useName } from '../data/address.ts';
+import { usePoll } from '../data/poll.ts';
+import { mayChange } from '../data/rights.ts';
+import { readDiagnosis } from '../data/why.ts';
+import { databaseState } from '../data/words.ts';
+import { clusterTabs } from '../details/cluster.tsx';
+import { Backups, Connection, Credentials } from '../details/database.tsx';
+import { Details, type Tab } from '../details/details.tsx';
+import type { DialogOf } from '../dialogs/dialog.ts';
+import { DialogButton } from '../dialogs/openers.tsx';
+import { Explanation } from '../parts/diagnosis.tsx';
+import { Loaded, Page, Section } from '../parts/page.tsx';
+import { Quiet, State } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+import { BackupSummary, Drift, Operations, useOperations } from './database-sections.tsx';
+
+type Database = Schemas['Database'];
+
+export default function DatabasePage() {
+  const name = useName();
+  const { api, me } = useSession();
+  const answer = usePoll(['database', name], (signal) =>
+    Promise.all([
+      bodyOf(api.GET('/api/v1/databases/{id}', { params: { path: { id: name } }, signal })),
+      readDiagnosis(api, 'database', name, signal),
+    ]),
+  );
+  const operations = useOperations(name);
+  const database = answer.data?.[0];
+  const canChange = database?.status === 'present' && mayChange(me, database);
+  return (
+    <Page
+      title={name}
+      state={database && <Facts of={database} />}
+      actions={canChange && <Actions of={database} />}
+    >
+      <Loaded answer={answer}>
+        {([it, diagnosis]) => (
+          <>
+            {diagnosis && (
+              <Section title="Why">
+                <div className="line">
+                  <Explanation diagnosis={diagnosis} owner={it} />
+                </div>
+              </Section>
+            )}
+            <Operations list={operations} canChange={canChange} />
+            {it.status === 'present' && <Drift name={name} />}
+            <BackupSummary of={it} canChange={canChange} />
+            {(operations.data || operations.error) && <Details tabs={tabsOf(name, canChange)} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function tabsOf(name: string, canChange: boolean): Tab[] {
+  const credentials = {
+    id: 'credentials',
+    label: 'Credentials',
+    content: <Credentials name={name} />,
+  };
+  return [
+    { id: 'connection', label: 'Connection', content: <Connection name={name} /> },
+    ...(canChange ? [credentials] : []),
+    { id: 'backups', label: 'Backups', content: <Backups name={name} /> },
+    ...clusterTabs({ kind: 'database', name }),
+  ];
+}
+
+function Facts({ of: it }: { readonly of: Database }) {
+  const { version, replicas, storage } = it.spec;
+  const facts = [
+    `${it.engine} ${version ?? ''}`.trim(),
+    it.operator,
+    formatCount(replicas, 'replica'),
+    storage,
+    it.deletionProtection && 'protected',
+    it.team === null ? `owner ${it.userId}` : `team ${it.team}`,
+  ];
+  return (
+    <>
+      <b>
+        <State of={databaseState(it)} />
+      </b>
+      <Quiet>{facts.filter(Boolean).join(', ')}</Quiet>
+    </>
+  );
+}
+
+function Actions({ of: { name, spec } }: { readonly of: Database }) {
+  const button = (action: DialogOf<'database'>['action'], text: string) => (
+    <DialogButton dialog={{ kind: 'database', name, action }}>{text}</DialogButton>
+  );
+  if (spec.halted) return button('resume', 'Resume…');
+  return (
+    <>
+      {button('restart', 'Restart…')}
+      {button('scale', 'Scale…')}
+      {button('resize', 'Resize…')}
+      {button('grow', 'Grow…')}
+    </>
+  );
+}

@@ -1,0 +1,103 @@
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatCount } from '@windlass/base';
+import { useFilters } from '../data/address.ts';
+import { usePagedList } from '../data/poll.ts';
+import { mayChange } from '../data/rights.ts';
+import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { ACTIONS, type Column, PagedTable } from '../parts/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
+import { Page } from '../parts/page.tsx';
+import { Ago, PageLink, Quiet } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+type Letter = Schemas['DeadLetter'];
+
+/** The API's limit for one call. */
+const REPLAY_IDS_MAX = 500;
+
+const replayOptions = { '': 'any', true: 'can be replayed', false: "can't be replayed" };
+
+const columns: readonly Column<Letter>[] = [
+  {
+    title: 'Deployment',
+    widthRem: 14,
+    phone: 'name',
+    cell: ({ identifier }) => (
+      <PageLink to={identifier && `/deployments/${identifier}`}>
+        {identifier ?? '(unknown)'}
+      </PageLink>
+    ),
+  },
+  { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
+  { title: 'Reason', cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}` },
+  { title: 'Given up', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
+  { title: ACTIONS, widthRem: 9, cell: (it) => <Actions of={it} /> },
+];
+
+function Actions({ of: letter }: { readonly of: Letter }) {
+  const { me } = useSession();
+  if (!mayChange(me, letter)) return null;
+  const link = (action: 'replay' | 'drop', text: string) => (
+    <DialogLink
+      label={`${text} ${letter.identifier ?? 'unknown'}`}
+      dialog={{ kind: 'dead-letter', action, id: letter.id }}
+    >
+      {text}
+    </DialogLink>
+  );
+  return (
+    <div className="steps">
+      {letter.replayable && link('replay', 'Replay…')}
+      {link('drop', 'Drop…')}
+    </div>
+  );
+}
+
+export default function DeadLettersPage() {
+  const { api, me } = useSession();
+  const filters = useFilters('replayable', 'reason');
+  const list = usePagedList(['dead-letters', filters], (position, signal) => {
+    const { replayable, ...rest } = filters;
+    const query = {
+      ...rest,
+      ...position,
+      ...(replayable ? { replayable: replayable === 'true' } : {}),
+    };
+    return bodyOf(api.GET('/api/v1/dead-letters', { params: { query }, signal }));
+  });
+  const shown = list.data ?? [];
+  const letters = shown.filter((it) => it.replayable && mayChange(me, it)).slice(0, REPLAY_IDS_MAX);
+  const which =
+    letters.length === shown.length
+      ? `the ${letters.length}`
+      : `${letters.length} of the ${shown.length}`;
+  return (
+    <Page
+      title="Dead letters"
+      actions={
+        letters.length > 1 && (
+          <DialogButton dialog={{ kind: 'dead-letters', letters }}>
+            Replay {which} shown…
+          </DialogButton>
+        )
+      }
+    >
+      <Filters>
+        <SelectFilter name="replayable" label="Show" options={replayOptions} />
+        <TextFilter name="reason" label="Reason" />
+      </Filters>
+      <PagedTable
+        label="Dead letters"
+        list={list}
+        columns={columns}
+        keyOf={(it) => it.id}
+        empty={
+          Object.keys(filters).length > 0
+            ? 'No dead letter matches these filters.'
+            : 'There are no dead letters. A change appears here if it still fails after all retries.'
+        }
+      />
+    </Page>
+  );
+}

@@ -1,0 +1,142 @@
+import type { Schemas } from '@windlass/api-client';
+import type { PagedList } from '../data/poll.ts';
+import { DialogLink } from '../dialogs/openers.tsx';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
+import { Section } from '../parts/page.tsx';
+import { Ago, Bar, Quiet, State, Time } from '../parts/text.tsx';
+
+type Deployment = Schemas['Deployment'];
+type Revision = Schemas['Revision'];
+
+export function Rollout(props: {
+  readonly of: Deployment;
+  readonly applied: Revision | undefined;
+}) {
+  const { replicas, updatedReplicas, readyReplicas, revision } = props.of;
+  const rows = [
+    { id: 'updated', count: updatedReplicas, note: <Timeline {...props} /> },
+    { id: 'ready', count: readyReplicas, note: null },
+  ];
+  return (
+    <Section title="Rollout">
+      <DataTable
+        headless
+        label={`Rollout of revision ${revision}`}
+        items={rows}
+        keyOf={(it) => it.id}
+        columns={[
+          {
+            title: 'Pods',
+            widthRem: 14,
+            phone: 'name',
+            cell: (it) => `${it.count} of ${replicas} pods ${it.id}`,
+          },
+          {
+            title: 'Share',
+            widthRem: 9,
+            phone: 'hidden',
+            cell: (it) => <Bar share={it.count / Math.max(1, replicas)} />,
+          },
+          { title: 'Times', cell: (it) => it.note },
+        ]}
+      />
+    </Section>
+  );
+}
+
+function Timeline({ of: { health, healthSince }, applied }: Parameters<typeof Rollout>[0]) {
+  if (!applied?.endedAt) return null;
+  return (
+    <Quiet>
+      <Time at={applied.createdAt} /> asked, <Time at={applied.endedAt} /> applied
+      {healthSince >= applied.createdAt && (
+        <>
+          , <Time at={healthSince} /> {health.toLowerCase()}
+        </>
+      )}
+    </Quiet>
+  );
+}
+
+export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deployment }) {
+  if (outsideChanges.length === 0) return null;
+  return (
+    <Section title="Outside">
+      {outsideChanges.map(({ manager, fields, at }) => (
+        <div key={manager} className="line prose">
+          {manager} changed {fields.join(', ')} <Ago at={at} />
+        </div>
+      ))}
+    </Section>
+  );
+}
+
+function outcomeOf({ status, revision, healthy }: Revision, deployment: Deployment | null) {
+  if (status !== 'SUCCESS') return status === 'OPEN' ? 'waiting' : 'failed';
+  if (revision === deployment?.revision) return 'current';
+  return healthy ? 'worked' : 'applied';
+}
+
+export function History(props: {
+  readonly name: string;
+  readonly list: PagedList<Revision>;
+  readonly deployment: Deployment | null;
+  readonly canChange: boolean;
+}) {
+  const { name, list, deployment, canChange } = props;
+  const actions = ({ revision, status }: Revision) => (
+    <div className="steps">
+      {canChange && status === 'SUCCESS' && revision !== deployment?.revision && (
+        <DialogLink
+          label={`Roll back… to revision ${revision}`}
+          dialog={{ kind: 'deployment', name, action: 'rollback', revision }}
+        >
+          Roll back…
+        </DialogLink>
+      )}
+      <DialogLink
+        label={`Compare revision ${revision}`}
+        dialog={{ kind: 'compare', name, revision }}
+      >
+        Compare
+      </DialogLink>
+    </div>
+  );
+  const columns: readonly Column<Revision>[] = [
+    {
+      title: 'Revision',
+      widthRem: 14,
+      phone: 'name',
+      cell: (it) => (
+        <>
+          <b className="digits">{it.revision}</b> {it.createdBy}{' '}
+          <Quiet>
+            <Ago at={it.createdAt} />
+          </Quiet>
+        </>
+      ),
+    },
+    {
+      title: 'Status',
+      widthRem: 9,
+      phone: 'state',
+      cell: (it) => <State of={outcomeOf(it, deployment)} />,
+    },
+    {
+      title: 'Change',
+      cell: (it) => (it.error ? `${it.summary}: ${it.error.message}` : it.summary),
+    },
+    { title: ACTIONS, widthRem: 11, cell: actions },
+  ];
+  return (
+    <Section title="History">
+      <PagedTable
+        headless
+        label="History"
+        list={list}
+        columns={columns}
+        keyOf={(it) => `${it.requestId} ${it.revision}`}
+      />
+    </Section>
+  );
+}

@@ -1,0 +1,123 @@
+/** One deployment. The reason and the way back come before the details. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { useName } from '../data/address.ts';
+import { nullIfMissing } from '../data/errors.ts';
+import { usePagedList, usePoll } from '../data/poll.ts';
+import { mayChange } from '../data/rights.ts';
+import { readDiagnosis } from '../data/why.ts';
+import { clusterTabs } from '../details/cluster.tsx';
+import { Details } from '../details/details.tsx';
+import type { DialogOf } from '../dialogs/dialog.ts';
+import { DialogButton } from '../dialogs/openers.tsx';
+import { Explanation } from '../parts/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../parts/page.tsx';
+import { Age, Quiet, State } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
+
+type Deployment = Schemas['Deployment'];
+
+/** Few enough to keep the tabs in sight. */
+const REVISIONS_PER_PAGE = 5;
+
+function useDeployment(name: string) {
+  const { api } = useSession();
+  const path = { id: name };
+  const answer = usePoll(['deployment', name], async (signal) => {
+    const [deployment, diagnosis] = await Promise.all([
+      // Until a revision is applied, it only has a diagnosis.
+      nullIfMissing(bodyOf(api.GET('/api/v1/deployments/{id}', { params: { path }, signal }))),
+      readDiagnosis(api, 'deployment', name, signal),
+    ]);
+    return { deployment, diagnosis };
+  });
+  const history = usePagedList(
+    ['deployment', name, 'history'],
+    (query, signal) =>
+      bodyOf(api.GET('/api/v1/deployments/{id}/history', { params: { path, query }, signal })),
+    REVISIONS_PER_PAGE,
+  );
+  return { answer, history };
+}
+
+export default function DeploymentPage() {
+  const name = useName();
+  const { me } = useSession();
+  const { answer, history } = useDeployment(name);
+  const { deployment = null, diagnosis = null } = answer.data ?? {};
+  const canChange =
+    deployment !== null && deployment.health !== 'Deleting' && mayChange(me, deployment);
+  const applied = history.data?.find(({ revision }) => revision === deployment?.revision);
+  const spec = applied ?? history.data?.[0];
+  const specTab = {
+    id: 'spec',
+    label: 'Spec',
+    content: spec && (
+      <pre role="region" aria-label={`Spec of revision ${spec.revision}`} tabIndex={0}>
+        {JSON.stringify(spec.spec, null, 2)}
+      </pre>
+    ),
+  };
+  return (
+    <Page
+      title={name}
+      state={deployment && <Facts of={deployment} />}
+      actions={canChange && <Actions of={deployment} />}
+    >
+      <Loaded answer={answer}>
+        {() =>
+          deployment === null && diagnosis === null ? (
+            <Note>There is no deployment with this name, or it is not yours.</Note>
+          ) : (
+            <>
+              {diagnosis && (
+                <Section title="Why">
+                  <div className="line">
+                    <Explanation diagnosis={diagnosis} owner={deployment} />
+                  </div>
+                </Section>
+              )}
+              {deployment && <Rollout of={deployment} applied={applied} />}
+              {deployment && <OutsideChanges of={deployment} />}
+              <History name={name} list={history} deployment={deployment} canChange={canChange} />
+              {deployment && (history.data || history.error) && (
+                <Details tabs={[...clusterTabs({ kind: 'deployment', name }), specTab]} />
+              )}
+            </>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}
+
+function Facts({ of: it }: { readonly of: Deployment }) {
+  return (
+    <>
+      <span>
+        <b>
+          <State of={it.health} />
+        </b>{' '}
+        for <Age at={it.healthSince} />
+      </span>
+      <code>{it.image}</code>
+      <Quiet>
+        namespace {it.namespace}, {it.team === null ? `owner ${it.userId}` : `team ${it.team}`}
+      </Quiet>
+    </>
+  );
+}
+
+function Actions({ of: { identifier, paused } }: { readonly of: Deployment }) {
+  const button = (action: DialogOf<'deployment'>['action'], text: string) => (
+    <DialogButton dialog={{ kind: 'deployment', name: identifier, action }}>{text}</DialogButton>
+  );
+  return (
+    <>
+      {button('rollback', 'Roll back…')}
+      {button('restart', 'Restart…')}
+      {button('scale', 'Scale…')}
+      {paused ? button('resume', 'Resume…') : button('pause', 'Pause…')}
+    </>
+  );
+}

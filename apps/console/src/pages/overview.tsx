@@ -1,0 +1,102 @@
+/** The first page: what needs somebody, a line for each job, and what has changed. */
+import { Title } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatNumber } from '@windlass/base';
+import { usePoll } from '../data/poll.ts';
+import { pathOf } from '../data/steps.ts';
+import { capitalized } from '../data/words.ts';
+import { type Column, DataTable } from '../parts/data-table.tsx';
+import { Problems } from '../parts/diagnosis.tsx';
+import { Loaded, Note, Page } from '../parts/page.tsx';
+import { PageLink, Quiet, Time } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+type Overview = Schemas['Overview'];
+type Part = Overview['parts'][number];
+
+const partTones = {
+  current: undefined,
+  outdated: 'warning',
+  unavailable: 'warning',
+  'not-connected': 'quiet',
+};
+
+const partColumns: readonly Column<Part>[] = [
+  {
+    title: 'Job',
+    widthRem: 8,
+    phone: 'name',
+    cell: ({ name, state }) => (
+      <PageLink to={name === 'windlass' || state === 'not-connected' ? null : `/${name}`}>
+        {capitalized(name)}
+      </PageLink>
+    ),
+  },
+  {
+    title: 'State',
+    cell: ({ summary, note, state }) => (
+      <span data-tone={partTones[state]}>
+        {note === null || note === summary ? summary : `${summary} (${note})`}
+      </span>
+    ),
+  },
+];
+
+const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
+  { title: 'Time', widthRem: 8, phone: 'state', cell: (it) => <Time at={it.at} /> },
+  {
+    title: 'Name',
+    widthRem: 14,
+    phone: 'name',
+    cell: (it) => <PageLink to={pathOf(it)}>{it.name}</PageLink>,
+  },
+  {
+    title: 'Change',
+    cell: (it) => (
+      <>
+        {it.summary} <Quiet>by {it.userId}</Quiet>
+      </>
+    ),
+  },
+];
+
+export function OverviewPage() {
+  const { api } = useSession();
+  const answer = usePoll(['overview'], (signal) => bodyOf(api.GET('/api/v1/overview', { signal })));
+  return (
+    <Page title="Overview" heading={answer.data && capitalized(answer.data.summary)}>
+      <Loaded answer={answer}>
+        {({ problems, problemCount, parts, changes }) => (
+          <>
+            <Problems of={problems} />
+            {problemCount > problems.length && (
+              <Note>and {formatNumber(problemCount - problems.length)} more</Note>
+            )}
+            <Title order={2} className="heading">
+              Now
+            </Title>
+            <DataTable
+              headless
+              label="Jobs"
+              items={parts}
+              columns={partColumns}
+              keyOf={(it) => it.name}
+            />
+            <Title order={2} className="heading">
+              Changed in the last hour
+            </Title>
+            <DataTable
+              headless
+              label="Changed in the last hour"
+              items={changes.items}
+              columns={changeColumns}
+              keyOf={(it) => [it.kind, it.name, it.at, it.summary].join(' ')}
+              empty={changes.note === null ? 'Nothing has changed.' : ''}
+            />
+            {changes.note && <Note>{changes.note}</Note>}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,208 @@
+/** A row's length is its load, a mark is a shard, and its shape is the lag. */
+import { Group, Title } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatAge, formatCount } from '@windlass/base';
+import { useFilters } from '../data/address.ts';
+import { usePoll } from '../data/poll.ts';
+import { type Column, DataTable } from '../parts/data-table.tsx';
+import { Explanation } from '../parts/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../parts/page.tsx';
+import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
+import { useSession } from '../session/session.ts';
+
+type Application = Schemas['StreamApplication'];
+
+const marks = {
+  seconds: { shape: '·', text: 'seconds', tone: undefined },
+  minutes: { shape: '○', text: 'minutes', tone: undefined },
+  long: { shape: '●', text: 'over 30 min', tone: 'warning' },
+  unread: { shape: '×', text: 'unread', tone: 'critical' },
+};
+
+type Shard = { readonly id: string; readonly title: string; readonly lag: keyof typeof marks };
+type Reader = {
+  readonly name: string;
+  readonly state: string;
+  readonly summary: string;
+  readonly shards: readonly Shard[];
+};
+
+export default function StreamsPage() {
+  const { me } = useSession();
+  return (
+    <Page title="Streams">
+      {me.jobs.includes('streams') ? (
+        <Streams />
+      ) : (
+        <Note>Streams are not connected. They appear here once a consumer has reported.</Note>
+      )}
+    </Page>
+  );
+}
+
+function Streams() {
+  const { api } = useSession();
+  const { application } = useFilters('application');
+  const answer = usePoll(['streams'], (signal) => bodyOf(api.GET('/api/v1/streams', { signal })));
+  return (
+    <Loaded answer={answer}>
+      {({ state, summary, applications }) => {
+        const chosen = applications.filter(({ name }) => name === application);
+        const shown = chosen.length > 0 ? chosen : applications;
+        return (
+          <>
+            <Group gap="0 1rem">
+              {state === 'stale' ? <State of="warning">{summary}</State> : <Quiet>{summary}</Quiet>}
+              {shown.length < applications.length && (
+                <PageLink to="/streams">all applications</PageLink>
+              )}
+            </Group>
+            {shown.map((each) => (
+              <ApplicationStatus key={`${each.stream} ${each.name}`} of={each} />
+            ))}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+const behindColumns: readonly Column<Application['behind'][number]>[] = [
+  { title: 'Worker', widthRem: 14, phone: 'name', cell: (it) => it.worker },
+  { title: 'State', cell: (it) => it.summary },
+];
+
+const moveColumns: readonly Column<Application['moves'][number]>[] = [
+  { title: 'Shard', widthRem: 6, phone: 'name', cell: (it) => it.name },
+  { title: 'When', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.at} /> },
+  {
+    title: 'Move',
+    cell: (it) => (
+      <>
+        {`${it.from ?? 'nobody'} -> ${it.to ?? 'nobody'}`} <Quiet>{it.reason}</Quiet>
+      </>
+    ),
+  },
+];
+
+function ApplicationStatus({ of: it }: { readonly of: Application }) {
+  const { diagnosis, behind, behindCount, moves } = it;
+  return (
+    <>
+      <Group gap="0 1rem" mt="md" mb="xs">
+        <Title order={2} miw={0}>
+          {it.stream} / {it.name}
+        </Title>
+        {diagnosis.severity !== 'none' && (
+          <b>
+            <State of={diagnosis.severity} />
+          </b>
+        )}
+        <Quiet>{it.summary}</Quiet>
+      </Group>
+      {diagnosis.severity !== 'none' && (
+        <Section order={3} title="Why">
+          <div className="line">
+            <Explanation diagnosis={diagnosis} here="streams" />
+          </div>
+        </Section>
+      )}
+      <Workers of={it} />
+      {behind.length > 0 && (
+        <Section order={3} title="Behind">
+          <DataTable
+            headless
+            label="Behind"
+            items={behind}
+            columns={behindColumns}
+            keyOf={({ id }) => id}
+          />
+          {behindCount > behind.length && <Note>and {behindCount - behind.length} more</Note>}
+        </Section>
+      )}
+      {moves.length > 0 && (
+        <Section order={3} title="Moves">
+          <DataTable
+            headless
+            label="Moves"
+            items={moves}
+            columns={moveColumns}
+            keyOf={({ id, at, to }) => `${id} ${at} ${to}`}
+          />
+        </Section>
+      )}
+    </>
+  );
+}
+
+function readersOf({ workers, unread }: Application): Reader[] {
+  const readers: Reader[] = workers.map((worker) => ({
+    ...worker,
+    shards: worker.shards.map(({ id, name, lag, lagSeconds }) => ({
+      id,
+      lag,
+      title: `${name}: ${formatAge(lagSeconds * 1_000)} behind`,
+    })),
+  }));
+  if (unread.length === 0) return readers;
+  const shards = unread.map(({ id, name }): Shard => ({ id, lag: 'unread', title: name }));
+  const summary = `${formatCount(unread.length, 'shard')} unread`;
+  return [...readers, { name: 'nobody', state: 'warning', summary, shards }];
+}
+
+function Workers({ of: application }: { readonly of: Application }) {
+  const { shardsPerWorkerMax: max, otherWorkers } = application;
+  const columns: readonly Column<Reader>[] = [
+    { title: 'Worker', widthRem: 14, phone: 'name', cell: (it) => it.name },
+    { title: 'Shards', widthRem: 22, cell: (it) => <Shards of={it.shards} max={max} /> },
+    { title: 'State', cell: (it) => <State of={it.state}>{it.summary}</State> },
+  ];
+  return (
+    <Section order={3} title="Workers">
+      <DataTable
+        headless
+        label="Workers"
+        items={readersOf(application)}
+        columns={columns}
+        keyOf={(it) => it.name}
+        empty="No worker reports."
+      />
+      {otherWorkers.length > 0 && (
+        <Note>Also with leases, but not heard of: {otherWorkers.join(', ')}</Note>
+      )}
+      <Group gap="0 1rem" fz="xs" c="dimmed" py="xs" aria-hidden>
+        {Object.values(marks).map(({ shape, text, tone }) => (
+          <span key={text}>
+            <b data-tone={tone}>{shape}</b> {text}
+          </span>
+        ))}
+        {max !== null && <span>| the maximum</span>}
+      </Group>
+    </Section>
+  );
+}
+
+function Shards({
+  of: shards,
+  max,
+}: {
+  readonly of: readonly Shard[];
+  readonly max: number | null;
+}) {
+  const hasMaximum = max !== null && shards.length <= max;
+  return (
+    <div
+      className="shards"
+      role="img"
+      aria-label={formatCount(shards.length, 'shard')}
+      data-has-maximum={hasMaximum || undefined}
+      style={hasMaximum ? { width: `${max + 0.25}rem` } : {}}
+    >
+      {shards.map(({ id, lag, title }) => (
+        <span key={id} title={title} data-tone={marks[lag].tone}>
+          {marks[lag].shape}
+        </span>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,93 @@
+/** The one table. On a phone, each row becomes two lines. */
+import { Button, Table, VisuallyHidden } from '@mantine/core';
+import { formatCount } from '@windlass/base';
+import type { ReactNode } from 'react';
+import type { PagedList } from '../data/poll.ts';
+import { useSteadyRows } from '../data/steady-rows.ts';
+import { Loaded, Note } from './page.tsx';
+
+export type Column<Item> = {
+  readonly title: string;
+  readonly cell: (item: Item) => ReactNode;
+  /** Fixed, so that new data moves no column. Columns without a width share the rest. */
+  readonly widthRem?: number;
+  /** `name` and `state` are the first line. By default, a cell is in the second. */
+  readonly phone?: 'name' | 'state' | 'hidden';
+};
+
+type TableProps<Item> = {
+  readonly label: string;
+  readonly columns: readonly Column<Item>[];
+  readonly keyOf: (item: Item) => string;
+  /** A sentence for a table without rows. */
+  readonly empty?: string;
+  /** For rows that explain themselves. */
+  readonly headless?: boolean;
+};
+
+/** The heading of this column is only for screen readers. */
+export const ACTIONS = 'Actions';
+
+export function DataTable<Item>(props: TableProps<Item> & { readonly items: readonly Item[] }) {
+  const { label, columns, items, keyOf, empty, headless } = props;
+  const { rows, listProps } = useSteadyRows(items, keyOf);
+  if (rows.length === 0) return empty && <Note>{empty}</Note>;
+  const widthOf = ({ widthRem }: Column<Item>) => ({
+    '--width': widthRem === undefined ? 'auto' : `${widthRem}rem`,
+  });
+  return (
+    <Table className="rows" aria-label={label} {...listProps}>
+      {!headless && (
+        <Table.Thead>
+          <Table.Tr>
+            {columns.map((column) => (
+              <Table.Th key={column.title} style={widthOf(column)}>
+                {column.title === ACTIONS ? (
+                  <VisuallyHidden>{ACTIONS}</VisuallyHidden>
+                ) : (
+                  column.title
+                )}
+              </Table.Th>
+            ))}
+          </Table.Tr>
+        </Table.Thead>
+      )}
+      <Table.Tbody>
+        {rows.map(({ key, item, isGone }) => (
+          <Table.Tr key={key} mod={{ gone: isGone }}>
+            {columns.map((column) => (
+              <Table.Td key={column.title} data-phone={column.phone} style={widthOf(column)}>
+                {column.cell(item)}
+              </Table.Td>
+            ))}
+          </Table.Tr>
+        ))}
+      </Table.Tbody>
+    </Table>
+  );
+}
+
+export function PagedTable<Item>(props: TableProps<Item> & { readonly list: PagedList<Item> }) {
+  const { list, empty = '', ...table } = props;
+  const { loadMore, isPolled } = list;
+  return (
+    <Loaded answer={list}>
+      {(items) => (
+        <>
+          <DataTable {...table} items={items} empty={loadMore ? 'None so far.' : empty} />
+          {!isPolled && (
+            <Note>
+              With {formatCount(items.length, 'row')}, this list no longer updates itself. Reload
+              the page to start again.
+            </Note>
+          )}
+          {loadMore && (
+            <Button mt="sm" onClick={loadMore}>
+              Load more
+            </Button>
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}

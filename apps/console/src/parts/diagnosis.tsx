@@ -1,0 +1,80 @@
+/** What is wrong, why, and what to do. The API writes the sentences; this only arranges them. */
+import type { Schemas } from '@windlass/api-client';
+import { mayChange, type Owner } from '../data/rights.ts';
+import { useSteadyRows } from '../data/steady-rows.ts';
+import { pathOf, targetOf } from '../data/steps.ts';
+import { DialogLink } from '../dialogs/openers.tsx';
+import { useSession } from '../session/session.ts';
+import { PageLink, Quiet, RunbookLink, State } from './text.tsx';
+
+type Diagnosis = Schemas['Diagnosis'];
+
+type ExplanationProps = {
+  readonly diagnosis: Diagnosis;
+  readonly owner?: Owner | null;
+  /** The action that leads to the page that is already open. */
+  readonly here?: Schemas['NextStep']['action'] | undefined;
+};
+
+export function Explanation({ diagnosis, owner = null, here }: ExplanationProps) {
+  const { me } = useSession();
+  const { summary, causes, stillWorks, next } = diagnosis;
+  const steps = next.map((step) => {
+    const { label, action } = step;
+    const target = targetOf(diagnosis, step);
+    if (target === null || action === here) return null;
+    if (target.kind === 'page')
+      return (
+        <PageLink key={label} to={target.path}>
+          {label}
+        </PageLink>
+      );
+    if (target.kind === 'runbook') {
+      return (
+        <RunbookLink key={label} path={target.path}>
+          {label}
+        </RunbookLink>
+      );
+    }
+    if (action !== 'compare' && !mayChange(me, owner)) return null;
+    return (
+      <DialogLink key={label} dialog={target.dialog}>
+        {label}
+      </DialogLink>
+    );
+  });
+  return (
+    <div className="prose">
+      <div>{summary}</div>
+      {[...causes, ...(stillWorks === null ? [] : [stillWorks])].map((line) => (
+        <div key={line} data-tone="quiet">
+          {line}
+        </div>
+      ))}
+      <div className="steps">{steps}</div>
+    </div>
+  );
+}
+
+export function Problems(props: Pick<ExplanationProps, 'here'> & { readonly of: Diagnosis[] }) {
+  const { rows, listProps } = useSteadyRows(props.of, ({ kind, name }) => `${kind}/${name}`);
+  if (rows.length === 0) return null;
+  return (
+    <ul className="problems" aria-label="Problems" {...listProps}>
+      {rows.map(({ key, item, isGone }) => (
+        <li key={key} className="problem" data-gone={isGone || undefined}>
+          <b>
+            <State of={item.severity} />
+          </b>
+          <div>
+            <b>
+              <PageLink to={props.here ? null : pathOf(item)}>{item.name}</PageLink>
+            </b>{' '}
+            {['deployment', 'database', 'stream'].includes(item.kind) && <Quiet>{item.kind}</Quiet>}
+          </div>
+          <Explanation diagnosis={item} here={props.here} />
+        </li>
+      ))}
+    </ul>
+  );
+}

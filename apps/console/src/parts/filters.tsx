@@ -1,0 +1,81 @@
+/** Fields that change a parameter of the address. */
+import { Checkbox, Group, NativeSelect, TextInput } from '@mantine/core';
+import { useDebouncedCallback } from '@mantine/hooks';
+import { type ReactNode, useState } from 'react';
+import { useParameter } from '../data/address.ts';
+
+/** One call per word, not per letter. */
+const TYPING_PAUSE_MS = 300;
+
+type FilterProps = { readonly name: string; readonly label: string };
+
+export function Filters({ children }: { readonly children: ReactNode }) {
+  return (
+    <Group className="filters" align="end" gap="sm" mb="md">
+      {children}
+    </Group>
+  );
+}
+
+export function TextFilter({ name, label }: FilterProps) {
+  const [value, setValue] = useParameter(name);
+  /** Null unless the address is behind. */
+  const [typed, setTyped] = useState<string | null>(null);
+  const apply = useDebouncedCallback((text: string) => {
+    setValue(text);
+    setTyped(null);
+  }, TYPING_PAUSE_MS);
+  return (
+    <TextInput
+      label={label}
+      value={typed ?? value}
+      autoCapitalize="none"
+      spellCheck={false}
+      onChange={({ target }) => {
+        setTyped(target.value);
+        apply(target.value);
+      }}
+    />
+  );
+}
+
+/** @param props.options labels by value */
+export function SelectFilter(props: FilterProps & { readonly options: Record<string, string> }) {
+  const [chosen, choose] = useParameter(props.name);
+  return (
+    <NativeSelect
+      label={props.label}
+      value={chosen}
+      data={Object.entries(props.options).map(([value, label]) => ({ value, label }))}
+      onChange={({ target }) => choose(target.value)}
+    />
+  );
+}
+
+export function CheckFilter({ name, label }: FilterProps) {
+  const [value, setValue] = useParameter(name);
+  return (
+    <Checkbox
+      label={label}
+      py={6}
+      mr="sm"
+      checked={value === 'true'}
+      onChange={({ target }) => setValue(target.checked ? 'true' : '')}
+    />
+  );
+}
+
+/** The same for deployments and databases. */
+export function OwnerFilters() {
+  return (
+    <>
+      <TextFilter name="namespace" label="Namespace" />
+      <TextFilter name="team" label="Team" />
+      <TextFilter name="user" label="Owner" />
+    </>
+  );
+}
+
+export function optionsOf(values: readonly string[]): Record<string, string> {
+  return Object.fromEntries(values.map((value) => [value, value.toLowerCase()]));
+}

@@ -1,0 +1,62 @@
+/** Small pieces of text that look the same everywhere. */
+import { Anchor, Progress } from '@mantine/core';
+import { formatAge } from '@windlass/base';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { useTicking } from '../data/now.ts';
+import { clockText, toneOf } from '../data/words.ts';
+
+function Moment({ at, children }: { readonly at: string; readonly children: ReactNode }) {
+  return (
+    <time dateTime={at} title={`${at.slice(0, 19).replace('T', ' ')} UTC`}>
+      {children}
+    </time>
+  );
+}
+
+export function Time({ at, seconds }: { readonly at: string; readonly seconds?: boolean }) {
+  const text = useTicking((nowMs) => clockText(new Date(at), new Date(nowMs), seconds));
+  return <Moment at={at}>{text}</Moment>;
+}
+
+/** Such as `14 min`. */
+export function Age({ at, suffix = '' }: { readonly at: string; readonly suffix?: string }) {
+  const text = useTicking((nowMs) => formatAge(nowMs - Date.parse(at)));
+  return <Moment at={at}>{text + suffix}</Moment>;
+}
+
+export function Ago({ at }: { readonly at: string | null }) {
+  return at && <Age at={at} suffix=" ago" />;
+}
+
+/** A state, or a text about it. Only problems have a colour. */
+export function State({ of, children }: { readonly of: string; readonly children?: ReactNode }) {
+  return <span data-tone={toneOf(of)}>{children ?? of.toLowerCase()}</span>;
+}
+
+export function Quiet({ children }: { readonly children: ReactNode }) {
+  return <span data-tone="quiet">{children}</span>;
+}
+
+/** Plain text if there is no page to go to. */
+export function PageLink(props: { readonly to: string | null; readonly children: ReactNode }) {
+  if (props.to === null) return props.children;
+  return (
+    <Anchor component={Link} href={props.to} fw="inherit">
+      {props.children}
+    </Anchor>
+  );
+}
+
+export function RunbookLink(props: { readonly path: string; readonly children: ReactNode }) {
+  return (
+    <Anchor href={props.path} target="_blank">
+      {props.children}
+    </Anchor>
+  );
+}
+
+/** The text beside it says the same, so screen readers skip it. */
+export function Bar({ share }: { readonly share: number }) {
+  return <Progress aria-hidden value={Math.min(1, share) * 100} size={8} my={6} />;
+}
