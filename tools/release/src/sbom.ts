@@ -52,14 +52,17 @@ export async function writeSboms({ root, apps, version, outDir }: SbomOptions): 
 /** `<name>@<version>` of each package with code in the program, sorted. */
 async function bundledPackages(root: string, app: string): Promise<readonly string[]> {
   const folder = app === 'migrations' ? 'libs/shared/postgres/src/migrate' : `apps/${app}/src`;
+  const hasConsole = app === 'api' || app === 'single-pod';
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: [`${folder}/main.ts`],
+    entryPoints: [`${folder}/main.ts`, ...(hasConsole ? ['apps/console/src/main.tsx'] : [])],
+    // Nothing is written, but several entry points need a folder.
+    outdir: 'dist',
     bundle: true,
     platform: 'node',
     format: 'esm',
     // Prisma's engine is copied into the image, instead of bundled. It counts too.
-    loader: { '.wasm': 'empty' },
+    loader: { '.wasm': 'empty', '.css': 'empty', '.woff2': 'empty' },
     write: false,
     metafile: true,
     logLevel: 'silent',
