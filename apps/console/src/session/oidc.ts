@@ -33,7 +33,7 @@ export async function logIn(provider: Provider): Promise<Login | null> {
   const client = { client_id: provider.clientId };
   const first = await redeem(server, provider, answer).catch(explain);
   const token = keepToken(tokensOf(first), {
-    nowMs: Date.now,
+    nowMs: () => Date.now(),
     refresh: async (refreshToken) => {
       const options = optionsOf(provider);
       const response = await oauth.refreshTokenGrantRequest(

@@ -53,11 +53,15 @@ export async function byKeyboard(target: Locator): Promise<void> {
   throw new Error(`the keyboard doesn't reach ${String(target)}`);
 }
 
-/** What axe finds in light and dark, and whether the page is wider than the screen. */
+/** What axe finds, light on a phone and dark on a desktop, and whether the page is wider than the screen. */
 export async function defectsOf(page: Page): Promise<readonly string[]> {
   await page.evaluate(axe.source);
   const defects: string[] = [];
-  for (const colorScheme of ['light', 'dark'] as const) {
+  for (const [colorScheme, size] of [
+    ['light', phone],
+    ['dark', desktop],
+  ] as const) {
+    await page.setViewportSize(size);
     await page.emulateMedia({ colorScheme });
     await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
     const { violations } = await page.evaluate<axe.AxeResults>(`
@@ -68,7 +72,9 @@ export async function defectsOf(page: Page): Promise<readonly string[]> {
         nodes.map(({ html }) => `${colorScheme}, ${id}: ${html}`),
       ),
     );
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) {
+      defects.push(`wider than ${size.width} px`);
+    }
   }
-  const isTooWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-  return isTooWide ? [...defects, 'wider than the screen'] : defects;
+  return defects;
 }

@@ -117,7 +117,6 @@ export async function laggingShard({ nats }: Stack) {
     log: createLog({ app: 'test', level: 'error', format: 'text' }),
     metrics: createMetrics('test'),
   });
-  let lagSeconds = 2_460;
   const report = () => {
     const status = encodeMessage(WorkerStatusSchema, {
       application: 'kds-consumer',
@@ -128,7 +127,7 @@ export async function laggingShard({ nats }: Stack) {
       shards: [
         {
           shardId: 'shardId-000000000017',
-          lagSeconds,
+          lagSeconds: 2_460,
           lagBeforeSeconds: 2_160,
           heldSeconds: 3_600,
         },
@@ -144,9 +143,6 @@ export async function laggingShard({ nats }: Stack) {
   };
   const timer = setInterval(report, 500);
   return {
-    catchUp: () => {
-      lagSeconds = 0;
-    },
     close: () => {
       clearInterval(timer);
       return bus.close();

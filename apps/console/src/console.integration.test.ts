@@ -1,0 +1,314 @@
+/**
+ * The console in Chromium, on real servers. All failures are caused at the start. The first tests
+ * don't need them, and run while they develop. The last test kills the servers.
+ */
+import { bodyOf } from '@windlass/api-client';
+import { findChromium, freePorts } from '@windlass/testkit';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import {
+  byKeyboard,
+  byPointer,
+  defectsOf,
+  desktop,
+  newPage,
+  phone,
+  sees,
+} from './testing/browser.ts';
+import {
+  crash,
+  deadLetters,
+  failOperation,
+  laggingShard,
+  stuckLock,
+  untilState,
+} from './testing/failures.ts';
+import { startProvider } from './testing/provider.ts';
+import { type Stack, startStack } from './testing/stack.ts';
+
+const executablePath = findChromium() ?? '';
+const hands = [
+  { hand: 'pointer', press: byPointer, viewport: phone },
+  { hand: 'keyboard', press: byKeyboard, viewport: desktop },
+];
+const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
+
+let browser: Browser;
+let stack: Stack;
+let failures: Promise<unknown>;
+
+async function open(url: string, user: string | null = 'admin', viewport = desktop): Promise<Page> {
+  const { page, errors } = await newPage(browser, user, viewport);
+  onTestFinished(async () => {
+    await page.context().close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(url.startsWith('http') ? url : `${stack.api.url}/console/${url}`);
+  return page;
+}
+
+async function loaded(page: Page): Promise<void> {
+  await page.locator('.frame h1').waitFor();
+  await sees(page, /^(?!.*Loading…)/s);
+}
+
+const link = (where: Page | Locator, name: string) =>
+  where.getByRole('link', { name, exact: true }).first();
+const button = (where: Page | Locator, name: string | RegExp) =>
+  where.getByRole('button', { name }).first();
+const problem = (page: Page, name: string) =>
+  page.getByRole('listitem').filter({ has: link(page, name) });
+
+describe.skipIf(executablePath === '')('the console (needs Chromium)', { timeout: 300_000 }, () => {
+  beforeAll(async () => {
+    [stack, browser] = await Promise.all([startStack(), chromium.launch({ executablePath })]);
+    failures = Promise.all([
+      ...hands.map(({ hand }) => crash(stack, `checkout-${hand}`)),
+      ...hands.map(({ hand }) => failOperation(stack, `orders-${hand}`)),
+      deadLetters(
+        stack,
+        'cart',
+        hands.map(({ hand }) => `cart-${hand}`),
+      ),
+    ]);
+    // The tests that wait for them report an error.
+    failures.catch(() => {});
+  }, 300_000);
+  afterAll(() => Promise.all([browser?.close(), stack?.stop()]));
+
+  describe('while the failures develop', firstVisit);
+  describe('with a provider', signInWithProvider);
+  describe('with failures', () => {
+    beforeAll(() => failures, 300_000);
+    accessibility();
+    describe.each(hands)('by $hand', journeys);
+    conflicts();
+    outages();
+  });
+});
+
+function firstVisit(): void {
+  it('opens at /, asks for a name, and loads at most 250 KB', async () => {
+    const page = await open('audit', null);
+    await button(page, 'Sign in').waitFor();
+    expect(await defectsOf(page)).toEqual([]);
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Network.enable');
+    await devTools.send('Network.setCacheDisabled', { cacheDisabled: true });
+    // The worst case: without HTTPS, browsers don't accept Brotli.
+    await page.setExtraHTTPHeaders({ 'accept-encoding': 'gzip' });
+    await page.goto(stack.api.url);
+    await page.getByLabel('Name').fill('admin');
+    await page.keyboard.press('Enter');
+    await sees(page, /admin, admin.*reconciles/s);
+    const files = await page.evaluate(async () => {
+      await document.fonts.ready;
+      return performance.getEntries().map((entry) => entry.toJSON());
+    });
+    const ours = files.filter(
+      ({ name, transferSize }) => transferSize > 0 && !name.includes('/api/'),
+    );
+    expect(ours.map(({ name }) => name).join()).toMatch(/^(?!.*oidc).*\.woff2/);
+    expect(ours.reduce((sum, { transferSize }) => sum + transferSize, 0)).toBeLessThan(250_000);
+    await button(page, 'Sign out').click();
+    await page.getByLabel('Name').waitFor();
+  });
+
+  it('has all pages in the single pod, without locks and streams', async () => {
+    const page = await open(`${stack.pod.url}/console/`);
+    await sees(page, /Locks\s+not connected\s+Streams\s+not connected/);
+    for (const name of ['Deployments', 'Databases', 'Dead letters', 'Locks', 'Streams', 'Audit']) {
+      await link(page.getByRole('navigation'), name).click();
+      await page.getByRole('heading', { name, level: 1 }).waitFor();
+      await loaded(page);
+      expect(await page.getByRole('alert').allInnerTexts()).toEqual([]);
+      if (name === 'Locks' || name === 'Streams') await sees(page, /not connected/);
+    }
+  });
+
+  it('needs no sign-in behind a proxy, and says when its session ends', async () => {
+    const page = await open('audit', null);
+    await page.setExtraHTTPHeaders({ 'x-user-id': 'ada' });
+    await page.reload();
+    await sees(page.getByRole('banner'), /^(?!.*Sign out).*ada/s);
+    const location = 'https://login.example.com/';
+    await page.route('**/api/**', (route) => route.fulfill({ status: 302, headers: { location } }));
+    await link(page, 'Databases').click();
+    await button(page, 'Sign in again').waitFor();
+    expect(await defectsOf(page)).toEqual([]);
+    await page.unrouteAll();
+    await button(page, 'Sign in again').click();
+    await page.getByRole('heading', { name: 'Databases' }).waitFor();
+    await sees(page, /^(?!.*session has ended)/s);
+  });
+}
+
+function signInWithProvider(): void {
+  let origin: string;
+  beforeAll(async () => {
+    const [port = 0] = await freePorts(1);
+    origin = `http://127.0.0.1:${port}`;
+    const provider = await startProvider(origin);
+    const regions = `us-east=${origin},us-west=https://west.example.com`;
+    const api = await stack.start('api', port, { ...provider.env, CONSOLE_REGIONS: regions });
+    return () => api.kill().finally(provider.stop);
+  });
+
+  it('returns to the same page, renews its token, stores none, and signs out', async () => {
+    const address = `${origin}/console/deployments?name=c`;
+    const page = await open(address, null);
+    await link(page, 'Log in').click();
+    await sees(page, /us-east.*admin, admin/s);
+    expect(page.url()).toBe(address);
+    await page.reload({ waitUntil: 'commit' });
+    await sees(page, /admin, admin/);
+    expect(page.url()).toBe(address);
+    const stored = await page.evaluate(() => [localStorage, sessionStorage].flatMap(Object.keys));
+    expect(stored).toEqual([]);
+
+    const renewal = page.waitForResponse((it) =>
+      /refresh_token/.test(it.request().postData() ?? ''),
+    );
+    await page.clock.setSystemTime(Date.now() + 400_000);
+    await link(page, 'Audit').click();
+    const { access_token: token } = await (await renewal).json();
+    const call = page.waitForResponse(
+      (it) => it.request().headers()['authorization'] === `Bearer ${token}`,
+    );
+    await link(page, 'Databases').click();
+    expect((await call).status()).toBe(200);
+
+    await button(page, 'Sign out').click();
+    await page.waitForURL(/session\/end/, { waitUntil: 'commit' });
+  });
+
+  it('stops after a refusal, and after an answer that it did not ask for', async () => {
+    const page = await open(`${origin}/console/locks`, null);
+    await link(page, 'Cancel').click();
+    await sees(page, /Sign-in failed.*access_denied/s);
+    expect(page.url()).toBe(`${origin}/console/locks`);
+    await button(page, 'Sign in again').click();
+    await link(page, 'Log in').waitFor();
+    await page.goto(`${origin}/console/?code=stolen&state=guessed`);
+    await sees(page, /does not belong to a sign-in/);
+  });
+}
+
+function accessibility(): void {
+  it('has nothing that axe finds, light or dark, wide or narrow', async () => {
+    const [lock, shard] = await Promise.all([stuckLock(stack, 'shown'), laggingShard(stack)]);
+    onTestFinished(async () => void (await Promise.all([lock.close(), shard.close()])));
+    await untilState(stack, 'kds-consumer', 'behind');
+    const page = await open('');
+    const defects: string[] = [];
+    for (const path of [...lists, 'databases/orders-pointer', 'deployments/checkout-pointer']) {
+      await page.goto(`${stack.api.url}/console/${path}`);
+      await loaded(page);
+      defects.push(...(await defectsOf(page)).map((defect) => `/${path}: ${defect}`));
+    }
+    await button(page, 'Roll back…').click();
+    await sees(page.getByRole('dialog'), /would accept/);
+    expect([...defects, ...(await defectsOf(page))]).toEqual([]);
+  });
+}
+
+function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
+  const confirm = (page: Page, verb: string) => press(button(page.getByRole('dialog'), verb));
+
+  it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
+    const page = await open('', 'admin', viewport);
+    const row = problem(page, `checkout-${hand}`);
+    await sees(row, /degraded.*(?:CrashLoopBackOff|ended).*1\.9\.2 -> 1\.9\.3/s);
+    await press(link(row, 'log before the crash'));
+    // The simulated cluster answers with a line of its own.
+    await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
+    await press(button(page, 'roll back to 1'));
+    await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
+    await confirm(page, 'Roll back');
+    await sees(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
+  });
+
+  it('retries a failed operation', async () => {
+    const page = await open('', 'admin', viewport);
+    const row = problem(page, `orders-${hand}`);
+    await sees(row, /restart.*failed/s);
+    await press(button(row, 'retry the restart'));
+    await confirm(page, 'Retry');
+    await sees(page, /restart accepted/);
+    await untilState(stack, `orders-${hand}`, 'healthy');
+  });
+
+  it('replays a dead letter', async () => {
+    const page = await open('', 'admin', viewport);
+    await press(link(problem(page, 'dead letters'), 'dead letters'));
+    await press(button(page, `Replay… cart-${hand}`));
+    await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
+    await confirm(page, 'Replay');
+    await untilState(stack, `cart-${hand}`, 'healthy');
+  });
+
+  it('force-releases a lock, so that the next one gets it', async () => {
+    const lock = await stuckLock(stack, `invoice-${hand}`);
+    onTestFinished(async () => void (await lock.close()));
+    const page = await open('', 'admin', viewport);
+    await press(link(page, 'Locks'));
+    await sees(page, new RegExp(`invoice-${hand}.*billing-7.*<-\\sbilling-2`, 's'));
+    await press(button(page, `Force-release… invoice-${hand}`));
+    await sees(page.getByRole('dialog'), /holder isn't stopped/);
+    await press(page.getByLabel('Reason'));
+    await page.keyboard.type('it hangs');
+    await confirm(page, 'Force-release');
+    expect(await lock.granted).toBe(true);
+  });
+
+  it('leads from a lagging shard to its worker and its runbook', async () => {
+    const shard = await laggingShard(stack);
+    onTestFinished(shard.close);
+    const page = await open('', 'admin', viewport);
+    await sees(problem(page, 'kds-consumer'), /shard 17.* 41 min behind and growing/);
+    await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
+    await sees(page, /Behind.*shard 17.*kds-consumer-1/is);
+    const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
+    expect((await fetch(`${stack.api.url}${runbook}`)).status).toBe(200);
+  });
+}
+
+function conflicts(): void {
+  it('does not undo a change that somebody made while the dialog was open', async () => {
+    await stack.client.putDeployment('shared', { image: 'shop/shared:1' });
+    await untilState(stack, 'shared', 'healthy');
+    const page = await open('deployments/shared');
+    await button(page, 'Pause…').click();
+    await sees(page.getByRole('dialog'), /would accept/);
+    await stack.client.putDeployment('shared', { image: 'shop/shared:2' });
+    await button(page.getByRole('dialog'), 'Pause').click();
+    await sees(page.getByRole('dialog'), /Somebody else has changed it/);
+    const params = { path: { id: 'shared' } };
+    const history = await bodyOf(stack.client.GET('/api/v1/deployments/{id}/history', { params }));
+    expect(history.items).toHaveLength(2);
+  });
+}
+
+function outages(): void {
+  it('says so when NATS, the lock manager, PostgreSQL and the API die, and recovers', async () => {
+    const { nats, lockmgr, postgres, api } = stack;
+    const page = await open('');
+    const working =
+      /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
+    await sees(page, working);
+    await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
+    await sees(page.getByRole('list', { name: 'Problems' }), /(?=.*NATS\s+unavailable)(?=.*lock)/s);
+    await postgres.current().process.kill();
+    const late = await open('');
+    for (const each of [page, late]) await sees(each, /PostgreSQL\s+unavailable/);
+    const developer = await open('', 'ada');
+    await sees(developer, /PostgreSQL|database.*not (?:available|reachable)/i);
+
+    await api.kill();
+    await sees(page, /\d s old.*PostgreSQL.*The API doesn't answer/s);
+    await Promise.all([nats.restart(), postgres.restart(), lockmgr.nodes[0]?.start()]);
+    await api.start();
+    await sees(page, working);
+    await sees(developer, /ada.*reconciles/s);
+  });
+}
