@@ -1,0 +1,128 @@
+/** The same night for the databases: orders is being resized, and its backups fail. */
+import type { Schemas } from '@windlass/api-client';
+import { ago, runbook } from './deployments.ts';
+
+function database(name: string, fields: Partial<Schemas['Database']> = {}): Schemas['Database'] {
+  return {
+    id: name,
+    name,
+    namespace: 'shop',
+    team: 'shop',
+    userId: 'alice',
+    engine: 'postgres',
+    operator: 'kubedb',
+    resourceName: name,
+    spec: {
+      version: '17.2',
+      replicas: 3,
+      cpu: '2',
+      memory: '4Gi',
+      storage: '20Gi',
+      storageClass: null,
+      config: {},
+      halted: false,
+      backupSchedule: '0 3 * * *',
+      restoredFrom: null,
+    },
+    status: 'present',
+    healthStatus: 'healthy',
+    healthReason: 'Ready',
+    healthMessage: 'ready',
+    healthSince: ago(9_000),
+    lastBackupAt: ago(13),
+    deletionProtection: true,
+    driftPolicy: {},
+    createdAt: ago(90_000),
+    updatedAt: ago(4),
+    ...fields,
+  };
+}
+
+export const orders = database('orders', { lastBackupAt: ago(3_000) });
+
+export const databases = [
+  orders,
+  database('invoices'),
+  database('reports', {
+    healthStatus: 'provisioning',
+    healthMessage: '1 of 3 replicas is ready',
+    lastBackupAt: null,
+  }),
+  database('users'),
+];
+
+export const ordersDiagnosis: Schemas['Diagnosis'] = {
+  kind: 'database',
+  name: 'orders',
+  namespace: 'shop',
+  severity: 'warning',
+  state: 'backups-missing',
+  since: ago(3_000),
+  summary: 'no good backup for 2 d 2 h, planned daily',
+  causes: [],
+  stillWorks: null,
+  next: [
+    { action: 'backups', label: 'backups' },
+    { action: 'backup', label: 'back up now' },
+    runbook('backups-missing'),
+  ],
+};
+
+type Operation = Schemas['DatabaseOperation'];
+
+function operation(
+  type: Operation['type'],
+  minutes: number,
+  fields: Partial<Operation>,
+): Operation {
+  return {
+    id: type,
+    database: 'orders',
+    type,
+    change: {},
+    origin: 'user',
+    status: 'done',
+    step: 'ended',
+    reason: '',
+    cancellable: false,
+    requestName: null,
+    createdBy: 'alice',
+    createdAt: ago(minutes),
+    startedAt: ago(minutes),
+    deadline: ago(minutes - 60),
+    endedAt: ago(minutes - 0.3),
+    ...fields,
+  };
+}
+
+export const operations = [
+  operation('restart', 2, { status: 'queued', cancellable: true, startedAt: null, endedAt: null }),
+  operation('resize', 4, {
+    status: 'running',
+    change: { cpu: '4' },
+    reason: 'the operator has started',
+    endedAt: null,
+  }),
+  operation('scale', 32, { origin: 'drift', change: { replicas: 3 } }),
+  operation('backup', 123, { status: 'failed', reason: 'no space left on device' }),
+];
+
+export const drift: Schemas['DatabaseDrift'] = {
+  items: [
+    {
+      field: 'storage',
+      wanted: '20Gi',
+      found: '30Gi',
+      action: 'report',
+      reason: "only reported: volumes can't shrink",
+    },
+  ],
+};
+
+export const connection: Schemas['DatabaseConnection'] = {
+  host: 'orders.shop.svc',
+  port: 5432,
+  database: 'postgres',
+  external: null,
+  secret: { name: 'orders-auth', usernameKey: 'username', passwordKey: 'password' },
+};

@@ -1,0 +1,250 @@
+/** A bad night for the deployments: checkout crashes, cart rolls, and changes have failed. */
+import type { Schemas } from '@windlass/api-client';
+
+export const NOW_MS = Date.parse('2026-12-26T03:13:00Z');
+
+export function ago(minutes: number): string {
+  return new Date(NOW_MS - minutes * 60_000).toISOString();
+}
+
+export function runbook(page: string): Schemas['NextStep'] {
+  return { action: 'runbook', label: 'runbook', path: `/runbooks/${page}` };
+}
+
+const names = 'search payments gateway mailer thumbs billing stock reviews login feed'.split(' ');
+const users = ['alice', 'ada', 'bob', 'ci'];
+
+export function deployment(
+  index: number,
+  fields: Partial<Schemas['Deployment']> = {},
+): Schemas['Deployment'] {
+  const name = names[index % names.length];
+  const replicas = 2 + (index % 5);
+  return {
+    identifier: index < names.length ? `${name}` : `${name}-${index}`,
+    namespace: 'shop',
+    team: 'shop',
+    userId: 'alice',
+    requestId: 'r1',
+    revision: 3 + ((index * 7) % 30),
+    changedBy: users[index % users.length] ?? null,
+    changedAt: ago(32 + index * 211),
+    image: `shop/${name}:2.${index % 12}.0`,
+    url: null,
+    replicas,
+    readyReplicas: replicas,
+    updatedReplicas: replicas,
+    availableReplicas: replicas,
+    paused: false,
+    health: 'Healthy',
+    healthReason: 'Available',
+    healthMessage: 'all pods are ready',
+    healthSince: ago(14),
+    conditions: [],
+    labels: {},
+    outsideChanges: [],
+    uid: 'u1',
+    resourceVersion: '81234',
+    generation: 2,
+    observedGeneration: 2,
+    createdAt: ago(90_000),
+    syncedAt: ago(0),
+    ...fields,
+  };
+}
+
+const crash = 'container app keeps exiting: Error, exit code 1, 9 restarts';
+
+export const checkout = deployment(1, {
+  identifier: 'checkout',
+  image: 'shop/checkout:1.9.3',
+  revision: 41,
+  changedBy: 'alice',
+  changedAt: ago(15),
+  updatedReplicas: 1,
+  health: 'Degraded',
+  healthReason: 'CrashLoopBackOff',
+  healthMessage: `pod checkout-7f9c6d-x2k4p: ${crash}`,
+  outsideChanges: [{ manager: 'kubectl-edit', at: ago(23), fields: ['spec.minReadySeconds'] }],
+});
+
+export const deployments = [
+  checkout,
+  deployment(2, {
+    identifier: 'cart',
+    image: 'shop/cart:2.0.0',
+    changedAt: ago(0.4),
+    replicas: 10,
+    readyReplicas: 9,
+    health: 'Progressing',
+    healthMessage: '3 of 10 pods are updated',
+  }),
+  ...Array.from({ length: 10 }, (_, index) => deployment(index)),
+];
+
+export const checkoutDiagnosis: Schemas['Diagnosis'] = {
+  kind: 'deployment',
+  name: 'checkout',
+  namespace: 'shop',
+  severity: 'critical',
+  state: 'degraded',
+  since: ago(14),
+  summary: `degraded for 14 min: CrashLoopBackOff, ${crash}`,
+  causes: ['since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3, env DB_URL removed'],
+  stillWorks: '3 pods of revision 40 serve',
+  next: [
+    { action: 'logs', label: 'log before the crash', previous: true },
+    { action: 'compare', label: 'what revision 41 changed', revision: 41 },
+    { action: 'rollback', label: 'roll back to 40', revision: 40 },
+    runbook('crash-loop'),
+  ],
+};
+
+const changes = [
+  { field: 'image', before: 'shop/checkout:1.9.2', after: 'shop/checkout:1.9.3' },
+  { field: 'env.DB_URL', before: 'secret checkout/db', after: null },
+];
+
+function revision(
+  number: number,
+  createdBy: string,
+  minutes: number,
+  summary: string,
+): Schemas['Revision'] {
+  return {
+    revision: number,
+    requestId: 'r1',
+    operation: 'UPDATE',
+    status: 'SUCCESS',
+    summary,
+    changes,
+    spec: { image: checkout.image, replicas: 3 },
+    healthy: number % 2 === 0,
+    error: null,
+    attempts: 1,
+    createdBy,
+    createdAt: ago(minutes),
+    endedAt: ago(minutes),
+  };
+}
+
+export const history = [
+  revision(41, 'alice', 15, 'image 1.9.2 -> 1.9.3, env DB_URL removed'),
+  revision(40, 'ada', 4_320, 'image 1.9.1 -> 1.9.2'),
+  revision(39, 'ci', 4_400, 'image 1.9.0 -> 1.9.1'),
+  revision(38, 'bob', 11_520, 'replicas 2 -> 3'),
+];
+
+export const rollback: Schemas['DryRun'] = {
+  valid: true,
+  problems: [],
+  changes: changes.map(({ field, before, after }) => ({ field, before: after, after: before })),
+  manifest: null,
+  service: null,
+  ingress: null,
+  diff: [],
+};
+
+export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d8c'].map(
+  (suffix, index): Schemas['Pod'] => ({
+    name: `checkout-${suffix}`,
+    phase: 'Running',
+    image: checkout.image,
+    node: 'node-1',
+    podIp: null,
+    containers: [],
+    deletedAt: null,
+    ...(index === 0
+      ? {
+          revision: 41,
+          ready: false,
+          restarts: 9,
+          reason: 'CrashLoopBackOff',
+          message: crash,
+          createdAt: ago(15),
+        }
+      : {
+          revision: 40,
+          ready: true,
+          restarts: 0,
+          reason: null,
+          message: null,
+          createdAt: ago(4_320),
+        }),
+  }),
+);
+
+export const events: Schemas['ClusterEvent'][] = [
+  {
+    object: { kind: 'Pod', name: 'checkout-7f9c6d-x2k4p' },
+    type: 'Warning',
+    reason: 'BackOff',
+    message: 'Back-off restarting failed container app',
+    count: 41,
+    firstSeenAt: ago(14),
+    lastSeenAt: ago(1),
+  },
+];
+
+export const log = `03:11:58 INFO  checkout 1.9.3 starts
+03:11:58 INFO  listening on :8080
+03:11:59 FATAL DB_URL is not set
+    at loadConfig (/app/src/config.js:18:11)
+    at main (/app/src/main.js:7:18)
+`;
+
+function deadLetter(
+  identifier: string | null,
+  fields: Partial<Schemas['DeadLetter']> = {},
+): Schemas['DeadLetter'] {
+  return {
+    id: `${identifier}`,
+    userId: 'alice',
+    identifier,
+    requestId: 'r1',
+    revision: 12,
+    subject: 'requests',
+    reason: 'connection refused',
+    attempts: 15,
+    payload: '',
+    createdAt: ago(120),
+    replayable: true,
+    replayMessage: 'can be replayed',
+    replayedRevision: null,
+    droppedAt: null,
+    ...fields,
+  };
+}
+
+export const deadLetters = [
+  deadLetter('cart'),
+  deadLetter('mailer', { revision: 7 }),
+  deadLetter('checkout', {
+    revision: 39,
+    replayable: false,
+    replayMessage: 'a newer revision exists',
+  }),
+  deadLetter(null, {
+    revision: null,
+    attempts: 1,
+    reason: 'not a message of Windlass',
+    createdAt: ago(1_440),
+    replayable: false,
+    replayMessage: 'can only be dropped',
+  }),
+];
+
+export const audit = deployments
+  .map((each, index): Schemas['AuditEntry'] => ({
+    id: `${index}`,
+    at: each.changedAt ?? ago(0),
+    userId: each.changedBy ?? 'ada',
+    role: 'user',
+    action: index % 3 === 1 ? 'deployment.scale' : 'deployment.update',
+    target: each.identifier,
+    namespace: 'shop',
+    revision: index === 4 ? null : each.revision,
+    outcome: index === 4 ? 'quota-exceeded' : 'accepted',
+    remoteAddress: `10.4.0.${17 + index}`,
+  }))
+  .toSorted((a, b) => b.at.localeCompare(a.at));

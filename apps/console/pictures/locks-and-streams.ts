@@ -1,0 +1,204 @@
+/** The same night: a lock is held for hours, and a shard falls behind. */
+import type { Schemas } from '@windlass/api-client';
+import { ago, runbook } from './deployments.ts';
+
+function lock(
+  key: string,
+  summary: string,
+  waiters: string[],
+  waiterCount: number,
+): Schemas['Lock'] {
+  const holder = {
+    clientName: 'billing-7',
+    token: 179_824_113_008_841,
+    permits: null,
+    since: ago(252),
+    sinceIsExact: true,
+    heldFor: '4 h 12 min',
+    summary,
+  };
+  return {
+    key,
+    mode: 'exclusive',
+    summary,
+    permitsMax: null,
+    holderCount: 1,
+    holders: [holder],
+    waiterCount,
+    waiters: waiters.map((clientName) => ({ clientName, mode: 'exclusive', permits: null })),
+  };
+}
+
+export const locks = [
+  lock(
+    'invoice-42',
+    'billing-7 #179824113008841, 4 h 12 min',
+    ['billing-2', 'billing-9', 'billing-4'],
+    34,
+  ),
+  lock('nightly-report', 'reports-0 #179824113009127, 13 min', [], 0),
+  lock('uploads', '5 of 5 permits', ['thumbs-3'], 1),
+];
+
+const commitIndex = 1_000_004_812_337;
+
+function node(
+  name: string,
+  state: Schemas['LockNode']['state'],
+  entriesBehind: number,
+  summary: string,
+): Schemas['LockNode'] {
+  return {
+    name,
+    state,
+    isVoter: true,
+    logIndex: commitIndex - entriesBehind,
+    entriesBehind,
+    summary,
+  };
+}
+
+export const cluster: Schemas['LockCluster'] = {
+  scope: 'REGIONAL',
+  region: 'us-east',
+  state: 'working',
+  summary: '3 of 3 answer, 1 may fail',
+  leader: 'lockmgr-1',
+  mayFail: 1,
+  commitIndex,
+  lockCount: 3,
+  waiterCount: 35,
+  nodes: [
+    node('lockmgr-1', 'leading', 0, 'leads'),
+    node('lockmgr-0', 'following', 0, 'up to date'),
+    node('lockmgr-2', 'behind', 4_211, '4,211 entries behind'),
+  ],
+  regions: [],
+  problems: [],
+  readAt: ago(0),
+};
+
+export const globalCluster: Schemas['LockCluster'] = {
+  ...cluster,
+  scope: 'GLOBAL',
+  summary: 'no other region may fail',
+  nodes: [
+    node('us-east/lockmgr-0', 'leading', 0, 'leads'),
+    node('us-west/lockmgr-0', 'following', 0, 'up to date'),
+    { ...node('eu/lockmgr-0', 'lost', 0, 'no answer'), entriesBehind: null },
+  ],
+  regions: [
+    { name: 'us-east', state: 'available', summary: 'available' },
+    { name: 'us-west', state: 'available', summary: 'available' },
+    { name: 'eu', state: 'lost', summary: 'no answer: no other region may fail' },
+  ],
+  problems: [
+    {
+      kind: 'locks',
+      name: 'eu',
+      namespace: null,
+      severity: 'warning',
+      state: 'region-lost',
+      since: ago(14),
+      summary: 'its lock nodes have not answered for 14 min',
+      causes: [],
+      stillWorks: null,
+      next: [runbook('region-lost')],
+    },
+  ],
+};
+
+const lag = 'shard 17 is 41 min behind and growing; records will be lost in 23 h';
+
+export const streamDiagnosis: Schemas['Diagnosis'] = {
+  kind: 'stream',
+  name: 'kds-consumer',
+  namespace: null,
+  severity: 'warning',
+  state: 'behind',
+  since: ago(41),
+  summary: lag,
+  causes: [],
+  stillWorks: null,
+  next: [{ action: 'streams', label: 'workers and shards' }, runbook('stream-lag-grows')],
+};
+
+const shard = (number: number) => ({ id: `shardId-${number}`, name: `shard ${number}` });
+
+function worker(index: number, count: number): Schemas['StreamApplication']['workers'][number] {
+  const shards = Array.from({ length: count }, (_, offset) => {
+    const number = index * 10 + offset;
+    const lags = { 3: 'minutes', 17: 'long' } as const;
+    const size = number === 3 || number === 17 ? lags[number] : ('seconds' as const);
+    return {
+      ...shard(number),
+      lagSeconds: { seconds: 1, minutes: 130, long: 2_460 }[size],
+      lagBeforeSeconds: null,
+      lag: size,
+    };
+  });
+  return {
+    name: `kds-consumer-${index}`,
+    state: 'running',
+    summary: `reads ${count} shards`,
+    heardAt: ago(0),
+    shards,
+  };
+}
+
+export const streams: Schemas['Streams'] = {
+  state: 'current',
+  summary: '30 shards on 3 workers, 1 behind',
+  asOf: ago(0),
+  applications: [
+    {
+      name: 'kds-consumer',
+      stream: 'test-stream',
+      summary: '30 shards, 3 workers, at most 10 each',
+      diagnosis: streamDiagnosis,
+      shardCount: 30,
+      workerCount: 3,
+      shardsPerWorkerMax: 10,
+      retentionSeconds: 86_400,
+      workers: [
+        worker(0, 10),
+        worker(1, 10),
+        {
+          ...worker(2, 8),
+          state: 'silent',
+          summary: 'silent for 12 s: its 8 shards are taken over',
+        },
+      ],
+      otherWorkers: [],
+      unread: [28, 29].map((number) => ({ ...shard(number), since: ago(1) })),
+      behindCount: 1,
+      behind: [
+        {
+          ...shard(17),
+          lagSeconds: 2_460,
+          lagBeforeSeconds: 2_160,
+          worker: 'kds-consumer-1',
+          lostInSeconds: 83_000,
+          error: null,
+          summary: lag,
+        },
+      ],
+      moves: [
+        {
+          ...shard(4),
+          at: ago(12),
+          from: 'kds-consumer-2',
+          to: 'kds-consumer-0',
+          reason: 'balance',
+        },
+        {
+          ...shard(19),
+          at: ago(16),
+          from: 'kds-consumer-0',
+          to: 'kds-consumer-1',
+          reason: 'expired',
+        },
+      ],
+    },
+  ],
+};

@@ -1,0 +1,71 @@
+import { ApiProblem, type Schemas } from '@windlass/api-client';
+import { expect, test } from 'vitest';
+import { logShare } from '../pages/log-share.ts';
+import { isRefusal, sentenceOf } from './errors.ts';
+import { keepOrder } from './keep-order.ts';
+import { mayChange } from './rights.ts';
+import { targetOf } from './steps.ts';
+import { clockText } from './words.ts';
+
+test('held rows keep their places, get new data, and new rows follow', () => {
+  const row = (key: string, item: number, isGone = false) => ({ key, item, isGone });
+  expect(keepOrder([row('a', 1), row('b', 1)], [row('c', 2), row('b', 2)])).toEqual([
+    row('a', 1, true),
+    row('b', 2),
+    row('c', 2),
+  ]);
+});
+
+test.each([
+  [{ userId: 'bob', team: 'shop' }, true],
+  [{ userId: 'ada', team: null }, true],
+  [{ userId: 'ada', team: 'left' }, false],
+  [{ userId: 'bob', team: null }, false],
+  [null, false],
+])('a viewer may change what belongs to %j: %s', (owner, expected) => {
+  expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
+});
+
+test('a step leads to the place of its kind', () => {
+  const orders = { kind: 'database', name: 'orders' } as const;
+  expect(targetOf(orders, { action: 'logs', label: '', previous: true })).toEqual({
+    kind: 'page',
+    path: '/databases/orders?tab=logs&previous=true',
+  });
+  expect(targetOf(orders, { action: 'restart', label: '' })).toEqual({
+    kind: 'dialog',
+    dialog: { ...orders, action: 'restart' },
+  });
+});
+
+test('unknown actions and foreign addresses are skipped', () => {
+  const web = { kind: 'deployment', name: 'web' } as const;
+  const newer: Schemas['NextStep'] = JSON.parse('{"action": "evict", "label": "evict"}');
+  expect(targetOf(web, newer)).toBeNull();
+  expect(targetOf(web, { action: 'runbook', label: '', path: 'javascript:alert(1)' })).toBeNull();
+});
+
+test("a proxy's 404 is an outage, and its page isn't shown", () => {
+  const error = new ApiProblem({
+    status: 404,
+    code: 'unexpected-answer',
+    title: '',
+    detail: '<html>',
+    errors: [],
+    retryAfterMs: null,
+  });
+  expect(isRefusal(error)).toBe(false);
+  expect(sentenceOf(error)).toBe("The API doesn't answer (HTTP 404).");
+});
+
+test('only times of other days have a date', () => {
+  const time = new Date(2026, 11, 26, 3, 7);
+  expect(clockText(time, time)).toBe('03:07');
+  expect(clockText(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
+});
+
+test('the bar of a lock node shows a real lag, and is only empty without an answer', () => {
+  const share = (entriesBehind: number | null) => logShare({ entriesBehind }, [{ entriesBehind }]);
+  expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
+  expect(share(9_000_000)).toBeCloseTo(0.2);
+});
