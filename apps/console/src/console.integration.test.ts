@@ -20,13 +20,15 @@ import {
   deadLetters,
   failOperation,
   laggingShard,
+  stateOf,
   stuckLock,
   untilState,
 } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
-import { type Stack, startStack } from './testing/stack.ts';
+import { patience, type Stack, startStack } from './testing/stack.ts';
 
 const executablePath = findChromium() ?? '';
+const patiently = { timeout: patience.deadlineMs, interval: 200 };
 const hands = [
   { hand: 'pointer', press: byPointer, viewport: phone },
   { hand: 'keyboard', press: byKeyboard, viewport: desktop },
@@ -76,12 +78,12 @@ describe.skipIf(executablePath === '')('the console (needs Chromium)', { timeout
   }, 300_000);
   afterAll(() => Promise.all([browser?.close(), stack?.stop()]));
 
-  describe('while the failures develop', firstVisit);
-  describe('with a provider', signInWithProvider);
+  describe('while the failures develop', () => firstVisit());
+  describe('with a provider', () => signInWithProvider());
   describe('with failures', () => {
     beforeAll(() => failures, 300_000);
     accessibility();
-    describe.each(hands)('by $hand', journeys);
+    describe.each(hands)('by $hand', (each) => journeys(each));
     conflicts();
     outages();
   });
@@ -226,6 +228,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
     await sees(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
+    expect(await stateOf(stack, `checkout-${hand}`)).toBe('healthy');
   });
 
   it('retries a failed operation', async () => {
@@ -235,7 +238,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(button(row, 'retry the restart'));
     await confirm(page, 'Retry');
     await sees(page, /restart accepted/);
-    await untilState(stack, `orders-${hand}`, 'healthy');
+    await expect.poll(() => stateOf(stack, `orders-${hand}`), patiently).toBe('healthy');
   });
 
   it('replays a dead letter', async () => {
@@ -244,7 +247,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(button(page, `Replay… cart-${hand}`));
     await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
     await confirm(page, 'Replay');
-    await untilState(stack, `cart-${hand}`, 'healthy');
+    await expect.poll(() => stateOf(stack, `cart-${hand}`), patiently).toBe('healthy');
   });
 
   it('force-releases a lock, so that the next one gets it', async () => {
@@ -297,7 +300,10 @@ function outages(): void {
       /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
     await sees(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
-    await sees(page.getByRole('list', { name: 'Problems' }), /(?=.*NATS\s+unavailable)(?=.*lock)/s);
+    await sees(
+      page.getByRole('list', { name: 'Problems' }),
+      /(?=.*NATS\s+unavailable)(?=.*lock[^\n]*\s+(?:unavailable|none granted))/s,
+    );
     await postgres.current().process.kill();
     const late = await open('');
     for (const each of [page, late]) await sees(each, /PostgreSQL\s+unavailable/);
@@ -310,5 +316,6 @@ function outages(): void {
     await api.start();
     await sees(page, working);
     await sees(developer, /ada.*reconciles/s);
+    expect(await page.getByRole('status').innerText()).toBe('');
   });
 }

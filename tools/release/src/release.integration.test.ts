@@ -166,7 +166,9 @@ it('stops if the checkout changes while its code is packed', async () => {
 it('lists the npm packages that an image contains, and no others', async () => {
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
-  await writeSboms({ root: repository, apps: ['migrations'], version, outDir: folder.path });
+  await writeSboms({ root: repository, apps: ['migrations', 'api'], version, outDir: folder.path });
+  const ofApi = readFileSync(join(folder.path, `windlass-api-${version}.cdx.json`), 'utf8');
+  expect(ofApi).toContain('pkg:npm/react-dom@');
   const text = readFileSync(join(folder.path, `windlass-migrations-${version}.cdx.json`), 'utf8');
   const { metadata, components } = JSON.parse(text);
   expect(metadata.component).toMatchObject({ name: 'windlass/migrations', version });

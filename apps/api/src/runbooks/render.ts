@@ -12,6 +12,8 @@ export function renderPage(file: string, markdown: string): string {
         const html = this.parser.parseInline(tokens);
         return `<h${depth} id="${anchorOf(html)}">${html}</h${depth}>\n`;
       },
+      // Pictures aren't served.
+      image: () => '',
       link({ href, tokens }) {
         // False: as usual.
         if (/^(?:[a-z]+:|#)/.test(href)) return false;

@@ -36,6 +36,10 @@ it('serves every page and section that a runbook links to', async () => {
   expect(broken).toEqual([]);
 });
 
+it('leaves out pictures', () => {
+  expect(renderPage('console.md', '![x](images/a.png)')).not.toContain('<img');
+});
+
 it.each(['none', 'quota.md', '..%2f..%2fREADME', 'docs/..%2fREADME'])(
   'answers /runbooks/%s with 404 and the index',
   async (name) => {
