@@ -20,7 +20,7 @@ export const theme = createTheme({
   defaultRadius: 4,
   activeClassName: '',
   components: {
-    Button: { defaultProps: { variant: 'outline', h: 32, px: 12, fw: 500 } },
+    Button: { defaultProps: { variant: 'outline', h: 32, fw: 500 } },
     Menu: { defaultProps: { transitionProps: { duration: 0 } } },
     Progress: { defaultProps: { color: 'var(--bar)', transitionDuration: 0, radius: 0 } },
   },

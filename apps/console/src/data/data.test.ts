@@ -2,7 +2,7 @@ import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
 import { logShare } from '../pages/log-share.ts';
 import { isRefusal, sentenceOf } from './errors.ts';
-import { keepOrder } from './keep-order.ts';
+import { keepOrder, rowsOf } from './keep-order.ts';
 import { mayChange } from './rights.ts';
 import { targetOf } from './steps.ts';
 import { clockText } from './words.ts';
@@ -14,6 +14,15 @@ test('held rows keep their places, get new data, and new rows follow', () => {
     row('b', 2),
     row('c', 2),
   ]);
+});
+
+test('items with the same key each get a row', () => {
+  expect(
+    keepOrder(
+      [],
+      rowsOf([1, 2], () => 'windlass'),
+    ),
+  ).toHaveLength(2);
 });
 
 test.each([

@@ -9,12 +9,8 @@ export function isRefusal(error: unknown): boolean {
   return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
 }
 
-export function isSilence(error: Error): boolean {
-  return error instanceof ApiUnreachable || error.name === 'TimeoutError';
-}
-
 export function sentenceOf(error: Error): string {
-  if (isSilence(error)) return "The API doesn't answer.";
+  if (error instanceof ApiUnreachable) return "The API doesn't answer.";
   if (!(error instanceof ApiProblem)) return error.message;
   // The text is then a proxy's error page.
   if (error.code === UNEXPECTED_ANSWER) return `The API doesn't answer (HTTP ${error.status}).`;

@@ -9,3 +9,14 @@ export function keepOrder<Item>(
   for (const row of current) rows.set(row.key, row);
   return [...rows.values()];
 }
+
+/** Items can have the same key, such as two problems of one thing. None of them may get lost. */
+export function rowsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): Row<Item>[] {
+  const counts = new Map<string, number>();
+  return items.map((item) => {
+    const key = keyOf(item);
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return { key: `${count} ${key}`, item, isGone: false };
+  });
+}

@@ -1,16 +1,12 @@
-/** How pages read: again and again, or exactly once. */
+/** How pages read: again and again, or exactly once. The session's client has the deadline. */
 import { type UseQueryResult, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { isRefusal } from './errors.ts';
 
 const POLL_INTERVAL_MS = 5_000;
-/** The client would retry for much longer, and the page would look current meanwhile. */
-const POLL_DEADLINE_MS = 4_500;
-/** Logs and dry runs come from the cluster, and nothing asks for them again. */
-const ONCE_DEADLINE_MS = 15_000;
 /** Each poll reads all loaded pages. A longer list stands still. */
 const POLLED_PAGES_MAX = 3;
-export const PAGE_ROWS = 100;
+const PAGE_ROWS = 100;
 
 type Key = readonly unknown[];
 type Read<Data> = (signal: AbortSignal) => Promise<Data>;
@@ -23,10 +19,6 @@ export type PagedList<Item> = Answer<readonly Item[]> & {
   readonly loadMore: (() => void) | null;
   readonly isPolled: boolean;
 };
-
-function within(deadlineMs: number, signal: AbortSignal): AbortSignal {
-  return AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);
-}
 
 function useAnswer<Data>(
   query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'errorUpdateCount'>,
@@ -43,7 +35,7 @@ function useAnswer<Data>(
 export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
   const query = useQuery({
     queryKey: ['poll', ...key],
-    queryFn: ({ signal }) => read(within(POLL_DEADLINE_MS, signal)),
+    queryFn: ({ signal }) => read(signal),
     refetchInterval: POLL_INTERVAL_MS,
     // Otherwise, a page that is opened again would first show the past as if it were current.
     gcTime: 0,
@@ -55,7 +47,7 @@ export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
 export function useOnce<Data>(key: Key, read: Read<Data>): Answer<Data> {
   const { data, error } = useQuery({
     queryKey: ['once', ...key],
-    queryFn: ({ signal }) => read(within(ONCE_DEADLINE_MS, signal)),
+    queryFn: ({ signal }) => read(signal),
     staleTime: 'static',
     refetchOnWindowFocus: false,
     refetchOnReconnect: false,
@@ -76,7 +68,7 @@ export function usePagedList<Item>(
   const first: Position = { limit };
   const query = useInfiniteQuery({
     queryKey: ['poll', ...key],
-    queryFn: ({ pageParam, signal }) => read(pageParam, within(POLL_DEADLINE_MS, signal)),
+    queryFn: ({ pageParam, signal }) => read(pageParam, signal),
     initialPageParam: first,
     getNextPageParam: ({ nextCursor }: ListPage<Item>): Position | null =>
       nextCursor === null ? null : { limit, cursor: nextCursor },

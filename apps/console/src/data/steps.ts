@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import type { Dialog } from '../dialogs/dialog.ts';
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name'>;
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name'> & { readonly state?: string };
 
 export type Target =
   | { readonly kind: 'page'; readonly path: string }
@@ -10,7 +10,7 @@ export type Target =
   | { readonly kind: 'dialog'; readonly dialog: Dialog };
 
 /** Null if it has no page. */
-export function pathOf({ kind, name }: Subject): string | null {
+export function pathOf({ kind, name, state }: Subject): string | null {
   switch (kind) {
     case 'deployment':
     case 'database':
@@ -18,8 +18,10 @@ export function pathOf({ kind, name }: Subject): string | null {
     case 'dead-letters':
       return '/dead-letters';
     case 'locks':
-      // A diagnosis has no scope. Those of GLOBAL locks are named after it, or `region/node`.
-      return /^GLOBAL|\//.test(name) ? '/locks?scope=GLOBAL' : '/locks';
+      // A diagnosis has no field for the scope.
+      return name.startsWith('GLOBAL') || state === 'region-lost'
+        ? '/locks?scope=GLOBAL'
+        : '/locks';
     case 'stream':
       return `/streams?application=${encodeURIComponent(name)}`;
     default:
@@ -44,7 +46,7 @@ export function targetOf(subject: Subject, step: Schemas['NextStep']): Target | 
     case 'dead-letters':
       return page('/dead-letters');
     case 'locks':
-      return page(pathOf({ kind: 'locks', name }) ?? '/locks');
+      return page(pathOf({ ...subject, kind: 'locks' }) ?? '/locks');
     case 'streams':
       return page((kind === 'stream' && pathOf(subject)) || '/streams');
     case 'compare':

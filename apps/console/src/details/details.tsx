@@ -1,7 +1,7 @@
 /** The tabs at the end of a page. Only the open one calls the API. */
 import { Tabs } from '@mantine/core';
 import { type ReactNode, useEffect, useRef } from 'react';
-import { useSearch } from 'wouter';
+import { useHistoryState } from 'wouter/use-browser-location';
 import { useParameter } from '../data/address.ts';
 
 export type Subject = { readonly kind: 'deployment' | 'database'; readonly name: string };
@@ -9,14 +9,14 @@ export type Tab = { readonly id: string; readonly label: string; readonly conten
 
 export function Details({ tabs }: { readonly tabs: readonly Tab[] }) {
   const [chosen, choose] = useParameter('tab');
-  const search = useSearch();
+  const visit = useHistoryState<unknown>();
   const root = useRef<HTMLDivElement>(null);
   // A link has named a tab, which is far down the page.
   useEffect(() => {
     if (chosen === '' || root.current?.contains(document.activeElement)) return;
     root.current?.querySelector<HTMLElement>('[aria-selected=true]')?.focus();
     root.current?.scrollIntoView({ block: 'nearest' });
-  }, [chosen, search]);
+  }, [chosen, visit]);
   const open = tabs.find(({ id }) => id === chosen) ?? tabs[0];
   return (
     // An arrow key must not open the logs on its way, because that is audited.

@@ -1,9 +1,10 @@
 /** Every change asks in this way: a question, the consequences, and two buttons. */
 import { Button, Group, Modal, Stack } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
+import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
-import { hasStatus, isSilence, sentenceOf } from '../data/errors.ts';
+import { hasStatus, sentenceOf } from '../data/errors.ts';
 import { capitalized } from '../data/words.ts';
 import { DataTable } from '../parts/data-table.tsx';
 import { Failure } from '../parts/page.tsx';
@@ -31,7 +32,7 @@ export function Frame(props: {
     >
       <Modal.Overlay />
       <Modal.Content bd="1px solid var(--line)">
-        <Modal.Title p="md" pb={0} fz="1.25rem" lh="1.75rem" fw={600}>
+        <Modal.Title p="md" pb="sm" fz="1.25rem" lh="1.75rem" fw={600}>
           {props.title}
         </Modal.Title>
         <Modal.Body>{props.children}</Modal.Body>
@@ -101,7 +102,10 @@ function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
     return 'Somebody else has changed it in the meantime, so nothing was done. Above is what would happen now.';
   }
-  const doubt = isSilence(error) ? ' The change may have been made. It is safe to try again.' : '';
+  const doubt =
+    error instanceof ApiUnreachable
+      ? ' The change may have been made. It is safe to try again.'
+      : '';
   return sentenceOf(error) + doubt;
 }
 

@@ -96,7 +96,7 @@ export function DeploymentDialog(change: Change) {
         {({ body }) => (
           <>
             <div data-tone="quiet">
-              It has revision {body.revision}
+              Current revision: {body.revision}
               {body.changedBy && ` by ${body.changedBy}, `}
               <Ago at={body.changedAt} />.
             </div>

@@ -14,6 +14,8 @@ const AnyDialog = lazy(() => import('./any-dialog.tsx'));
 
 /** Long enough to read it after a look at the page. */
 const NOTICE_MS = 15_000;
+/** One slow answer must not keep the dialog of a finished change open. */
+const REFRESH_WAIT_MS = 1_500;
 
 export function DialogHost({ children }: { readonly children: ReactNode }) {
   const queryClient = useQueryClient();
@@ -42,12 +44,16 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
     cancel: () => setDialog(null),
     finish: async (text) => {
       // While the dialog covers the lists, their rows may move.
-      await queryClient.invalidateQueries({ queryKey: ['poll'] });
+      await Promise.race([
+        queryClient.invalidateQueries({ queryKey: ['poll'] }),
+        new Promise((resolve) => setTimeout(resolve, REFRESH_WAIT_MS)),
+      ]);
       opener.current = null;
       setDialog(null);
       setNotice(text);
       const result = dialog && resultPathOf(dialog);
-      if (result && result !== path) navigate(result);
+      if (result === path) scrollTo(0, 0);
+      else if (result) navigate(result);
     },
   };
   return (

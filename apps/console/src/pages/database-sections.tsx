@@ -72,10 +72,9 @@ export function Operations(props: {
 }) {
   const { list, canChange } = props;
   const columns: readonly Column<Operation>[] = [
-    { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     {
       title: 'Operation',
-      widthRem: 20,
+      widthRem: 14,
       phone: 'name',
       cell: (it) => (
         <>
@@ -84,6 +83,7 @@ export function Operations(props: {
         </>
       ),
     },
+    { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Status', cell: (it) => <Progress of={it} /> },
     { title: ACTIONS, widthRem: 9, cell: (it) => actionsOf(it, canChange) },
   ];
@@ -121,7 +121,7 @@ export function Drift({ name }: { readonly name: string }) {
       {data === undefined && error && <Note>Unknown. {sentenceOf(error)}</Note>}
       {data?.items.map(({ field, wanted, found, reason }) => (
         <div key={field} className="line prose">
-          {`${field} ${textOf(wanted)} -> ${textOf(found)}`} <Quiet>{reason}</Quiet>
+          {`${field} ${textOf(wanted)} -> ${textOf(found)}`} <Quiet>({reason})</Quiet>
         </div>
       ))}
     </Section>

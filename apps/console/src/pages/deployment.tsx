@@ -11,7 +11,7 @@ import type { DialogOf } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { Explanation } from '../parts/diagnosis.tsx';
 import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Age, Quiet, State } from '../parts/text.tsx';
+import { Age, Image, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
 
@@ -100,7 +100,7 @@ function Facts({ of: it }: { readonly of: Deployment }) {
         </b>{' '}
         for <Age at={it.healthSince} />
       </span>
-      <code>{it.image}</code>
+      <Image name={it.image} />
       <Quiet>
         namespace {it.namespace}, {it.team === null ? `owner ${it.userId}` : `team ${it.team}`}
       </Quiet>

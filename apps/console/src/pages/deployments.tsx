@@ -4,7 +4,7 @@ import { usePagedList } from '../data/poll.ts';
 import { type Column, PagedTable } from '../parts/data-table.tsx';
 import { Filters, OwnerFilters, optionsOf, SelectFilter, TextFilter } from '../parts/filters.tsx';
 import { Page } from '../parts/page.tsx';
-import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
+import { Ago, Image, PageLink, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const healths = [
@@ -30,7 +30,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
     phone: 'name',
     cell: (it) => <PageLink to={`/deployments/${it.identifier}`}>{it.identifier}</PageLink>,
   },
-  { title: 'Image', widthRem: 14, phone: 'hidden', cell: (it) => <code>{it.image}</code> },
+  { title: 'Image', widthRem: 18, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {
     title: 'Ready',
     widthRem: 5,
@@ -39,7 +39,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
   },
   {
     title: 'Revision',
-    widthRem: 8,
+    widthRem: 9,
     phone: 'hidden',
     cell: (it) => (
       <>
@@ -47,7 +47,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
       </>
     ),
   },
-  { title: 'Changed', widthRem: 8, phone: 'hidden', cell: (it) => <Ago at={it.changedAt} /> },
+  { title: 'Changed', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.changedAt} /> },
   { title: 'Why', cell: (it) => (it.health === 'Healthy' ? null : it.healthMessage) },
 ];
 

@@ -99,7 +99,7 @@ function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
     { title: 'Key', widthRem: 14, phone: 'name', cell: (it) => <code>{it.key}</code> },
     { title: 'Holder', widthRem: 22, cell: (it) => it.summary },
     { title: 'Waiting', cell: queueOf },
-    { title: ACTIONS, widthRem: 8, phone: 'state', cell: release },
+    { title: ACTIONS, widthRem: 9, phone: 'state', cell: release },
   ];
   const empty =
     Object.keys(filters).length > 0 ? 'No lock matches these filters.' : 'Nobody holds a lock.';
@@ -131,7 +131,6 @@ function Nodes({ of: { scope, summary, nodes, regions } }: { readonly of: Cluste
   const log: Column<Schemas['LockNode']> = {
     title: 'Log',
     widthRem: 22,
-    phone: 'hidden',
     cell: (it) => <Bar share={logShare(it, nodes)} />,
   };
   const headline = <div className="line prose">{summary}</div>;

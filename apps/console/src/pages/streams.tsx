@@ -12,6 +12,9 @@ import { useSession } from '../session/session.ts';
 
 type Application = Schemas['StreamApplication'];
 
+/** The row of the unread shards. */
+const NOBODY = 'nobody';
+
 const marks = {
   seconds: { shape: '·', text: 'seconds', tone: undefined },
   minutes: { shape: '○', text: 'minutes', tone: undefined },
@@ -79,7 +82,7 @@ const moveColumns: readonly Column<Application['moves'][number]>[] = [
     title: 'Move',
     cell: (it) => (
       <>
-        {`${it.from ?? 'nobody'} -> ${it.to ?? 'nobody'}`} <Quiet>{it.reason}</Quiet>
+        {`${it.from ?? 'nobody'} -> ${it.to ?? 'nobody'}`} <Quiet>({it.reason})</Quiet>
       </>
     ),
   },
@@ -147,14 +150,18 @@ function readersOf({ workers, unread }: Application): Reader[] {
   if (unread.length === 0) return readers;
   const shards = unread.map(({ id, name }): Shard => ({ id, lag: 'unread', title: name }));
   const summary = `${formatCount(unread.length, 'shard')} unread`;
-  return [...readers, { name: 'nobody', state: 'warning', summary, shards }];
+  return [...readers, { name: NOBODY, state: 'warning', summary, shards }];
 }
 
 function Workers({ of: application }: { readonly of: Application }) {
   const { shardsPerWorkerMax: max, otherWorkers } = application;
   const columns: readonly Column<Reader>[] = [
     { title: 'Worker', widthRem: 14, phone: 'name', cell: (it) => it.name },
-    { title: 'Shards', widthRem: 22, cell: (it) => <Shards of={it.shards} max={max} /> },
+    {
+      title: 'Shards',
+      widthRem: 22,
+      cell: (it) => <Shards of={it.shards} max={it.name === NOBODY ? null : max} />,
+    },
     { title: 'State', cell: (it) => <State of={it.state}>{it.summary}</State> },
   ];
   return (

@@ -33,7 +33,7 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
   const { rows, listProps } = useSteadyRows(items, keyOf);
   if (rows.length === 0) return empty && <Note>{empty}</Note>;
   const widthOf = ({ widthRem }: Column<Item>) => ({
-    '--width': widthRem === undefined ? 'auto' : `${widthRem}rem`,
+    '--width': widthRem === undefined ? 'auto' : `calc(${widthRem} * var(--column-rem))`,
   });
   return (
     <Table className="rows" aria-label={label} {...listProps}>

@@ -68,11 +68,11 @@ export function CheckFilter({ name, label }: FilterProps) {
 /** The same for deployments and databases. */
 export function OwnerFilters() {
   return (
-    <>
+    <div className="owner-filters">
       <TextFilter name="namespace" label="Namespace" />
       <TextFilter name="team" label="Team" />
       <TextFilter name="user" label="Owner" />
-    </>
+    </div>
   );
 }
 

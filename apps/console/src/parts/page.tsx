@@ -37,7 +37,11 @@ export function Page(props: {
           <Title tabIndex={-1}>{heading}</Title>
           {state}
         </Group>
-        {actions && <Group gap="sm">{actions}</Group>}
+        {actions && (
+          <Group className="actions" gap="sm">
+            {actions}
+          </Group>
+        )}
       </Group>
       {children}
     </>

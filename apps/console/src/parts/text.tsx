@@ -38,11 +38,17 @@ export function Quiet({ children }: { readonly children: ReactNode }) {
   return <span data-tone="quiet">{children}</span>;
 }
 
+/** A digest is shortened, as in Docker. The tooltip has all of it. */
+export function Image({ name }: { readonly name: string }) {
+  return <code title={name}>{name.replace(/(@sha256:\w{12})\w+$/, '$1…')}</code>;
+}
+
 /** Plain text if there is no page to go to. */
 export function PageLink(props: { readonly to: string | null; readonly children: ReactNode }) {
   if (props.to === null) return props.children;
   return (
-    <Anchor component={Link} href={props.to} fw="inherit">
+    // With a state, details.tsx also notices a link to the address that is already open.
+    <Anchor component={Link} href={props.to} state={{}} fw="inherit">
       {props.children}
     </Anchor>
   );
