@@ -22,7 +22,7 @@ export function Frame(props: {
     <Modal.Root
       opened
       size="40rem"
-      xOffset="sm"
+      xOffset={8}
       padding="md"
       shadow="none"
       onClose={props.onClose}

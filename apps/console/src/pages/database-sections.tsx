@@ -85,7 +85,7 @@ export function Operations(props: {
     },
     { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Status', cell: (it) => <Progress of={it} /> },
-    { title: ACTIONS, widthRem: 9, cell: (it) => actionsOf(it, canChange) },
+    { title: ACTIONS, widthRem: 10, cell: (it) => actionsOf(it, canChange) },
   ];
   const table = { headless: true, columns, keyOf: (it: Operation) => it.id };
   const open = (title: string, status: Operation['status']) => {

@@ -32,7 +32,7 @@ const columns: readonly Column<Letter>[] = [
   { title: 'Reason', cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}` },
   { title: 'Given up', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
   { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
-  { title: ACTIONS, widthRem: 9, cell: (it) => <Actions of={it} /> },
+  { title: ACTIONS, widthRem: 10, cell: (it) => <Actions of={it} /> },
 ];
 
 function Actions({ of: letter }: { readonly of: Letter }) {

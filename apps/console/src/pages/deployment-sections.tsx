@@ -126,7 +126,7 @@ export function History(props: {
       title: 'Change',
       cell: (it) => (it.error ? `${it.summary}: ${it.error.message}` : it.summary),
     },
-    { title: ACTIONS, widthRem: 11, cell: actions },
+    { title: ACTIONS, widthRem: 12, cell: actions },
   ];
   return (
     <Section title="History">

@@ -48,9 +48,9 @@ export function PageLink(props: { readonly to: string | null; readonly children:
   if (props.to === null) return props.children;
   return (
     // With a state, details.tsx also notices a link to the address that is already open.
-    <Anchor component={Link} href={props.to} state={{}} fw="inherit">
-      {props.children}
-    </Anchor>
+    <Link asChild href={props.to} state={{}}>
+      <Anchor fw="inherit">{props.children}</Anchor>
+    </Link>
   );
 }
 
