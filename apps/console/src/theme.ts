@@ -1,6 +1,10 @@
 /** How the console looks: calm, dense, and with a contrast of at least 4.5 to 1. */
 import './styles.css';
+import inter from '@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
 import { type CSSVariablesResolver, createTheme } from '@mantine/core';
+
+// Only Latin letters. The package's own style sheet would bring all scripts.
+document.fonts.add(new FontFace('Inter', `url(${inter})`, { weight: '100 900', display: 'swap' }));
 
 export const theme = createTheme({
   fontFamily: 'Inter, system-ui, sans-serif',

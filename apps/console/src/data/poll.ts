@@ -59,12 +59,13 @@ export function useOnce<Data>(key: Key, read: Read<Data>): Answer<Data> {
 type ListPage<Item> = { readonly items: readonly Item[]; readonly nextCursor: string | null };
 type Position = { readonly limit: number; readonly cursor?: string };
 
+const isShort = (data?: { pages: unknown[] }) => (data?.pages.length ?? 0) <= POLLED_PAGES_MAX;
+
 export function usePagedList<Item>(
   key: Key,
   read: (position: Position, signal: AbortSignal) => Promise<ListPage<Item>>,
   limit = PAGE_ROWS,
 ): PagedList<Item> {
-  const isShort = (data?: { pages: unknown[] }) => (data?.pages.length ?? 0) <= POLLED_PAGES_MAX;
   const first: Position = { limit };
   const query = useInfiniteQuery({
     queryKey: ['poll', ...key],

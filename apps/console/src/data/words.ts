@@ -29,9 +29,10 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+const two = (number: number) => String(number).padStart(2, '0');
+
 /** Local time, such as `03:12`. Other days than today have their date. */
 export function clockText(time: Date, now: Date, withSeconds = false): string {
-  const two = (number: number) => String(number).padStart(2, '0');
   const parts = [time.getHours(), time.getMinutes(), ...(withSeconds ? [time.getSeconds()] : [])];
   const clock = parts.map(two).join(':');
   if (time.toDateString() === now.toDateString()) return clock;

@@ -41,6 +41,9 @@ export function Frame(props: {
   );
 }
 
+/** Not `disabled`, which would take the focus away. */
+const off = (isOff: boolean) => ({ 'aria-disabled': isOff, mod: { disabled: isOff } });
+
 export function Confirm(props: {
   /** Such as `restart checkout?`. It follows the name of the region. */
   readonly question: string;
@@ -72,8 +75,7 @@ export function Confirm(props: {
     isSent.current = true;
     mutate(change);
   };
-  // Not `disabled`, which would take the focus away.
-  const off = (isOff: boolean) => ({ 'aria-disabled': isOff, mod: { disabled: isOff } });
+
   const close = () => {
     if (!isSent.current) cancel();
   };

@@ -3,14 +3,16 @@
  * No API runs. Chromium's calls are answered from scenes.ts.
  */
 import { join } from 'node:path';
+import { required } from '@windlass/base';
+import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
-import type { ConsoleSettings } from '../src/session/settings.ts';
+import type { ConsoleSettings } from '../../src/session/settings.ts';
 import { NOW_MS } from './deployments.ts';
 import { type Scene, scenes, usualAnswers } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
-const dist = join(import.meta.dirname, '../dist');
-const output = join(import.meta.dirname, '../../../.windlass/pictures');
+const dist = join(import.meta.dirname, '../../dist');
+const output = join(import.meta.dirname, '../../../../.windlass/pictures');
 const viewports = [
   { width: 1_440, height: 900 },
   { width: 360, height: 740 },
@@ -40,9 +42,10 @@ function answerCall(route: Route, scene: Scene): Promise<void> {
   return route.fulfill({ json: answer, headers: { etag: '"1"' } });
 }
 
+const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
+
 async function stage(page: Page, scene: Scene): Promise<void> {
   const { path, outage, click } = scene;
-  const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
   await page.clock.setFixedTime(NOW_MS);
   await page.route('**/console/**', answerFile);
@@ -94,7 +97,7 @@ async function photograph(browser: Browser, name: string, scene: Scene): Promise
 
 const wanted = process.argv.slice(2);
 const browser = await chromium.launch({
-  executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
+  executablePath: required(findChromium(), 'Chromium on the PATH, or in CHROMIUM'),
 });
 try {
   for (const [name, scene] of Object.entries(scenes)) {
