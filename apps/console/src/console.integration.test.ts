@@ -78,12 +78,18 @@ describe.skipIf(executablePath === '')('the console (needs Chromium)', { timeout
   }, 300_000);
   afterAll(() => Promise.all([browser?.close(), stack?.stop()]));
 
-  describe('while the failures develop', () => firstVisit());
-  describe('with a provider', () => signInWithProvider());
+  describe('while the failures develop', () => {
+    firstVisit();
+  });
+  describe('with a provider', () => {
+    signInWithProvider();
+  });
   describe('with failures', () => {
     beforeAll(() => failures, 300_000);
     accessibility();
-    describe.each(hands)('by $hand', (each) => journeys(each));
+    describe.each(hands)('by $hand', (each) => {
+      journeys(each);
+    });
     conflicts();
     outages();
   });

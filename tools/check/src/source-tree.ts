@@ -26,6 +26,8 @@ export function readSourceTree(root: string): SourceTree {
     pathsBelow(root, entry.name, entry.isDirectory(), entry.isFile()),
   );
   const texts = paths.toSorted().flatMap((path) => {
+    // Documents link to pictures, so the checks must know that they exist.
+    if (path.endsWith('.png')) return [[path, ''] as const];
     const bytes = readFileSync(join(root, path));
     if (bytes.subarray(0, probeBytes).includes(0)) return [];
     return [[path, bytes.toString('utf8')] as const];
