@@ -22,6 +22,8 @@ export const theme = createTheme({
   },
   primaryShade: { light: 9, dark: 8 },
   defaultRadius: 4,
+  // Dialogs have this shadow by default.
+  shadows: { xl: 'none' },
   activeClassName: '',
   components: {
     Button: { defaultProps: { variant: 'outline', h: 32, fw: 500 } },

@@ -24,7 +24,6 @@ export function Frame(props: {
       size="40rem"
       xOffset={8}
       padding="md"
-      shadow="none"
       onClose={props.onClose}
       closeOnClickOutside={false}
       returnFocus={false}
