@@ -117,7 +117,9 @@ function LogText({ text }: { readonly text: string }) {
     if (isAtEnd.current) element.current?.scrollTo(0, element.current.scrollHeight);
   }, [text]);
   // The last words of a crash must not be below the edge of the window.
-  useEffect(() => element.current?.scrollIntoView({ block: 'nearest' }), []);
+  useEffect(() => {
+    element.current?.scrollIntoView({ block: 'nearest' });
+  }, []);
   return (
     <pre
       ref={element}
