@@ -1,4 +1,5 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { useMemo } from 'react';
 import { useFilters } from '../data/address.ts';
 import { usePagedList } from '../data/poll.ts';
 import { type Column, PagedTable } from '../parts/data-table.tsx';
@@ -28,9 +29,10 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
 export default function AuditPage() {
   const { api } = useSession();
   const filters = useFilters('user', 'target', 'last');
+  const { last = '', ...rest } = filters;
+  // A cursor only works with the filters of its first page, so the time must stand still.
+  const since = useMemo(() => new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS), [last]);
   const list = usePagedList(['audit', filters], (position, signal) => {
-    const { last = '', ...rest } = filters;
-    const since = new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS);
     const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };
     const query = { ...rest, ...period, ...position };
     return bodyOf(api.GET('/api/v1/audit', { params: { query }, signal }));
