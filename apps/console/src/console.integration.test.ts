@@ -235,6 +235,9 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await confirm(page, 'Roll back');
     await sees(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
     expect(await stateOf(stack, `checkout-${hand}`)).toBe('healthy');
+    // Closing the log once broke the page.
+    await page.getByRole('tab', { name: 'Pods' }).click();
+    await sees(page.getByRole('table', { name: 'Pods' }), /ready/);
   });
 
   it('retries a failed operation', async () => {
