@@ -26,7 +26,7 @@ export function diagnoseDeployment(
 ): Diagnosis {
   const { request, deployment } = status;
   const age: Age = (since) => formatAge(nowMs - since.getTime());
-  const health = healthFinding(status, nowMs, age);
+  const health = withPausedPods(healthFinding(status, nowMs, age), pods);
   const change = changeFinding(status, nowMs, age);
   const subject = {
     kind: 'deployment',
@@ -38,6 +38,14 @@ export function diagnoseDeployment(
   return health.severity === 'none'
     ? diagnosisOf(subject, change)
     : diagnosisOf(subject, health, [change]);
+}
+
+/** The health of a paused deployment says nothing about its pods. */
+function withPausedPods(health: Finding, pods: readonly Pod[] | null): Finding {
+  const failing = pods?.filter(({ reason, deletedAt }) => reason !== null && deletedAt === null);
+  if (health.state !== 'suspended' || failing?.[0] === undefined) return health;
+  const count = formatCount(failing.length, "pod doesn't", "pods don't");
+  return { ...health, causes: [`${count} run: ${failing[0].reason}`] };
 }
 
 function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Finding {

@@ -9,6 +9,7 @@ import type {
 import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { Pod } from '../cluster/schemas.ts';
 import { diagnoseDatabase } from '../databases/diagnose.ts';
 import { diagnoseDeployment } from '../deployments/diagnose.ts';
 import { assembleOverview } from './assemble.ts';
@@ -49,6 +50,7 @@ describe('a deployment', () => {
     revisions: readonly ListedRevision[],
     deployment: Partial<DeploymentRecord> = {},
     request: Partial<DeploymentStatus['request']> = {},
+    pods: readonly Pod[] | null = null,
   ) => {
     const status = {
       request: row<DeploymentStatus['request']>({ status: 'SUCCESS', ...request }),
@@ -65,7 +67,7 @@ describe('a deployment', () => {
       revisions,
       deadLetter: null,
     };
-    return lines(diagnoseDeployment(status, null, nowMs));
+    return lines(diagnoseDeployment(status, pods, nowMs));
   };
 
   it('blames the revision that brought the pods, not a later one that kept them', () => {
@@ -96,6 +98,15 @@ describe('a deployment', () => {
       'kubectl-set changed image, labels.a.io/b 15 min ago, outside of Windlass',
       '3 pods serve',
       'Kubernetes events; roll back to 40; /runbooks/image-pull',
+    ]);
+  });
+
+  it('names pods that crash while it is paused', () => {
+    const pods = [row<Pod>({ ready: false, reason: 'CrashLoopBackOff', deletedAt: null })];
+    expect(diagnose([broke], { health: 'Suspended' }, {}, pods)).toEqual([
+      "none: paused for 14 min: changes don't reach the pods",
+      "1 pod doesn't run: CrashLoopBackOff",
+      'resume',
     ]);
   });
 

@@ -83,7 +83,7 @@ function deadLetterProblem({ open, oldestAt, newest }: DeadLetterCounts, nowMs: 
     kind: 'dead-letters',
     name: 'dead letters',
     namespace: null,
-    stillWorks: 'the deployments run as before these changes',
+    stillWorks: 'what ran before these changes still runs',
   } as const;
   const when = `${open === 1 ? '' : ', the first'} ${formatAge(nowMs - oldestAt.getTime())} ago`;
   return diagnosisOf(subject, {

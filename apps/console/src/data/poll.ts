@@ -4,6 +4,8 @@ import { useState } from 'react';
 import { isRefusal } from './errors.ts';
 
 const POLL_INTERVAL_MS = 5_000;
+/** Refusals are in the audit trail, which a forgotten tab must not fill. */
+const REFUSED_INTERVAL_MS = 300_000;
 /** Each poll reads all loaded pages. A longer list stands still. */
 const POLLED_PAGES_MAX = 3;
 const PAGE_ROWS = 100;
@@ -31,12 +33,16 @@ function useAnswer<Data>(
   return { data: isRefusal(error) ? undefined : query.data, error };
 }
 
+function intervalAfter(error: Error | null): number {
+  return isRefusal(error) ? REFUSED_INTERVAL_MS : POLL_INTERVAL_MS;
+}
+
 /** Asks again while the page is visible. */
 export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
   const query = useQuery({
     queryKey: ['poll', ...key],
     queryFn: ({ signal }) => read(signal),
-    refetchInterval: POLL_INTERVAL_MS,
+    refetchInterval: ({ state }) => intervalAfter(state.error),
     // Otherwise, a page that is opened again would first show the past as if it were current.
     gcTime: 0,
   });
@@ -73,7 +79,7 @@ export function usePagedList<Item>(
     initialPageParam: first,
     getNextPageParam: ({ nextCursor }: ListPage<Item>): Position | null =>
       nextCursor === null ? null : { limit, cursor: nextCursor },
-    refetchInterval: ({ state }) => isShort(state.data) && POLL_INTERVAL_MS,
+    refetchInterval: ({ state }) => isShort(state.data) && intervalAfter(state.error),
     staleTime: ({ state }) => (isShort(state.data) ? 0 : 'static'),
     gcTime: 0,
   });

@@ -87,7 +87,7 @@ export function Confirm(props: {
           <Group justify="end" gap="sm" mt="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
-              Cancel
+              {verb.startsWith('Cancel') ? 'Keep it' : 'Cancel'}
             </Button>
             <Button type="submit" variant="filled" {...off(change === null || isPending)}>
               {verb}
@@ -101,7 +101,7 @@ export function Confirm(props: {
 
 function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
-    return 'Somebody else has changed it in the meantime, so nothing was done. Above is what would happen now.';
+    return 'Somebody else has changed it in the meantime, or an earlier change has ended. So nothing was done. Above is what would happen now.';
   }
   const doubt =
     error instanceof ApiUnreachable

@@ -43,8 +43,10 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
   const seen = useSeenDatabase(name);
   const [typed, setTyped] = useState<{ readonly [Each in Field]?: string }>({});
   const wanted = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
+  const changes = changesOf(seen.data?.body.spec ?? {}, wanted);
   const isComplete =
-    fields.length === 0 || (Object.keys(wanted).length > 0 && /^\d*$/.test(typed.replicas ?? ''));
+    fields.length === 0 ||
+    (changes.some(({ before, after }) => before !== after) && /^\d*$/.test(typed.replicas ?? ''));
   const etag = seen.data?.etag;
   const start = async (version: string, requestId: string) => {
     const header = { 'If-Match': version, 'X-Request-ID': requestId };
@@ -75,7 +77,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
         </Group>
       )}
       <Loaded once answer={seen}>
-        {({ body }) => <Changes of={changesOf(body.spec, wanted)} />}
+        {() => <Changes of={changes} />}
       </Loaded>
       {note && <div>{note}</div>}
     </Confirm>

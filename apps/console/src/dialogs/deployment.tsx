@@ -100,6 +100,9 @@ export function DeploymentDialog(change: Change) {
               {body.changedBy && ` by ${body.changedBy}, `}
               <Ago at={body.changedAt} />.
             </div>
+            {body.paused && (action === 'rollback' || action === 'restart') && (
+              <div data-tone="warning">It is paused. No pod is replaced until you resume it.</div>
+            )}
             <Loaded once answer={dryRun}>
               {(result) =>
                 result ? <Consequences of={result} /> : <Note>Enter a number of pods.</Note>

@@ -24,11 +24,13 @@ function useDeployment(name: string) {
   const { api } = useSession();
   const path = { id: name };
   const answer = usePoll(['deployment', name], async (signal) => {
-    const [deployment, diagnosis] = await Promise.all([
-      // Until a revision is applied, it only has a diagnosis.
-      nullIfMissing(bodyOf(api.GET('/api/v1/deployments/{id}', { params: { path }, signal }))),
-      readDiagnosis(api, 'deployment', name, signal),
-    ]);
+    const diagnosis = await readDiagnosis(api, 'deployment', name, signal);
+    // Each read of a missing deployment would be in the audit trail.
+    if (diagnosis === null) return { deployment: null, diagnosis };
+    // Until a revision is applied, it only has a diagnosis.
+    const deployment = await nullIfMissing(
+      bodyOf(api.GET('/api/v1/deployments/{id}', { params: { path }, signal })),
+    );
     return { deployment, diagnosis };
   });
   const history = usePagedList(

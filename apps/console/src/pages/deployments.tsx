@@ -18,7 +18,7 @@ const healths = [
 ] as const;
 const healthOptions = {
   '': 'any',
-  'Degraded,Progressing': 'degraded, progressing',
+  'degraded,progressing': 'degraded, progressing',
   ...optionsOf(healths),
 };
 
@@ -54,7 +54,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
 export default function DeploymentsPage() {
   const { api } = useSession();
   const filters = useFilters('search', 'health', 'namespace', 'team', 'user');
-  const health = healths.filter((each) => filters.health?.split(',').includes(each));
+  const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
   const list = usePagedList(['deployments', filters], (position, signal) => {
     const query = { ...filters, health, ...position };
     return bodyOf(api.GET('/api/v1/deployments', { params: { query }, signal }));

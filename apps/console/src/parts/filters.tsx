@@ -22,8 +22,9 @@ export function TextFilter({ name, label }: FilterProps) {
   /** Null unless the address is behind. */
   const [typed, setTyped] = useState<string | null>(null);
   const apply = useDebouncedCallback((text: string) => {
-    setValue(text);
-    setTyped(null);
+    setValue(text.trim());
+    // A space may be followed by another word.
+    if (!text.endsWith(' ')) setTyped(null);
   }, TYPING_PAUSE_MS);
   return (
     <TextInput
@@ -77,5 +78,5 @@ export function OwnerFilters() {
 }
 
 export function optionsOf(values: readonly string[]): Record<string, string> {
-  return Object.fromEntries(values.map((value) => [value, value.toLowerCase()]));
+  return Object.fromEntries(values.map((value) => [value.toLowerCase(), value.toLowerCase()]));
 }
