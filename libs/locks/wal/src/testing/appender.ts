@@ -4,8 +4,21 @@
  */
 import { writeSync } from 'node:fs';
 import { argv } from 'node:process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openWal } from '../open-wal.ts';
 import { command, identity, snapshotAt, stateOf } from './sample-data.ts';
+
+/** The pipe doesn't block. It is full if the test hasn't read it for a moment. */
+async function confirm(lastIndex: number): Promise<void> {
+  for (; ; await sleep(1)) {
+    try {
+      writeSync(1, `${lastIndex}\n`);
+      return;
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error && error.code === 'EAGAIN')) throw error;
+    }
+  }
+}
 
 const [, , folder = ''] = argv;
 const result = await openWal(folder, { segmentBytes: 64 * 1_024 });
@@ -21,7 +34,7 @@ for (;;) {
   );
   index += count;
   await wal.append({ hardState: { term: 1, votedFor: 7, commit: index - 1 }, entries });
-  writeSync(1, `${index - 1}\n`);
+  await confirm(index - 1);
   if (index % 40 < 5) {
     await saving;
     const description = snapshotAt(index - 1, 1);
