@@ -46,7 +46,7 @@ export function reportWindlass(facts: WindlassFacts, nowMs: number): PartReport 
   };
 }
 
-function own(name: string, stillWorks: string, finding: Finding): Diagnosis {
+function windlassProblem(name: string, stillWorks: string, finding: Finding): Diagnosis {
   return diagnosisOf({ kind: 'windlass', name, namespace: null, stillWorks }, finding);
 }
 
@@ -54,7 +54,7 @@ const changesAreKept = 'the API accepts changes, and none is lost; they are appl
 
 function outboxProblem({ oldestMs, unsent }: WindlassFacts['outbox'], nowMs: number) {
   if (oldestMs < outboxAgeMsMax) return null;
-  return own('outbox', changesAreKept, {
+  return windlassProblem('outbox', changesAreKept, {
     severity: 'critical',
     state: 'outbox-lag',
     since: new Date(nowMs - oldestMs),
@@ -68,7 +68,7 @@ function leaderProblem({ leader, hasDatabases }: WindlassFacts, nowMs: number) {
   const isElecting = since !== null && nowMs - since.getTime() < leaderlessMsMax;
   if (leader.instanceId !== null || !hasDatabases || isElecting) return null;
   const time = since === null ? '' : ` for ${formatAge(nowMs - since.getTime())}`;
-  return own('reconciler', 'databases and their operations work', {
+  return windlassProblem('reconciler', 'databases and their operations work', {
     severity: 'warning',
     state: 'no-leader',
     since,
@@ -98,7 +98,7 @@ function deadLetterProblem({ open, oldestAt, newest }: DeadLetterCounts, nowMs: 
 
 /** No worker has read the cluster, so the health of deployments or databases is unknown. */
 export function clusterUnread(sinceMs: number, nowMs: number): Diagnosis {
-  return own('Kubernetes', 'what runs in the cluster does not depend on Windlass', {
+  return windlassProblem('Kubernetes', 'what runs in the cluster does not depend on Windlass', {
     severity: 'critical',
     state: 'not-read',
     since: new Date(sinceMs),
@@ -128,7 +128,7 @@ export function outage(name: Server, failure: Failure, nowMs: number): Diagnosis
   const { reason, isCertain, sinceMs } = failure;
   const { stillWorks, page } = outages[name];
   const time = nowMs - sinceMs < 1_000 ? '' : ` for at least ${formatAge(nowMs - sinceMs)}`;
-  return own(name, stillWorks, {
+  return windlassProblem(name, stillWorks, {
     severity: isCertain ? 'critical' : 'warning',
     state: isCertain ? 'unavailable' : 'slow',
     since: new Date(sinceMs),

@@ -1,4 +1,4 @@
-/** The page before there is a session. Mantine components: Stack, Text, Title. */
+/** The page before there is a session. */
 import { Stack, Text, Title } from '@mantine/core';
 import type { ReactNode } from 'react';
 

@@ -1,7 +1,4 @@
-/**
- * Finds out who the user is, in the way that the API asks for, and then shows its children.
- * Mantine components in this folder: Button, Group, Stack, Text, TextInput, Title.
- */
+/** Signs the user in as the API requires, and then shows its children. */
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ByName } from './by-name.tsx';

@@ -12,7 +12,7 @@ import {
   unreadSince,
 } from './records.ts';
 
-/** Per database. More than can be open at once by default, which is 50. */
+/** Per database. Open operations are always read, even beyond this. */
 const operationsMax = 100;
 const recent = "now() - $4 * interval '1 millisecond'";
 
