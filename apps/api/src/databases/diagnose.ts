@@ -40,9 +40,9 @@ export function diagnoseDatabase(found: DatabaseWithOperations, nowMs: number): 
     backupFinding(context),
     driftFinding(context),
   ].filter((finding) => finding !== null);
-  const { name, namespace } = database;
+  const { name, namespace, userId } = database;
   const stillWorks = first.severity === 'none' ? null : whatWorks(database);
-  return diagnosisOf({ kind: 'database', name, namespace, stillWorks }, first, others);
+  return diagnosisOf({ kind: 'database', name, namespace, userId, stillWorks }, first, others);
 }
 
 /** Such as `resize to cpu 4`, or `restart`. It has no values of the engine's configuration. */

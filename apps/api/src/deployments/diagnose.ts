@@ -32,6 +32,7 @@ export function diagnoseDeployment(
     kind: 'deployment',
     name: request.identifier,
     namespace: request.namespace,
+    userId: request.userId,
     stillWorks: deployment === null ? null : servingPods(deployment, pods),
   } as const;
   if (change === null) return diagnosisOf(subject, health);

@@ -29,7 +29,12 @@ export function historyWith(earlier: History | null, view: ClusterView, readAtMs
 export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
   if (view.state === 'off') return [];
   if (view.state !== 'working') return [outageOf(view, history)];
-  const warning = { kind: 'locks', namespace: null, severity: 'warning' } as const;
+  const warning = {
+    kind: 'locks',
+    scope: view.scope,
+    namespace: null,
+    severity: 'warning',
+  } as const;
   if (view.scope === 'GLOBAL') {
     // Each region's own API reports its single nodes.
     return view.regions
@@ -95,6 +100,7 @@ function outageOf(view: ClusterView, history: History): Diagnosis {
   const pageOfGlobal = state === 'stopped' ? 'two-groups' : 'region-lost';
   return {
     kind: 'locks',
+    scope,
     name: `${scope} locks`,
     namespace: null,
     severity: 'critical',

@@ -52,6 +52,9 @@ const diagnosisSchema = Type.Object(
     ]),
     name: Type.String({ description: 'Such as `checkout`. For a stream, the application.' }),
     namespace: nullableText('For deployments and databases.'),
+    userId: Type.Optional(Type.String({ description: 'For those too: the creator.' })),
+    team: Type.Optional(nullableText('For those too: the team; null in a shared namespace.')),
+    scope: Type.Optional(oneOf('For locks.', ['REGIONAL', 'GLOBAL'])),
     severity: oneOf(
       'critical: something does not work now. warning: it will get worse if nobody acts. none: no problem.',
       ['critical', 'warning', 'none'],
@@ -124,7 +127,7 @@ export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'summary'> & {
 
 /** The first finding is the summary, and the others become causes. */
 export function diagnosisOf(
-  subject: Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'stillWorks'>,
+  subject: Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'userId' | 'stillWorks'>,
   first: Finding,
   others: readonly Finding[] = [],
 ): Diagnosis {

@@ -71,6 +71,7 @@ it.each(['owner', 'member', 'viewer', 'root'])(
       'deployment refused',
       'dead-letters dead letters',
     ]);
+    expect(problems[0]).toMatchObject({ userId: 'owner', team: 'shop' });
     expect(problems[0]?.next).toContainEqual({
       action: 'rollback',
       label: 'roll back to 1',

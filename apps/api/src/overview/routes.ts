@@ -1,10 +1,11 @@
 /** GET /api/v1/overview and /api/v1/why/:name. Read next: sources.ts. */
 import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
-import { scopeOf } from '../http/caller.ts';
+import { type Caller, scopeOf } from '../http/caller.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { text } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import type { OverviewReader } from './sources.ts';
 
 export function overviewRoutes(server: ApiServer, reader: OverviewReader): void {
@@ -21,7 +22,10 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       querystring: noQuery,
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },
     },
-    handler: (request) => reader.overview(scopeOf(request.caller)),
+    handler: async ({ caller }) => {
+      const overview = await reader.overview(scopeOf(caller));
+      return { ...overview, problems: withTeams(overview.problems, caller) };
+    },
   });
   server.route({
     method: 'GET',
@@ -40,6 +44,15 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
         ...problemResponses('not-found'),
       },
     },
-    handler: (request) => reader.why(scopeOf(request.caller), request.params.name),
+    handler: async ({ caller, params }) => {
+      const { items, note } = await reader.why(scopeOf(caller), params.name);
+      return { items: withTeams(items, caller), note };
+    },
   });
+}
+
+function withTeams(diagnoses: readonly Diagnosis[], { teams }: Caller): Diagnosis[] {
+  return diagnoses.map((each) =>
+    each.namespace === null ? each : { ...each, team: teams.teamOf(each.namespace) },
+  );
 }

@@ -4,7 +4,7 @@ import type { Schemas } from '@windlass/api-client';
 /** `context` is null unless the user has named one. */
 export type Place = { readonly url: string; readonly context: string | null };
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'next'>;
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next'>;
 type Word = string | number | undefined;
 
 export function commandLine({ context }: Place, ...words: readonly Word[]): string {
@@ -25,7 +25,10 @@ export function nextSteps(subject: Subject, place: Place): string[] {
 }
 
 /** Null for an action of a newer API. */
-function wordsOf({ kind, name }: Subject, step: Schemas['NextStep']): readonly Word[] | null {
+function wordsOf(
+  { kind, name, scope }: Subject,
+  step: Schemas['NextStep'],
+): readonly Word[] | null {
   const isDatabase = kind === 'database';
   // A name alone means the deployment, if there are both.
   const owner = isDatabase ? `database/${name}` : name;
@@ -53,7 +56,7 @@ function wordsOf({ kind, name }: Subject, step: Schemas['NextStep']): readonly W
     case 'drop':
       return [step.action, step.id];
     case 'locks':
-      return ['get', 'lock-nodes'];
+      return ['get', 'lock-nodes', ...(scope === 'GLOBAL' ? ['--scope', scope] : [])];
     case 'streams':
       return ['get', 'streams', kind === 'stream' ? name : undefined];
     default:

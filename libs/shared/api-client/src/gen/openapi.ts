@@ -3927,6 +3927,15 @@ export interface components {
             name: string;
             /** @description For deployments and databases. */
             namespace: string | null;
+            /** @description For those too: the creator. */
+            userId?: string;
+            /** @description For those too: the team; null in a shared namespace. */
+            team?: string | null;
+            /**
+             * @description For locks.
+             * @enum {string}
+             */
+            scope?: "REGIONAL" | "GLOBAL";
             /**
              * @description critical: something does not work now. warning: it will get worse if nobody acts. none: no problem.
              * @enum {string}
