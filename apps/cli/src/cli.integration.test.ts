@@ -158,6 +158,7 @@ describe.concurrent('windlass', () => {
     expect(await failing('apply -f -', misspelt)).toMatch(/^2 error: stdin, document 2/);
     expect(await failing('export early')).toMatch(/^3 /);
     expect(await windlass('why shop -o name')).toBe('database/shop\ndeployment/shop\n');
+    expect(await failing('db delete shop')).toMatch(/^2 warning: .* use database shop: shop\n/);
   });
 
   it('operates a database', async () => {

@@ -87,10 +87,27 @@ export async function operate(
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const id = nameOf('database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
+  const dependents = await dependentsOf(session, id);
+  if (dependents.length > 0) {
+    session.out.note(`warning: these deployments use database ${id}: ${dependents.join(', ')}`);
+  }
   await confirm(session, `delete database ${id} ${what}`, options.yes);
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
   const call = session.api.DELETE('/api/v1/databases/{id}', { params });
   await report(session, await bodyOf(call), options);
+}
+
+/** The deployments whose `env` names the database. Its Secret is only of use in its namespace. */
+async function dependentsOf({ api }: Session, name: string): Promise<string[]> {
+  const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', at(name)));
+  const found: string[] = [];
+  const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
+  for await (const { identifier, type, spec } of requests) {
+    const variables = [spec, ...(spec.initContainers ?? [])].flatMap(({ env = [] }) => env);
+    const isUsed = variables.some(({ database }) => database?.name === name);
+    if (isUsed && type !== 'DELETE') found.push(identifier);
+  }
+  return found.sort();
 }
 
 export async function protect({ api, out }: Session, text: string, deletionProtection: boolean) {
