@@ -117,17 +117,27 @@ function lastKnownHealth(
         next: [runbook('deletion-blocked')],
       };
     case 'Suspended':
-      return {
-        ...plain,
-        summary: `paused for ${age(since)}: changes don't reach the pods`,
-        next: [{ action: 'resume', label: 'resume' }],
-      };
+      return pausedFinding(deployment, age);
     case 'Healthy':
     case 'Progressing':
       return { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
     default:
       return health satisfies never;
   }
+}
+
+/** People pause a rollout that fails. That is only a problem if the old pods don't serve either. */
+function pausedFinding(deployment: DeploymentRecord, age: Age): Finding {
+  const { healthSince: since, replicas, readyReplicas } = deployment;
+  const isDown = replicas > 0 && readyReplicas === 0;
+  const resume = { action: 'resume', label: 'resume' } as const;
+  return {
+    severity: isDown ? 'critical' : 'none',
+    state: 'suspended',
+    since,
+    summary: `paused for ${age(since)}${isDown ? ', and no pod serves' : ''}: changes don't reach the pods`,
+    next: isDown ? [{ action: 'events', label: 'Kubernetes events' }, resume] : [resume],
+  };
 }
 
 /** Without the pod's random name, and with the name that Kubernetes has for the problem. */

@@ -64,6 +64,18 @@ function sinceOf({ since }: Diagnosis): number {
   return since === null ? 0 : Date.parse(since);
 }
 
+const changesMax = 20;
+/** So that a busy pipeline doesn't hide the one change that caused a problem. */
+const changesPerThingMax = 3;
+
+/** The newest changes, newest first. */
+export function chooseChanges(changes: readonly Change[]): Change[] {
+  const sorted = changes.toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
+  const byThing = Map.groupBy(sorted, ({ kind, name }) => `${kind}/${name}`);
+  const chosen = new Set([...byThing.values()].flatMap((all) => all.slice(0, changesPerThingMax)));
+  return sorted.filter((change) => chosen.has(change)).slice(0, changesMax);
+}
+
 /** Problems from an earlier answer may have ended since. */
 function problemsOf(reading: Reading<PartReport> | null, nowMs: number): readonly Diagnosis[] {
   if (reading === null || reading.value === null) return [];

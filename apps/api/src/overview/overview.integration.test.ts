@@ -123,6 +123,16 @@ it('without NATS, names it first', async () => {
   }
 });
 
+it('names a paused deployment only if none of its pods serves', async () => {
+  const request = await deploy('paused', 'shop/paused:1');
+  const namesWith = async (readyReplicas: number) => {
+    await showDeployment(api, request, { health: 'Suspended', readyReplicas });
+    return namesOf((await overviewOf('owner')).problems);
+  };
+  expect(await namesWith(0)).toContain('deployment paused');
+  expect(await namesWith(1)).not.toContain('deployment paused');
+});
+
 it('the next steps end the problems', async () => {
   const stepOf = async (name: string, action: string) => {
     const items: Diagnosis[] = (await api.call('member', 'GET', `/api/v1/why/${name}`)).body.items;

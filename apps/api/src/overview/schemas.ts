@@ -50,7 +50,7 @@ const overviewSchema = Type.Object(
     }),
     changes: Type.Object(
       { items: Type.Array(changeSchema), ...freshness },
-      { description: 'Of the last hour, newest first; at most 20.' },
+      { description: 'Of the last hour, newest first; at most 20, and 3 of each thing.' },
     ),
   },
   {

@@ -12,8 +12,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Pod } from '../cluster/schemas.ts';
 import { diagnoseDatabase } from '../databases/diagnose.ts';
 import { diagnoseDeployment } from '../deployments/diagnose.ts';
-import { assembleOverview } from './assemble.ts';
-import type { Diagnosis, PartReport } from './diagnosis.ts';
+import { assembleOverview, chooseChanges } from './assemble.ts';
+import type { Change, Diagnosis, PartReport } from './diagnosis.ts';
 import { timedReader } from './timed-reader.ts';
 import { reportWindlass } from './windlass.ts';
 
@@ -107,6 +107,10 @@ describe('a deployment', () => {
       "none: paused for 14 min: changes don't reach the pods",
       "1 pod doesn't run: CrashLoopBackOff",
       'resume',
+    ]);
+    expect(diagnose([broke], { health: 'Suspended', replicas: 3, readyReplicas: 0 })).toEqual([
+      "critical: paused for 14 min, and no pod serves: changes don't reach the pods",
+      'Kubernetes events; resume',
     ]);
   });
 
@@ -269,6 +273,14 @@ describe('the overview', () => {
       "reconciler: no leader for 3 min: direct edits of databases aren't repaired, and backups aren't checked",
       'dead letters: 1 change was given up 7 min ago',
     ]);
+  });
+
+  it('shows a change that many newer ones of another deployment follow', () => {
+    const change = (name: string, minutes: number) =>
+      row<Change>({ kind: 'deployment', name, at: ago(minutes).toISOString() });
+    const busy = Array.from({ length: 30 }, (_each, minutes) => change('busy', minutes));
+    const culprit = change('cart', 40);
+    expect(chooseChanges([culprit, ...busy])).toEqual([...busy.slice(0, 3), culprit]);
   });
 
   it('says how old a part is that does not answer; one that is not connected is no problem', () => {

@@ -5,7 +5,7 @@ import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Journal, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { assembleOverview, worstFirst } from './assemble.ts';
+import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
 import type { Overview, Part } from './schemas.ts';
 import { type Reading, timedReader } from './timed-reader.ts';
@@ -41,7 +41,8 @@ export type OverviewReader = {
 };
 
 const changesAgeMs = 3_600_000;
-const changesMax = 20;
+/** Of each job. More than are shown, because `chooseChanges` skips some. */
+const changesReadMax = 60;
 /** For /why. It includes the time for the pods. */
 const diagnoseDeadlineMs = 2_000;
 const everything: Scope = { userId: null };
@@ -101,10 +102,9 @@ async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): P
 
 async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {
   const lists = await Promise.all(
-    [deployments, databases].map((job) => job.changes(scope, changesAgeMs, changesMax)),
+    [deployments, databases].map((job) => job.changes(scope, changesAgeMs, changesReadMax)),
   );
-  const items = lists.flat().toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
-  return { items: items.slice(0, changesMax), readAtMs: nowMs() };
+  return { items: chooseChanges(lists.flat()), readAtMs: nowMs() };
 }
 
 function asWord(name: string): string {

@@ -27,6 +27,7 @@ SELECT identifier, count(*) OVER ()::int AS total
       FROM deployments d
      WHERE NOT d.tombstone AND ${inScope('d')}
        AND (d.health IN ('Degraded', 'Missing')
+            OR (d.health = 'Suspended' AND d.replicas > 0 AND d.ready_replicas = 0)
             OR (d.health = 'Deleting' AND d.health_since <= ${ago('$4')}))
     UNION ALL
     SELECT q.identifier, q.updated_at, 2
