@@ -6,7 +6,7 @@
  * memory. Refusals that are left out are counted.
  */
 import type { ErrorCode } from '@windlass/errors';
-import type { AuditRecord, Journal } from '@windlass/postgres';
+import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { actorOf, type Caller } from '../http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
@@ -33,8 +33,6 @@ const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'conflict',
 ]);
 
-type Entry = Omit<AuditRecord, 'id' | 'at'>;
-
 export type RefusalAudit = {
   readonly record: (refusal: {
     readonly caller: Caller;
@@ -58,7 +56,7 @@ export function createRefusalAudit(options: {
     'Refusals that were left out of the audit trail.',
   );
   const isWithinRate = createRateCheck(options.nowMs);
-  const queue: Entry[] = [];
+  const queue: NewAuditEntry[] = [];
   let writing: Promise<void> = Promise.resolve();
   let isWriting = false;
 

@@ -16,6 +16,7 @@ const auditEntrySchema = Type.Object(
     revision: nullableInteger('The revision that the action has created.'),
     outcome: Type.String({ description: '`accepted`, or the code of the refusal.' }),
     remoteAddress: nullableText('The address of the client.'),
+    detail: nullableText('For a force-release: scope, token and reason.'),
   },
   { $id: 'AuditEntry', description: 'An entry of the audit trail. Entries are never changed.' },
 );
@@ -35,6 +36,7 @@ export function presentAudit(record: AuditRecord): AuditEntry {
     revision: record.revision,
     outcome: record.outcome,
     remoteAddress: record.remoteAddress,
+    detail: record.detail,
   };
 }
 

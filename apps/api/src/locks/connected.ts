@@ -84,10 +84,9 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
     target: key,
     namespace: null,
     revision: null,
+    detail: `${scope} #${token}: ${reason}`,
   };
   await journal.audit({ ...entry, outcome: 'accepted' });
-  const fields = { user: actor.userId, scope, key, fencing_token: token, reason };
-  log.warn('lock_force_release_requested', fields);
 
   // The lock manager only knows that the caller has the admin token.
   const why = `${actor.userId}: ${reason}`;

@@ -115,7 +115,9 @@ it('shows holder and queue, and a force-release passes the lock on', async () =>
   expect((await release({ key, token })).body).toEqual({ summary: `Released ${key} #${token}.` });
   const { body } = await api.call('viewer', 'GET', `/api/v1/locks${second}`);
   expect(body.items?.[0].holders[0].token).not.toBe(token);
-  expect(await auditOf(key)).toContain('root lock.force-release accepted');
+  expect((await api.call('viewer', 'GET', '/api/v1/audit?limit=1')).body.items).toMatchObject([
+    { userId: 'root', target: key, outcome: 'accepted', detail: `REGIONAL #${token}: it hangs` },
+  ]);
   const logs = () =>
     regions.clusters.east.nodes.map(({ logFile }) => readFileSync(logFile, 'utf8'));
   await eventually(() => logs().join().includes('root: it hangs'), patiently);

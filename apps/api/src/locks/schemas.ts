@@ -170,7 +170,7 @@ const forceReleaseSchema = Type.Object(
     key: text('The key of the lock.', keyBytesMax, 1),
     token: integer('The token of the hold to end.', 1, Number.MAX_SAFE_INTEGER),
     reason: Type.String({
-      description: "Why. It is written to the logs, with the caller's user ID.",
+      description: "Why. It is written to the audit trail, and to the lock manager's log.",
       maxLength: reasonBytesMax,
       pattern: '\\S',
       'x-form': 'a few words, such as billing-7 hangs',

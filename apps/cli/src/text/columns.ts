@@ -163,6 +163,7 @@ export const audit: Table<Schemas['AuditEntry']> = {
     REVISION: (it) => it.revision,
     OUTCOME: (it) => it.outcome,
     FROM: (it) => it.remoteAddress,
+    DETAIL: (it) => it.detail,
   },
 };
 

@@ -246,5 +246,6 @@ export const audit = deployments
     revision: index === 4 ? null : each.revision,
     outcome: index === 4 ? 'quota-exceeded' : 'accepted',
     remoteAddress: `10.4.0.${17 + index}`,
+    detail: null,
   }))
   .toSorted((a, b) => b.at.localeCompare(a.at));

@@ -15,7 +15,11 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
   { title: 'Time', widthRem: 12, phone: 'state', cell: (it) => <Time at={it.at} seconds /> },
   { title: 'User', widthRem: 12, cell: (it) => it.userId },
   { title: 'Action', widthRem: 14, cell: (it) => it.action },
-  { title: 'Target', phone: 'name', cell: (it) => it.target },
+  {
+    title: 'Target',
+    phone: 'name',
+    cell: ({ target, detail }) => (detail ? `${target}, ${detail}` : target),
+  },
   { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
   {
     title: 'Outcome',

@@ -3274,6 +3274,8 @@ export interface components {
             outcome: string;
             /** @description The address of the client. */
             remoteAddress: string | null;
+            /** @description For a force-release: scope, token and reason. */
+            detail: string | null;
         };
         AuditList: {
             items: components["schemas"]["AuditEntry"][];
@@ -3891,7 +3893,7 @@ export interface components {
             key: string;
             /** @description The token of the hold to end. */
             token: number;
-            /** @description Why. It is written to the logs, with the caller's user ID. */
+            /** @description Why. It is written to the audit trail, and to the lock manager's log. */
             reason: string;
         };
         ForceReleased: {
@@ -4143,7 +4145,7 @@ export interface components {
                 /** @description For outdated data, such as `40 s old`. */
                 note: string | null;
             }[];
-            /** @description Of the last hour, newest first; at most 20. */
+            /** @description Of the last hour, newest first; at most 20, and 3 of each thing. */
             changes: {
                 items: {
                     /**

@@ -23,6 +23,12 @@ export type AuditRecord = {
   readonly revision: number | null;
   readonly outcome: string;
   readonly remoteAddress: string | null;
+  /** What is recorded nowhere else, such as the reason for a force-release. */
+  readonly detail: string | null;
+};
+
+export type NewAuditEntry = Omit<AuditRecord, 'id' | 'at' | 'detail'> & {
+  readonly detail?: string;
 };
 
 /** An entry of the feed for server-sent events. */
@@ -89,7 +95,7 @@ export type Journal = {
     page: PageInput,
   ) => Promise<Page<AuditRecord>>;
   /** Adds actions that changed no row here, such as refusals and reads of logs. */
-  readonly audit: (entry: Omit<AuditRecord, 'id' | 'at'>) => Promise<void>;
+  readonly audit: (entry: NewAuditEntry) => Promise<void>;
   /** The feed after an ID, oldest first. Null = from now on: this only returns the newest ID. */
   readonly readActivity: (
     scope: Scope,

@@ -75,6 +75,6 @@ const auditList: ScopedList = {
   where: 'true',
   select: `
 SELECT id, at, user_id AS "userId", role, action, target, namespace, revision, outcome,
-       remote_address AS "remoteAddress"
+       remote_address AS "remoteAddress", detail
   FROM audit_log a`,
 };
