@@ -131,12 +131,16 @@ function pausedFinding(deployment: DeploymentRecord, age: Age): Finding {
   const { healthSince: since, replicas, readyReplicas } = deployment;
   const isDown = replicas > 0 && readyReplicas === 0;
   const resume = { action: 'resume', label: 'resume' } as const;
+  const looks = [
+    { action: 'events', label: 'Kubernetes events' },
+    { action: 'logs', label: 'log' },
+  ] as const;
   return {
     severity: isDown ? 'critical' : 'none',
     state: 'suspended',
     since,
     summary: `paused for ${age(since)}${isDown ? ', and no pod serves' : ''}: changes don't reach the pods`,
-    next: isDown ? [{ action: 'events', label: 'Kubernetes events' }, resume] : [resume],
+    next: isDown ? [...looks, resume] : [resume],
   };
 }
 

@@ -110,7 +110,7 @@ describe('a deployment', () => {
     ]);
     expect(diagnose([broke], { health: 'Suspended', replicas: 3, readyReplicas: 0 })).toEqual([
       "critical: paused for 14 min, and no pod serves: changes don't reach the pods",
-      'Kubernetes events; resume',
+      'Kubernetes events; log; resume',
     ]);
   });
 
