@@ -52,7 +52,7 @@ export async function exchange(
     if (!(error instanceof StaleSocketError)) throw error;
     if (request.method !== 'GET') throw error.failure;
     closeIdleSockets(access.pools.calls);
-    const deadlineMs = Math.max(1, endAtMs - performance.now());
+    const deadlineMs = Math.max(1, Math.ceil(endAtMs - performance.now()));
     try {
       return await exchangeOnce(access, request, { ...limits, deadlineMs });
     } catch (second) {

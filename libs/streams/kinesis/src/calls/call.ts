@@ -31,7 +31,7 @@ export async function callOnce<Output>(
   };
   const onAbort = () => giveUp(aborted);
   const timer = setTimeout(() => {
-    giveUp({ kind: 'unavailable', message: `no response within ${tryTimeoutMs} ms` });
+    giveUp({ kind: 'unavailable', message: `no response within ${Math.round(tryTimeoutMs)} ms` });
   }, tryTimeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   const answer = async () => {
@@ -81,7 +81,7 @@ export async function callRepeatedly<Output>(
     if (timing.clock.monotonicMs() + pauseMs >= endMs) {
       return fail({
         kind: 'deadline',
-        message: `no success within ${call.deadlineMs} ms: ${message}`,
+        message: `no success within ${Math.round(call.deadlineMs)} ms: ${message}`,
       });
     }
     await timing.sleep(pauseMs, signal);
