@@ -294,7 +294,7 @@ function conflicts(): void {
     await sees(page.getByRole('dialog'), /would accept/);
     await stack.client.putDeployment('shared', { image: 'shop/shared:2' });
     await button(page.getByRole('dialog'), 'Pause').click();
-    await sees(page.getByRole('dialog'), /Somebody else has changed it/);
+    await sees(page.getByRole('dialog'), /changed in the meantime/);
     const params = { path: { id: 'shared' } };
     const history = await bodyOf(stack.client.GET('/api/v1/deployments/{id}/history', { params }));
     expect(history.items).toHaveLength(2);

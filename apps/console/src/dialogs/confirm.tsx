@@ -101,7 +101,7 @@ export function Confirm(props: {
 
 function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
-    return 'Somebody else has changed it in the meantime, or an earlier change has ended. So nothing was done. Above is what would happen now.';
+    return 'It has changed in the meantime, so nothing was done. Above is what would happen now.';
   }
   const doubt =
     error instanceof ApiUnreachable

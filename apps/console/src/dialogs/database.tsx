@@ -1,13 +1,15 @@
 import { Group, TextInput } from '@mantine/core';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { type ApiClient, bodyOf } from '@windlass/api-client';
 import { useState } from 'react';
 import { useOnce } from '../data/poll.ts';
 import { operationText, textOf } from '../data/words.ts';
 import { Loaded } from '../parts/page.tsx';
+import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
+import { type DatabaseView, sendIfUnchanged, viewOf } from './database-view.ts';
 import type { DialogOf } from './dialog.ts';
-import { useSeen } from './seen.ts';
+import { bodyAndTagOf, useSeen } from './seen.ts';
 
 const labels = { replicas: 'Replicas', cpu: 'CPU', memory: 'Memory', storage: 'Storage' };
 type Field = keyof typeof labels;
@@ -22,10 +24,36 @@ const forms: Readonly<Record<DialogOf<'database'>['action'], Form>> = {
   grow: { verb: 'Grow', fields: ['storage'], note: "Volumes can't shrink again." },
 };
 
+/** The open operations are the newest. By default, a database has far fewer. */
+const OPERATIONS_MAX = 100;
+
+async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
+  const path = { id: name };
+  const { body, etag } = await bodyAndTagOf(
+    api.GET('/api/v1/databases/{id}', { params: { path }, signal }),
+  );
+  const params = { path, query: { limit: OPERATIONS_MAX } };
+  const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
+  return viewOf(etag, body, items);
+}
+
 function useSeenDatabase(name: string) {
   const { api } = useSession();
-  return useSeen<Schemas['Database']>(['database', name], (signal) =>
-    api.GET('/api/v1/databases/{id}', { params: { path: { id: name } }, signal }),
+  return useSeen(['database', name], (signal) => readView(api, name, signal));
+}
+
+function currentText({ database: { spec }, planned }: DatabaseView, field: Field): string {
+  return `Now: ${spec[field]}${planned[field] === spec[field] ? '' : `, soon ${planned[field]}`}`;
+}
+
+/** After a refusal, this says what the other person has done. */
+function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
+  if (newest === undefined) return null;
+  return (
+    <div data-tone="quiet">
+      Newest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
+      ({newest.status}).
+    </div>
   );
 }
 
@@ -41,25 +69,30 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
   const { api } = useSession();
   const { verb, fields, note } = forms[action];
   const seen = useSeenDatabase(name);
+  const view = seen.data;
   const [typed, setTyped] = useState<{ readonly [Each in Field]?: string }>({});
   const wanted = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
-  const changes = changesOf(seen.data?.body.spec ?? {}, wanted);
+  const changes = changesOf(view?.planned ?? {}, wanted);
   const isComplete =
     fields.length === 0 ||
     (changes.some(({ before, after }) => before !== after) && /^\d*$/.test(typed.replicas ?? ''));
-  const etag = seen.data?.etag;
-  const start = async (version: string, requestId: string) => {
-    const header = { 'If-Match': version, 'X-Request-ID': requestId };
+  const start = async (shown: DatabaseView, requestId: string) => {
     const values = action === 'scale' ? { replicas: Number(typed.replicas) } : wanted;
-    const init = { params: { path: { id: name }, header }, body: { type: action, ...values } };
-    await api.POST('/api/v1/databases/{id}/operations', init);
+    await sendIfUnchanged(shown, fields, {
+      read: () => readView(api, name),
+      send: (etag) =>
+        api.POST('/api/v1/databases/{id}/operations', {
+          params: { path: { id: name }, header: { 'If-Match': etag, 'X-Request-ID': requestId } },
+          body: { type: action, ...values },
+        }),
+    });
     return `${name}: ${action} accepted.`;
   };
   return (
     <Confirm
       question={`${verb.toLowerCase()} database ${name}?`}
       verb={verb}
-      change={etag !== undefined && isComplete ? (id) => start(etag, id) : null}
+      change={view && isComplete ? (id) => start(view, id) : null}
       onOutdated={seen.readAgain}
     >
       {fields.length > 0 && (
@@ -68,7 +101,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
             <TextInput
               key={field}
               label={labels[field]}
-              description={seen.data && `Now: ${seen.data.body.spec[field]}`}
+              description={view && currentText(view, field)}
               w="9rem"
               value={typed[field] ?? ''}
               onChange={({ target }) => setTyped({ ...typed, [field]: target.value.trim() })}
@@ -77,7 +110,12 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
         </Group>
       )}
       <Loaded once answer={seen}>
-        {() => <Changes of={changes} />}
+        {(it) => (
+          <>
+            <NewestOperation of={it} />
+            <Changes of={changes} />
+          </>
+        )}
       </Loaded>
       {note && <div>{note}</div>}
     </Confirm>
@@ -92,22 +130,28 @@ export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
     bodyOf(api.GET('/api/v1/operations/{id}', { params: { path }, signal })),
   );
   const type = operation.data?.type ?? 'operation';
-  const etag = seen.data?.etag;
-  const send = async (version: string, requestId: string) => {
+  const view = seen.data;
+  const change = operation.data?.change;
+  const send = async (shown: DatabaseView, fields: readonly string[], requestId: string) => {
     const header = { 'X-Request-ID': requestId };
     if (action === 'cancel') {
       await api.POST('/api/v1/operations/{id}/cancel', { params: { path, header }, body: {} });
       return `${name}: asked to cancel the ${type}.`;
     }
-    const params = { path, header: { ...header, 'If-Match': version } };
-    await api.POST('/api/v1/operations/{id}/retry', { params, body: {} });
+    await sendIfUnchanged(shown, fields, {
+      read: () => readView(api, name),
+      send: (etag) => {
+        const params = { path, header: { ...header, 'If-Match': etag } };
+        return api.POST('/api/v1/operations/{id}/retry', { params, body: {} });
+      },
+    });
     return `${name}: ${type} accepted.`;
   };
   return (
     <Confirm
       question={`${action} the ${type} of ${name}?`}
       verb={action === 'retry' ? 'Retry' : 'Cancel the operation'}
-      change={etag !== undefined && operation.data ? (requestId) => send(etag, requestId) : null}
+      change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
       onOutdated={seen.readAgain}
     >
       <Loaded once answer={operation}>
@@ -118,7 +162,14 @@ export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
               {it.reason && `: ${it.reason}`}
             </div>
             <Loaded once answer={seen}>
-              {({ body }) => action === 'retry' && <Changes of={changesOf(body.spec, it.change)} />}
+              {(shown) =>
+                action === 'retry' && (
+                  <>
+                    {shown.newest?.id !== id && <NewestOperation of={shown} />}
+                    <Changes of={changesOf(shown.planned, it.change)} />
+                  </>
+                )
+              }
             </Loaded>
           </>
         )}

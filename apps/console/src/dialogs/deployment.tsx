@@ -10,7 +10,7 @@ import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, Frame } from './confirm.tsx';
 import { type DialogOf, useDialogs } from './dialog.ts';
-import { useSeen } from './seen.ts';
+import { bodyAndTagOf, useSeen } from './seen.ts';
 
 type Change = DialogOf<'deployment'>;
 
@@ -54,8 +54,8 @@ function send(
 export function DeploymentDialog(change: Change) {
   const { name, action } = change;
   const { api } = useSession();
-  const seen = useSeen<Schemas['Deployment']>(['deployment', name], (signal) =>
-    api.GET('/api/v1/deployments/{id}', { params: { path: { id: name } }, signal }),
+  const seen = useSeen(['deployment', name], (signal) =>
+    bodyAndTagOf(api.GET('/api/v1/deployments/{id}', { params: { path: { id: name } }, signal })),
   );
   const [typed, setTyped] = useState('');
   const [settled] = useDebouncedValue(typed, TYPING_PAUSE_MS);

@@ -1,0 +1,62 @@
+/**
+ * What a dialog shows of a database, and whether that is still true.
+ *
+ * The ETag covers more: it also changes with the health, and when an operation takes effect. So a
+ * 412 doesn't mean that somebody else has done something.
+ */
+import type { Schemas } from '@windlass/api-client';
+import { canonicalJson } from '@windlass/base';
+import { hasStatus } from '../data/errors.ts';
+
+type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec'>;
+type Operation = Schemas['DatabaseOperation'];
+
+export type DatabaseView = {
+  readonly etag: string;
+  readonly database: Database;
+  /** The spec after all open operations. That is what a new operation would change. */
+  readonly planned: Database['spec'];
+  /** Each change by a person or the reconciler adds an operation. */
+  readonly newest: Operation | undefined;
+};
+
+/** A try only fails if the database changes in the moment after it was read. */
+const TRIES_MAX = 3;
+
+/** @param operations newest first, and read after the database, so that none is missing */
+export function viewOf(
+  etag: string,
+  database: Database,
+  operations: readonly Operation[],
+): DatabaseView {
+  const planned = { ...database.spec };
+  for (const { endedAt, change } of operations.toReversed()) {
+    if (endedAt === null) Object.assign(planned, change);
+  }
+  return { etag, database, planned, newest: operations[0] };
+}
+
+/** Sends a change. After a 412, it tries again, unless an operation was added or a field differs. */
+export async function sendIfUnchanged(
+  seen: DatabaseView,
+  fields: readonly string[],
+  calls: {
+    readonly read: () => Promise<DatabaseView>;
+    readonly send: (etag: string) => Promise<unknown>;
+  },
+): Promise<void> {
+  const shownOf = ({ newest, planned }: DatabaseView) =>
+    canonicalJson([newest?.id ?? null, fields.map((field) => Reflect.get(planned, field) ?? null)]);
+  let { etag } = seen;
+  for (let tries = 1; ; tries += 1) {
+    try {
+      await calls.send(etag);
+      return;
+    } catch (error) {
+      if (!hasStatus(error, 412) || tries === TRIES_MAX) throw error;
+      const current = await calls.read();
+      if (shownOf(current) !== shownOf(seen)) throw error;
+      etag = current.etag;
+    }
+  }
+}
