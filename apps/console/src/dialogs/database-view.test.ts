@@ -1,7 +1,7 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { usualSpec } from '@windlass/database-model';
 import { expect, test } from 'vitest';
-import { type DatabaseView, sendIfUnchanged, viewOf } from './database-view.ts';
+import { type DatabaseView, sendIfUnchanged, sizeProblem, viewOf } from './database-view.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -60,3 +60,18 @@ test.each<[string, DatabaseView, string[], boolean]>([
     expect(await sent.catch((error: unknown) => error)).toBe(isAccepted ? undefined : mismatch);
   },
 );
+
+test.each([
+  ['replicas', '3', null],
+  ['replicas', '1.5', 'must be a whole number from 1 to 100'],
+  ['replicas', '0', 'must be a whole number from 1 to 100'],
+  ['replicas', '10', 'must be 1, or from 2 to 9'],
+  ['cpu', '1.5', null],
+  ['cpu', '0m', 'must be a quantity such as 500m'],
+  ['memory', '4', 'must be a quantity such as 1Gi'],
+  ['storage', '1Ti', null],
+  ['storage', '15Gi', "must be at least 20Gi: volumes can't shrink"],
+] as const)('while a volume grows to 20Gi, %s %s has the problem: %s', (field, text, problem) => {
+  const grow: Operation = { ...scale('a', 1, 'queued'), type: 'grow', change: { storage: '20Gi' } };
+  expect(sizeProblem(view('1', 1, grow), field, text)).toBe(problem);
+});

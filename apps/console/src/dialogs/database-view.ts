@@ -6,6 +6,7 @@
  */
 import type { Schemas } from '@windlass/api-client';
 import { canonicalJson } from '@windlass/base';
+import { checkChange, drivers, type SizeField, sizeFormProblem } from '@windlass/database-model';
 import { hasStatus } from '../data/errors.ts';
 
 type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec'>;
@@ -34,6 +35,18 @@ export function viewOf(
     if (endedAt === null) Object.assign(planned, change);
   }
   return { etag, database, planned, newest: operations[0] };
+}
+
+/** Why the API would refuse what was typed, by the same rules. Null if it wouldn't. */
+export function sizeProblem(view: DatabaseView, field: SizeField, text: string): string | null {
+  const { engine, operator } = view.database;
+  const driver = drivers.find(
+    (each) => each.engine === engine && (operator === null || each.operator === operator),
+  );
+  const malformed = sizeFormProblem(field, text);
+  if (malformed !== null || driver === undefined) return malformed;
+  const change = { [field]: field === 'replicas' ? Number(text) : text };
+  return checkChange(driver, { ...view.planned, restoredFrom: null }, change)[0]?.message ?? null;
 }
 
 /** Sends a change. After a 412, it tries again, unless an operation was added or a field differs. */

@@ -1,5 +1,7 @@
 import { Group, TextInput } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf } from '@windlass/api-client';
+import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
 import { useOnce } from '../data/poll.ts';
 import { operationText, textOf } from '../data/words.ts';
@@ -7,13 +9,16 @@ import { Loaded } from '../parts/page.tsx';
 import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
-import { type DatabaseView, sendIfUnchanged, viewOf } from './database-view.ts';
+import { type DatabaseView, sendIfUnchanged, sizeProblem, viewOf } from './database-view.ts';
 import type { DialogOf } from './dialog.ts';
 import { bodyAndTagOf, useSeen } from './seen.ts';
 
 const labels = { replicas: 'Replicas', cpu: 'CPU', memory: 'Memory', storage: 'Storage' };
-type Field = keyof typeof labels;
-type Form = { readonly verb: string; readonly fields: readonly Field[]; readonly note?: string };
+type Form = {
+  readonly verb: string;
+  readonly fields: readonly SizeField[];
+  readonly note?: string;
+};
 
 const forms: Readonly<Record<DialogOf<'database'>['action'], Form>> = {
   restart: { verb: 'Restart', fields: [], note: 'Its pods restart, which ends open connections.' },
@@ -24,6 +29,8 @@ const forms: Readonly<Record<DialogOf<'database'>['action'], Form>> = {
   grow: { verb: 'Grow', fields: ['storage'], note: "Volumes can't shrink again." },
 };
 
+/** `2` is wrong for a volume, but may be the start of `20Gi`. */
+const TYPING_PAUSE_MS = 500;
 /** The open operations are the newest. By default, a database has far fewer. */
 const OPERATIONS_MAX = 100;
 
@@ -42,8 +49,28 @@ function useSeenDatabase(name: string) {
   return useSeen(['database', name], (signal) => readView(api, name, signal));
 }
 
-function currentText({ database: { spec }, planned }: DatabaseView, field: Field): string {
-  return `Now: ${spec[field]}${planned[field] === spec[field] ? '' : `, soon ${planned[field]}`}`;
+function SizeInput(props: {
+  readonly field: SizeField;
+  readonly view: DatabaseView | undefined;
+  readonly value: string;
+  readonly problem: string | null;
+  readonly onChange: (text: string) => void;
+}) {
+  const { field, view, value, problem, onChange } = props;
+  const [settled] = useDebouncedValue(value, TYPING_PAUSE_MS);
+  const now = view?.database.spec[field];
+  const soon = view?.planned[field];
+  return (
+    <TextInput
+      label={labels[field]}
+      description={view && `Now: ${now}${soon === now ? '' : `, soon ${soon}`}`}
+      error={settled === value && problem !== null && `${labels[field]} ${problem}.`}
+      errorProps={{ role: 'alert' }}
+      styles={{ wrapper: { maxWidth: '9rem' } }}
+      value={value}
+      onChange={({ target }) => onChange(target.value.trim())}
+    />
+  );
 }
 
 /** After a refusal, this says what the other person has done. */
@@ -70,12 +97,14 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
   const { verb, fields, note } = forms[action];
   const seen = useSeenDatabase(name);
   const view = seen.data;
-  const [typed, setTyped] = useState<{ readonly [Each in Field]?: string }>({});
+  const [typed, setTyped] = useState<{ readonly [Each in SizeField]?: string }>({});
   const wanted = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
   const changes = changesOf(view?.planned ?? {}, wanted);
-  const isComplete =
-    fields.length === 0 ||
-    (changes.some(({ before, after }) => before !== after) && /^\d*$/.test(typed.replicas ?? ''));
+  const problemOf = (field: SizeField) =>
+    view && typed[field] ? sizeProblem(view, field, typed[field]) : null;
+  const isValid = fields.every((field) => problemOf(field) === null);
+  const differs = changes.some(({ field, before, after }) => !isSameValue(field, before, after));
+  const isComplete = fields.length === 0 || (isValid && differs);
   const start = async (shown: DatabaseView, requestId: string) => {
     const values = action === 'scale' ? { replicas: Number(typed.replicas) } : wanted;
     await sendIfUnchanged(shown, fields, {
@@ -96,15 +125,15 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
       onOutdated={seen.readAgain}
     >
       {fields.length > 0 && (
-        <Group gap="sm">
+        <Group gap="sm" align="start" grow>
           {fields.map((field) => (
-            <TextInput
+            <SizeInput
               key={field}
-              label={labels[field]}
-              description={view && currentText(view, field)}
-              w="9rem"
+              field={field}
+              view={view}
               value={typed[field] ?? ''}
-              onChange={({ target }) => setTyped({ ...typed, [field]: target.value.trim() })}
+              problem={problemOf(field)}
+              onChange={(text) => setTyped({ ...typed, [field]: text })}
             />
           ))}
         </Group>
@@ -113,7 +142,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
         {(it) => (
           <>
             <NewestOperation of={it} />
-            <Changes of={changes} />
+            {isValid && <Changes of={changes} />}
           </>
         )}
       </Loaded>

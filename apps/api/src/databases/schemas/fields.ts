@@ -1,5 +1,11 @@
 /** Fields that databases and their changes share. */
-import { Engine, nameLengthMax } from '@windlass/database-model';
+import {
+  Engine,
+  nameLengthMax,
+  quantityForms,
+  quantityLengthMax,
+  replicasMax,
+} from '@windlass/database-model';
 import { Type } from 'typebox';
 import { oneOf } from '../../http/schemas/primitives.ts';
 
@@ -21,16 +27,16 @@ export const engineSchema = oneOf('The kind of database.', Object.values(Engine)
 const parametersMax = 500;
 const parameterLengthMax = 1_024;
 
-const quantity = (description: string, example: string, units: string) =>
-  Type.String({
+function quantity(field: keyof typeof quantityForms, description: string) {
+  const { pattern, example } = quantityForms[field];
+  return Type.String({
     description: `${description}, such as ${example}.`,
     minLength: 1,
-    maxLength: 20,
-    pattern: `^(?!0+(?:\\.0+)?[A-Za-z]*$)[0-9]+(?:\\.[0-9]+)?${units}$`,
+    maxLength: quantityLengthMax,
+    pattern,
     'x-form': `a quantity such as ${example}`,
   });
-/** Sizes need a unit. Without one they would be in bytes, which is almost always a mistake. */
-const size = '(?:M|G|T|Mi|Gi|Ti)';
+}
 
 const versionSchema = Type.String({
   description:
@@ -45,11 +51,11 @@ export const changeable = {
   replicas: Type.Integer({
     description: 'Number of pods, each with a copy of the data.',
     minimum: 1,
-    maximum: 100,
+    maximum: replicasMax,
   }),
-  cpu: quantity('CPU for each replica', '500m', 'm?'),
-  memory: quantity('Memory for each replica', '1Gi', size),
-  storage: quantity("Size of each replica's volume; it can only grow", '10Gi', size),
+  cpu: quantity('cpu', 'CPU for each replica'),
+  memory: quantity('memory', 'Memory for each replica'),
+  storage: quantity('storage', "Size of each replica's volume; it can only grow"),
   config: Type.Unsafe<Record<string, string>>({
     type: 'object',
     description: 'Parameters of the engine, such as max_connections.',

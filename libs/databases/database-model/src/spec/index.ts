@@ -29,5 +29,12 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
+export {
+  quantityForms,
+  quantityLengthMax,
+  replicasMax,
+  type SizeField,
+  sizeFormProblem,
+} from './sizes.ts';
 export * from './types.ts';
 export { usualSpec } from './usual-spec.ts';
