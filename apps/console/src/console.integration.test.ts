@@ -230,6 +230,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(link(row, 'log before the crash'));
     // The simulated cluster answers with a line of its own.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
+    await sees(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
     await press(button(page, 'roll back to 1'));
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');

@@ -1,6 +1,7 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
 import { logShare } from '../pages/log-share.ts';
+import { rolloutLines } from '../pages/rollout-lines.ts';
 import { isRefusal, sentenceOf } from './errors.ts';
 import { keepOrder, rowsOf } from './keep-order.ts';
 import { mayChange } from './rights.ts';
@@ -77,4 +78,18 @@ test('the bar of a lock node shows a real lag, and is only empty without an answ
   const share = (entriesBehind: number | null) => logShare({ entriesBehind }, [{ entriesBehind }]);
   expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
   expect(share(9_000_000)).toBeCloseTo(0.2);
+});
+
+test('a rollout has a line for each revision with pods, and always one for the current revision', () => {
+  const pod = (revision: number | null, ready: boolean) => ({ revision, ready, deletedAt: null });
+  const ending = { ...pod(38, false), deletedAt: '2026-12-26T03:00:00Z' };
+  const pods = [pod(null, false), pod(40, true), pod(40, true), pod(41, false), ending];
+  const lines = (revision: number, replicas: number) =>
+    rolloutLines({ revision, replicas }, pods).map(({ name, text }) => `${name}: ${text}`);
+  expect(lines(41, 1)).toEqual([
+    'rev 41: 0 of 1 ready',
+    'rev 40: 2 ready, serve',
+    'not from Windlass: 0 of 1 ready',
+  ]);
+  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
 });

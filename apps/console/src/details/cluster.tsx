@@ -32,11 +32,16 @@ const podColumns: readonly Column<Schemas['Pod']>[] = [
   { title: 'Why', cell: (it) => it.message },
 ];
 
-function Pods({ kind, name }: Subject) {
+/** All parts of a page that use it share one call. */
+export function usePods({ kind, name }: Subject) {
   const { api } = useSession();
-  const answer = usePoll([kind, name, 'pods'], (signal) =>
+  return usePoll([kind, name, 'pods'], (signal) =>
     bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params: { path: { id: name } }, signal })),
   );
+}
+
+function Pods({ kind, name }: Subject) {
+  const answer = usePods({ kind, name });
   const columns = podColumns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
   return (
     <Loaded answer={answer}>

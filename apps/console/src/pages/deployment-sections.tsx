@@ -1,9 +1,11 @@
 import type { Schemas } from '@windlass/api-client';
 import type { PagedList } from '../data/poll.ts';
+import { usePods } from '../details/cluster.tsx';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
 import { Section } from '../parts/page.tsx';
 import { Ago, Bar, Quiet, State, Time } from '../parts/text.tsx';
+import { rolloutLines } from './rollout-lines.ts';
 
 type Deployment = Schemas['Deployment'];
 type Revision = Schemas['Revision'];
@@ -12,32 +14,26 @@ export function Rollout(props: {
   readonly of: Deployment;
   readonly applied: Revision | undefined;
 }) {
-  const { replicas, updatedReplicas, readyReplicas, revision } = props.of;
-  const rows = [
-    { id: 'updated', count: updatedReplicas, note: <Timeline {...props} /> },
-    { id: 'ready', count: readyReplicas, note: null },
-  ];
+  const { identifier: name, replicas, updatedReplicas, readyReplicas, revision } = props.of;
+  const { data: pods } = usePods({ kind: 'deployment', name });
+  // The pods come from the cluster. These numbers are also known while it doesn't answer.
+  const known = {
+    name: `rev ${revision}`,
+    isCurrent: true,
+    text: `${updatedReplicas} of ${replicas} updated, ${readyReplicas} ready`,
+    share: readyReplicas / Math.max(1, replicas),
+  };
   return (
     <Section title="Rollout">
       <DataTable
         headless
-        label={`Rollout of revision ${revision}`}
-        items={rows}
-        keyOf={(it) => it.id}
+        label="Rollout"
+        items={pods ? rolloutLines(props.of, pods.items) : [known]}
+        keyOf={(it) => it.name}
         columns={[
-          {
-            title: 'Pods',
-            widthRem: 14,
-            phone: 'name',
-            cell: (it) => `${it.count} of ${replicas} pods ${it.id}`,
-          },
-          {
-            title: 'Share',
-            widthRem: 9,
-            phone: 'hidden',
-            cell: (it) => <Bar share={it.count / Math.max(1, replicas)} />,
-          },
-          { title: 'Times', cell: (it) => it.note },
+          { title: 'Pods', widthRem: 14, phone: 'name', cell: (it) => `${it.name}: ${it.text}` },
+          { title: 'Share', widthRem: 9, phone: 'hidden', cell: (it) => <Bar share={it.share} /> },
+          { title: 'Times', cell: (it) => it.isCurrent && <Timeline {...props} /> },
         ]}
       />
     </Section>

@@ -1,0 +1,41 @@
+import type { Schemas } from '@windlass/api-client';
+
+type Wanted = Pick<Schemas['Deployment'], 'revision' | 'replicas'>;
+type Pod = Pick<Schemas['Pod'], 'revision' | 'ready' | 'deletedAt'>;
+
+export type RolloutLine = {
+  readonly name: string;
+  readonly isCurrent: boolean;
+  readonly text: string;
+  /** Of the bar, from 0 to 1. */
+  readonly share: number;
+};
+
+/** A line for the current revision, and for each other one that has pods. Newest first. */
+export function rolloutLines(wanted: Wanted, pods: readonly Pod[]): RolloutLine[] {
+  const living = pods.filter(({ deletedAt }) => deletedAt === null);
+  const revisions = new Set([wanted.revision, ...living.map(({ revision }) => revision)]);
+  return [...revisions]
+    .toSorted((a, b) => (b ?? 0) - (a ?? 0))
+    .map((revision) => {
+      const own = living.filter((pod) => pod.revision === revision);
+      const ready = own.filter((pod) => pod.ready).length;
+      const isCurrent = revision === wanted.revision;
+      return {
+        name: revision === null ? 'not from Windlass' : `rev ${revision}`,
+        isCurrent,
+        text: isCurrent ? currentText(ready, own.length, wanted) : olderText(ready, own.length),
+        share: ready / Math.max(1, wanted.replicas),
+      };
+    });
+}
+
+function currentText(ready: number, count: number, { replicas }: Wanted): string {
+  const text = count === 0 ? 'no pods' : `${ready} of ${count} ready`;
+  return count === replicas ? text : `${text}, ${replicas} wanted`;
+}
+
+function olderText(ready: number, count: number): string {
+  const text = ready === count ? `${ready} ready` : `${ready} of ${count} ready`;
+  return ready === 0 ? text : `${text}, ${ready === 1 ? 'serves' : 'serve'}`;
+}
