@@ -4,6 +4,7 @@ import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { isRefusal, sentenceOf } from './errors.ts';
 import { keepOrder, rowsOf } from './keep-order.ts';
+import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './rights.ts';
 import { targetOf } from './steps.ts';
 import { clockText } from './words.ts';
@@ -92,4 +93,23 @@ test('a rollout has a line for each revision with pods, and always one for the c
     'not from Windlass: 0 of 1 ready',
   ]);
   expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
+});
+
+test('a list of any length is read with at most three calls, and skips no row', async () => {
+  const rows = Array.from({ length: 450 }, (_, index) => index);
+  const read = ({ limit, cursor = '0' }: Position) => {
+    const end = Number(cursor) + limit;
+    const items = rows.slice(Number(cursor), end);
+    return Promise.resolve({ items, nextCursor: end < rows.length ? String(end) : null });
+  };
+  let shown = await readRange(firstRange, 5, read);
+  const ends = () => `${shown.items[0]}-${shown.items.at(-1)}`;
+  const clicks = [ends()];
+  while (shown.nextCursor !== null) {
+    shown = await readRange(rangeAfter(shown.range, shown.nextCursor), 5, read);
+    clicks.push(ends());
+  }
+  expect(clicks).toEqual(['0-4', '0-104', '0-204', '205-304', '205-404', '205-449']);
+  shown = await readRange(rangeBefore(shown.range), 5, read);
+  expect(ends()).toBe('0-204');
 });

@@ -1,14 +1,22 @@
 /** How pages read: again and again, or exactly once. The session's client has the deadline. */
-import { type UseQueryResult, useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { hashKey, type UseQueryResult, useQuery } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
 import { isRefusal } from './errors.ts';
+import {
+  firstRange,
+  isFull,
+  type ListPage,
+  PAGE_ROWS,
+  type Position,
+  type Range,
+  rangeAfter,
+  rangeBefore,
+  readRange,
+} from './list-range.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 /** Refusals are in the audit trail, which a forgotten tab must not fill. */
 const REFUSED_INTERVAL_MS = 300_000;
-/** Each poll reads all loaded pages. A longer list stands still. */
-const POLLED_PAGES_MAX = 3;
-const PAGE_ROWS = 100;
 
 type Key = readonly unknown[];
 type Read<Data> = (signal: AbortSignal) => Promise<Data>;
@@ -17,9 +25,12 @@ type Read<Data> = (signal: AbortSignal) => Promise<Data>;
 export type Answer<Data> = { readonly data: Data | undefined; readonly error: Error | null };
 
 export type PagedList<Item> = Answer<readonly Item[]> & {
-  /** Null on the last page. */
-  readonly loadMore: (() => void) | null;
-  readonly isPolled: boolean;
+  /** Null at the end of the list. */
+  readonly showMore: (() => void) | null;
+  /** More rows would replace these. */
+  readonly isFull: boolean;
+  /** Null while the start of the list is shown. */
+  readonly showEarlier: (() => void) | null;
 };
 
 function useAnswer<Data>(
@@ -37,16 +48,19 @@ function intervalAfter(error: Error | null): number {
   return isRefusal(error) ? REFUSED_INTERVAL_MS : POLL_INTERVAL_MS;
 }
 
-/** Asks again while the page is visible. */
-export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
-  const query = useQuery({
+function usePolledQuery<Data>(key: Key, read: Read<Data>) {
+  return useQuery({
     queryKey: ['poll', ...key],
     queryFn: ({ signal }) => read(signal),
     refetchInterval: ({ state }) => intervalAfter(state.error),
     // Otherwise, a page that is opened again would first show the past as if it were current.
     gcTime: 0,
   });
-  return useAnswer(query);
+}
+
+/** Asks again while the page is visible. */
+export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
+  return useAnswer(usePolledQuery(key, read));
 }
 
 /** For what is audited, or must stay as the user saw it. Only a new key asks again. */
@@ -62,32 +76,37 @@ export function useOnce<Data>(key: Key, read: Read<Data>): Answer<Data> {
   return { data, error };
 }
 
-type ListPage<Item> = { readonly items: readonly Item[]; readonly nextCursor: string | null };
-type Position = { readonly limit: number; readonly cursor?: string };
-
-const isShort = (data?: { pages: unknown[] }) => (data?.pages.length ?? 0) <= POLLED_PAGES_MAX;
-
+/** @param firstRows before the first click. Each click brings a whole page. */
 export function usePagedList<Item>(
   key: Key,
   read: (position: Position, signal: AbortSignal) => Promise<ListPage<Item>>,
-  limit = PAGE_ROWS,
+  firstRows = PAGE_ROWS,
 ): PagedList<Item> {
-  const first: Position = { limit };
-  const query = useInfiniteQuery({
-    queryKey: ['poll', ...key],
-    queryFn: ({ pageParam, signal }) => read(pageParam, signal),
-    initialPageParam: first,
-    getNextPageParam: ({ nextCursor }: ListPage<Item>): Position | null =>
-      nextCursor === null ? null : { limit, cursor: nextCursor },
-    refetchInterval: ({ state }) => isShort(state.data) && intervalAfter(state.error),
-    staleTime: ({ state }) => (isShort(state.data) ? 0 : 'static'),
-    gcTime: 0,
-  });
+  const [range, setRange] = useRange(hashKey(key));
+  // The number of pages isn't in the key, so the rows stay while more are read, or if that fails.
+  const query = usePolledQuery([...key, range.cursors], (signal) =>
+    readRange(range, firstRows, (position) => read(position, signal)),
+  );
   const { data, error } = useAnswer(query);
+  const { refetch } = query;
+  const lacksPages = data !== undefined && data.range.pages < range.pages;
+  useEffect(() => {
+    if (lacksPages) void refetch();
+  }, [lacksPages, refetch]);
+  const nextCursor = data?.nextCursor ?? null;
   return {
-    data: data?.pages.flatMap((page) => page.items),
+    data: data?.items,
     error,
-    loadMore: query.hasNextPage ? () => void query.fetchNextPage() : null,
-    isPolled: isShort(data),
+    showMore: data && nextCursor ? () => setRange(rangeAfter(data.range, nextCursor)) : null,
+    isFull: data !== undefined && isFull(data.range),
+    showEarlier: range.cursors.length > 0 ? () => setRange(rangeBefore(range)) : null,
   };
+}
+
+/** Other filters are another list, which starts at its top. */
+function useRange(list: string): [Range, (range: Range) => void] {
+  const [chosen, choose] = useState({ list, range: firstRange });
+  const current = chosen.list === list ? chosen : { list, range: firstRange };
+  if (current !== chosen) choose(current);
+  return [current.range, (range) => choose({ list, range })];
 }

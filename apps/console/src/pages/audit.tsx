@@ -36,7 +36,7 @@ export default function AuditPage() {
   const { last = '', ...rest } = filters;
   // A cursor only works with the filters of its first page, so the time must stand still.
   const since = useMemo(() => new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS), [last]);
-  const list = usePagedList(['audit', filters], (position, signal) => {
+  const list = usePagedList(['audit', filters, since], (position, signal) => {
     const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };
     const query = { ...rest, ...period, ...position };
     return bodyOf(api.GET('/api/v1/audit', { params: { query }, signal }));

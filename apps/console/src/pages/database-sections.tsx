@@ -12,7 +12,7 @@ import { useSession } from '../session/session.ts';
 type Operation = Schemas['DatabaseOperation'];
 
 /** Few enough to keep the tabs in sight. */
-const OPERATIONS_PER_PAGE = 10;
+const FIRST_OPERATIONS = 10;
 
 export function useOperations(name: string): PagedList<Operation> {
   const { api } = useSession();
@@ -22,7 +22,7 @@ export function useOperations(name: string): PagedList<Operation> {
       const params = { path: { id: name }, query };
       return bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
     },
-    OPERATIONS_PER_PAGE,
+    FIRST_OPERATIONS,
   );
 }
 

@@ -12,9 +12,6 @@ import { useSession } from '../session/session.ts';
 
 type Letter = Schemas['DeadLetter'];
 
-/** The API's limit for one call. */
-const REPLAY_IDS_MAX = 500;
-
 const replayOptions = { '': 'any', true: 'can be replayed', false: "can't be replayed" };
 
 const columns: readonly Column<Letter>[] = [
@@ -67,7 +64,8 @@ export default function DeadLettersPage() {
     return bodyOf(api.GET('/api/v1/dead-letters', { params: { query }, signal }));
   });
   const shown = list.data ?? [];
-  const letters = shown.filter((it) => it.replayable && mayChange(me, it)).slice(0, REPLAY_IDS_MAX);
+  // A list shows fewer rows than the API replays in one call.
+  const letters = shown.filter((it) => it.replayable && mayChange(me, it));
   const which =
     letters.length === shown.length
       ? `the ${letters.length}`

@@ -18,7 +18,7 @@ import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
 type Deployment = Schemas['Deployment'];
 
 /** Few enough to keep the tabs in sight. */
-const REVISIONS_PER_PAGE = 5;
+const FIRST_REVISIONS = 5;
 
 function useDeployment(name: string) {
   const { api } = useSession();
@@ -37,7 +37,7 @@ function useDeployment(name: string) {
     ['deployment', name, 'history'],
     (query, signal) =>
       bodyOf(api.GET('/api/v1/deployments/{id}/history', { params: { path, query }, signal })),
-    REVISIONS_PER_PAGE,
+    FIRST_REVISIONS,
   );
   return { answer, history };
 }
@@ -55,9 +55,12 @@ export default function DeploymentPage() {
     id: 'spec',
     label: 'Spec',
     content: spec && (
-      <pre role="region" aria-label={`Spec of revision ${spec.revision}`} tabIndex={0}>
-        {JSON.stringify(spec.spec, null, 2)}
-      </pre>
+      <>
+        {spec !== applied && <Note>This is the spec of revision {spec.revision}.</Note>}
+        <pre role="region" aria-label={`Spec of revision ${spec.revision}`} tabIndex={0}>
+          {JSON.stringify(spec.spec, null, 2)}
+        </pre>
+      </>
     ),
   };
   return (

@@ -1,10 +1,9 @@
 /** The one table. On a phone, each row becomes two lines. */
 import { Button, Table, VisuallyHidden } from '@mantine/core';
-import { formatCount } from '@windlass/base';
 import type { ReactNode } from 'react';
 import type { PagedList } from '../data/poll.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
-import { Loaded, Note } from './page.tsx';
+import { focusHeading, Loaded, Note } from './page.tsx';
 
 export type Column<Item> = {
   readonly title: string;
@@ -67,27 +66,39 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
   );
 }
 
+/** The button that has the focus disappears with the rows. */
+const replaceRows = (show: () => void) => () => {
+  show();
+  focusHeading();
+  scrollTo(0, 0);
+};
+
 export function PagedTable<Item>(props: TableProps<Item> & { readonly list: PagedList<Item> }) {
   const { list, empty = '', ...table } = props;
-  const { loadMore, isPolled } = list;
+  const { showMore, isFull, showEarlier } = list;
   return (
-    <Loaded answer={list}>
-      {(items) => (
-        <>
-          <DataTable {...table} items={items} empty={loadMore ? 'None so far.' : empty} />
-          {!isPolled && (
-            <Note>
-              With {formatCount(items.length, 'row')}, this list no longer updates itself. Reload
-              the page to start again.
-            </Note>
-          )}
-          {loadMore && (
-            <Button mt="sm" onClick={loadMore}>
-              Load more
-            </Button>
-          )}
-        </>
+    <>
+      {showEarlier && (
+        <Button my="sm" onClick={replaceRows(showEarlier)}>
+          Previous rows
+        </Button>
       )}
-    </Loaded>
+      <Loaded answer={list}>
+        {(items) => (
+          <>
+            <DataTable
+              {...table}
+              items={items}
+              empty={showMore || showEarlier ? 'None in this part of the list.' : empty}
+            />
+            {showMore && (
+              <Button mt="sm" onClick={isFull ? replaceRows(showMore) : showMore}>
+                {isFull ? 'Next rows' : 'Load more'}
+              </Button>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
   );
 }
