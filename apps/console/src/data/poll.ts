@@ -13,6 +13,7 @@ import {
   rangeBefore,
   readRange,
 } from './list-range.ts';
+import { createMemory } from './place.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 /** Refusals are in the audit trail, which a forgotten tab must not fill. */
@@ -103,10 +104,17 @@ export function usePagedList<Item>(
   };
 }
 
+const ranges = createMemory<Range>();
+
 /** Other filters are another list, which starts at its top. */
 function useRange(list: string): [Range, (range: Range) => void] {
-  const [chosen, choose] = useState({ list, range: firstRange });
-  const current = chosen.list === list ? chosen : { list, range: firstRange };
+  const start = () => ({ list, range: ranges.recall(list) ?? firstRange });
+  const [chosen, choose] = useState(start);
+  const current = chosen.list === list ? chosen : start();
   if (current !== chosen) choose(current);
-  return [current.range, (range) => choose({ list, range })];
+  const setRange = (range: Range) => {
+    ranges.keep(list, range);
+    choose({ list, range });
+  };
+  return [current.range, setRange];
 }

@@ -1,6 +1,7 @@
 /** The one table. On a phone, each row becomes two lines. */
 import { Button, Table, VisuallyHidden } from '@mantine/core';
 import type { ReactNode } from 'react';
+import { useReturnToRow } from '../data/place.ts';
 import type { PagedList } from '../data/poll.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { focusHeading, Loaded, Note } from './page.tsx';
@@ -30,6 +31,7 @@ export const ACTIONS = 'Actions';
 export function DataTable<Item>(props: TableProps<Item> & { readonly items: readonly Item[] }) {
   const { label, columns, items, keyOf, empty, headless } = props;
   const { rows, listProps } = useSteadyRows(items, keyOf);
+  const bodyProps = useReturnToRow<HTMLTableSectionElement>(label, rows);
   if (rows.length === 0) return empty && <Note>{empty}</Note>;
   const widthOf = ({ widthRem }: Column<Item>) => ({
     '--width': widthRem === undefined ? 'auto' : `calc(${widthRem} * var(--column-rem))`,
@@ -51,7 +53,7 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
           </Table.Tr>
         </Table.Thead>
       )}
-      <Table.Tbody>
+      <Table.Tbody {...bodyProps}>
         {rows.map(({ key, item, isGone }) => (
           <Table.Tr key={key} mod={{ gone: isGone }}>
             {columns.map((column) => (

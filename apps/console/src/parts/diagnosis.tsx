@@ -1,5 +1,6 @@
 /** What is wrong, why, and what to do. The API writes the sentences; this only arranges them. */
 import type { Schemas } from '@windlass/api-client';
+import { useReturnToRow } from '../data/place.ts';
 import { mayChange, type Owner } from '../data/rights.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { pathOf, targetOf } from '../data/steps.ts';
@@ -58,9 +59,10 @@ export function Explanation({ diagnosis, owner = null, here }: ExplanationProps)
 
 export function Problems(props: Pick<ExplanationProps, 'here'> & { readonly of: Diagnosis[] }) {
   const { rows, listProps } = useSteadyRows(props.of, ({ kind, name }) => `${kind}/${name}`);
+  const returnProps = useReturnToRow<HTMLUListElement>('Problems', rows);
   if (rows.length === 0) return null;
   return (
-    <ul className="problems" aria-label="Problems" {...listProps}>
+    <ul className="problems" aria-label="Problems" {...listProps} {...returnProps}>
       {rows.map(({ key, item, isGone }) => (
         <li key={key} className="problem" data-gone={isGone || undefined}>
           <b>

@@ -1,0 +1,61 @@
+/**
+ * Back returns to the same place in a list. The browser can't do that, because the rows only arrive
+ * after it has tried.
+ */
+import { type MouseEvent, useEffect, useRef } from 'react';
+
+/** About as many steps as browsers keep in their history. */
+const PLACES_MAX = 50;
+
+/** True from Back or Forward until the place is found, or the user moves on. */
+let isReturning = false;
+addEventListener('popstate', () => (isReturning = true));
+// wouter sends these.
+for (const type of ['pushState', 'replaceState']) {
+  addEventListener(type, () => (isReturning = false));
+}
+
+/** Values for a return to a page. A new visit forgets them. */
+export function createMemory<Value>() {
+  const values = new Map<string, Value>();
+  return {
+    keep(key: string, value: Value): void {
+      values.delete(key);
+      values.set(key, value);
+      for (const oldest of [...values.keys()].slice(0, -PLACES_MAX)) values.delete(oldest);
+    },
+    recall(key: string): Value | undefined {
+      if (!isReturning) values.delete(key);
+      return values.get(key);
+    },
+  };
+}
+
+const leftRows = createMemory<{ list: string; key: string | undefined; index: number }>();
+
+/**
+ * After Back, the row whose link was followed gets the focus. If it is gone, the row in its place
+ * does. Spread the result on the parent of the rows.
+ */
+export function useReturnToRow<Parent extends HTMLElement>(
+  list: string,
+  rows: readonly { readonly key: string }[],
+) {
+  const ref = useRef<Parent>(null);
+  useEffect(() => {
+    const left = leftRows.recall(location.href);
+    if (left?.list !== list) return;
+    isReturning = false;
+    const found = rows.findIndex(({ key }) => key === left.key);
+    const row = ref.current?.children[found >= 0 ? found : Math.min(left.index, rows.length - 1)];
+    row?.querySelector('a')?.focus({ preventScroll: true });
+    row?.scrollIntoView({ block: 'center' });
+  }, []);
+  // Before the link changes the address.
+  const onClickCapture = ({ target, currentTarget }: MouseEvent) => {
+    const link = target instanceof Element ? target.closest('a') : null;
+    const index = [...currentTarget.children].findIndex((row) => row.contains(link));
+    if (index >= 0) leftRows.keep(location.href, { list, key: rows[index]?.key, index });
+  };
+  return { ref, onClickCapture };
+}
