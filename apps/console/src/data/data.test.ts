@@ -2,6 +2,7 @@ import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
 import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
+import { unresolvedFailures } from '../pages/unresolved-failures.ts';
 import { isRefusal, sentenceOf } from './errors.ts';
 import { keepOrder, rowsOf } from './keep-order.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
@@ -112,4 +113,16 @@ test('a list of any length is read with at most three calls, and skips no row', 
   expect(clicks).toEqual(['0-4', '0-104', '0-204', '205-304', '205-404', '205-449']);
   shown = await readRange(rangeBefore(shown.range), 5, read);
   expect(ends()).toBe('0-204');
+});
+
+test('a failed operation can be retried until there is a newer one of its type', () => {
+  expect(
+    unresolvedFailures([
+      { id: 'retry', type: 'restart', status: 'queued' },
+      { id: 'retried', type: 'restart', status: 'failed' },
+      { id: 'withdrawn', type: 'backup', status: 'cancelled' },
+      { id: 'late', type: 'backup', status: 'deadline' },
+      { id: 'older', type: 'backup', status: 'failed' },
+    ]),
+  ).toEqual(['late']);
 });

@@ -8,6 +8,7 @@ import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table
 import { Note, Section } from '../parts/page.tsx';
 import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
+import { unresolvedFailures } from './unresolved-failures.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -46,10 +47,11 @@ function Progress({ of: it }: { readonly of: Operation }) {
 }
 
 function actionsOf(
-  { id, database: name, type, status, cancellable }: Operation,
+  { id, database: name, type, cancellable }: Operation,
+  failures: readonly string[],
   canChange: boolean,
 ) {
-  const hasFailed = status === 'failed' || status === 'deadline';
+  const hasFailed = failures.includes(id);
   if (!hasFailed && !(cancellable && canChange)) return null;
   const [action, text] = hasFailed
     ? (['retry', 'Retry…'] as const)
@@ -71,6 +73,8 @@ export function Operations(props: {
   readonly canChange: boolean;
 }) {
   const { list, canChange } = props;
+  // Without the newest operations, it isn't known what has been retried.
+  const failures = list.showEarlier ? [] : unresolvedFailures(list.data ?? []);
   const columns: readonly Column<Operation>[] = [
     {
       title: 'Operation',
@@ -85,7 +89,7 @@ export function Operations(props: {
     },
     { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Status', cell: (it) => <Progress of={it} /> },
-    { title: ACTIONS, widthRem: 10, cell: (it) => actionsOf(it, canChange) },
+    { title: ACTIONS, widthRem: 10, cell: (it) => actionsOf(it, failures, canChange) },
   ];
   const table = { headless: true, columns, keyOf: (it: Operation) => it.id };
   const open = (title: string, status: Operation['status']) => {

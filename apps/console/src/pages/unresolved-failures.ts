@@ -1,0 +1,17 @@
+import type { Schemas } from '@windlass/api-client';
+
+type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
+
+/**
+ * The IDs of the operations that are worth a retry. As in the API's diagnosis, a newer operation
+ * of the same type ends the problem, unless it was cancelled.
+ *
+ * @param operations newest first
+ */
+export function unresolvedFailures(operations: readonly Operation[]): string[] {
+  const tried = operations.filter(({ status }) => status !== 'cancelled');
+  return tried
+    .filter(({ status }) => status === 'failed' || status === 'deadline')
+    .filter((failed) => tried.find(({ type }) => type === failed.type) === failed)
+    .map(({ id }) => id);
+}
