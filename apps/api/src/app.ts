@@ -28,6 +28,7 @@ import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
+import { rewriteConsoleUrl } from './console/route.ts';
 import { consoleOptionsOf } from './console/settings.ts';
 import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
@@ -190,6 +191,7 @@ function createServer({ settings, log, metrics, health }: ApiParts): FastifyInst
     log,
     metrics,
     health,
+    rewriteUrl: rewriteConsoleUrl,
     trustProxy: settings.trustedProxies.length === 0 ? false : [...settings.trustedProxies],
     limits: {
       idleTimeoutMs: Math.max(

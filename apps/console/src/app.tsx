@@ -39,7 +39,8 @@ function Routes() {
   return (
     <ErrorBoundary key={path}>
       <Suspense fallback={<Note>Loading…</Note>}>
-        <Switch>
+        {/* No name has a percent sign. It is left over from an invalid encoding. */}
+        <Switch location={path.includes('%') ? '/invalid' : path}>
           {Object.entries(pages).map(([pattern, Content]) => (
             <Route key={pattern} path={pattern}>
               <Content />

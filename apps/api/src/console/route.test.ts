@@ -4,7 +4,7 @@ import { temporaryFolder } from '@windlass/testkit';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
 import { createAnyNameCheck } from '../auth/header-mode.ts';
-import { serveConsole } from './route.ts';
+import { rewriteConsoleUrl, serveConsole } from './route.ts';
 import { type ConsoleOptions, consoleRegionProblems, consoleSignInProblems } from './settings.ts';
 
 const folder = temporaryFolder();
@@ -19,7 +19,7 @@ async function serve({
   proxies = [] as string[],
   root = folder.path,
 } = {}) {
-  const server = fastify();
+  const server = fastify({ rewriteUrl: ({ url = '' }) => rewriteConsoleUrl(url) });
   const acceptsAnyName = createAnyNameCheck({
     proxies,
     sharedSecret: null,
@@ -31,14 +31,16 @@ async function serve({
 }
 const server = await serve();
 
-it.each(['/console/', '/console/deployments/a.b?tab=pods', '/console/index.html'])(
-  'has the page at %s, and asks browsers not to keep it',
-  async (url) => {
-    const { statusCode, body, headers } = await server.inject(url);
-    expect([statusCode, body, headers['cache-control']]).toEqual([200, 'index.html', 'no-cache']);
-    expect(headers['content-security-policy']).toMatch(/script-src 'self';.*connect-src 'self';/);
-  },
-);
+it.each([
+  '/console/',
+  '/console/deployments/a.b?tab=pods',
+  '/console/index.html',
+  '/console/deployments/%E0%A4',
+])('has the page at %s, and asks browsers not to keep it', async (url) => {
+  const { statusCode, body, headers } = await server.inject(url);
+  expect([statusCode, body, headers['cache-control']]).toEqual([200, 'index.html', 'no-cache']);
+  expect(headers['content-security-policy']).toMatch(/script-src 'self';.*connect-src 'self';/);
+});
 
 it.each([
   ['gzip, br', 'assets/a-1.js.br'],

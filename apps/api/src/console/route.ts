@@ -20,6 +20,14 @@ const notBuilt = `The console isn't built yet. Run this command, and reload the 
   npm run build --workspace @windlass/console
 `;
 
+/**
+ * A link that was cut off can end in half a character. The router would refuse it with JSON. This
+ * way, the page loads, and says that it has no such address.
+ */
+export function rewriteConsoleUrl(url: string): string {
+  return /^\/console\/(?!assets\/)[^?]*%/.test(url) ? '/console/' : url;
+}
+
 export async function serveConsole(
   server: FastifyInstance,
   options: ConsoleOptions,

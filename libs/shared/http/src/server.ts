@@ -46,6 +46,8 @@ export type HttpServerOptions = {
   /** Proxies whose X-Forwarded-* headers are trusted. Default: none. */
   readonly trustProxy?: NonNullable<FastifyServerOptions['trustProxy']>;
   readonly ajv?: SchemaOptions;
+  /** Changes the URL of each request before the router reads it. */
+  readonly rewriteUrl?: (url: string) => string;
 };
 
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
@@ -95,6 +97,7 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     'Connections that were lost or sent invalid HTTP, by the code of the response.',
     ['code'],
   );
+  const { rewriteUrl } = options;
   return fastify<RawServerDefault, IncomingMessage, ServerResponse>({
     logger: false,
     trustProxy: options.trustProxy ?? false,
@@ -105,6 +108,7 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     forceCloseConnections: 'idle',
     // During a shutdown, requests on open connections still get normal responses.
     return503OnClosing: false,
+    ...(rewriteUrl && { rewriteUrl: ({ url = '/' }: IncomingMessage) => rewriteUrl(url) }),
     routerOptions: { maxParamLength: limits.paramLengthMax },
     http: {
       maxHeaderSize: limits.headersBytesMax,
