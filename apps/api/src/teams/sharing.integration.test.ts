@@ -44,6 +44,7 @@ describe('two colleagues', () => {
     const body = { image: 'shop:mended' };
     const patched = await api.call('bob', 'PATCH', `${requests}/${cart.id}`, { body });
     expect(patched).toMatchObject({ status: 202, body: { userId: 'alice', team: 'shop' } });
+    expect(await itemsOf('alice', '/api/v1/dead-letters', 'userId', 'team')).toEqual(['bob shop']);
     const [letter] = await itemsOf('alice', '/api/v1/dead-letters', 'id');
     const replayed = await api.call('alice', 'POST', `/api/v1/dead-letters/${letter}/replay`);
     expect(replayed).toMatchObject({ status: 202, body: { userId: 'bob', team: 'shop' } });

@@ -200,6 +200,7 @@ function deadLetter(
   return {
     id: `${identifier}`,
     userId: 'alice',
+    team: null,
     identifier,
     requestId: 'r1',
     revision: 12,

@@ -7,7 +7,7 @@ import { isRefusal, sentenceOf } from './errors.ts';
 import { keepOrder, rowsOf } from './keep-order.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './rights.ts';
-import { targetOf } from './steps.ts';
+import { pathOf, targetOf } from './steps.ts';
 import { clockText } from './words.ts';
 
 test('held rows keep their places, get new data, and new rows follow', () => {
@@ -33,7 +33,7 @@ test.each([
   [{ userId: 'ada', team: null }, true],
   [{ userId: 'ada', team: 'left' }, false],
   [{ userId: 'bob', team: null }, false],
-  [null, false],
+  [{}, false],
 ])('a viewer may change what belongs to %j: %s', (owner, expected) => {
   expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
 });
@@ -48,6 +48,10 @@ test('a step leads to the place of its kind', () => {
     kind: 'dialog',
     dialog: { ...orders, action: 'restart' },
   });
+});
+
+test('a problem of locks leads to their scope', () => {
+  expect(pathOf({ kind: 'locks', name: 'eu', scope: 'GLOBAL' })).toBe('/locks?scope=GLOBAL');
 });
 
 test('unknown actions and foreign addresses are skipped', () => {

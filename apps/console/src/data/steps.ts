@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import type { Dialog } from '../dialogs/dialog.ts';
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name'> & { readonly state?: string };
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope'>;
 
 export type Target =
   | { readonly kind: 'page'; readonly path: string }
@@ -10,7 +10,7 @@ export type Target =
   | { readonly kind: 'dialog'; readonly dialog: Dialog };
 
 /** Null if it has no page. */
-export function pathOf({ kind, name, state }: Subject): string | null {
+export function pathOf({ kind, name, scope }: Subject): string | null {
   switch (kind) {
     case 'deployment':
     case 'database':
@@ -18,10 +18,7 @@ export function pathOf({ kind, name, state }: Subject): string | null {
     case 'dead-letters':
       return '/dead-letters';
     case 'locks':
-      // A diagnosis has no field for the scope.
-      return name.startsWith('GLOBAL') || state === 'region-lost'
-        ? '/locks?scope=GLOBAL'
-        : '/locks';
+      return scope === 'GLOBAL' ? '/locks?scope=GLOBAL' : '/locks';
     case 'stream':
       return `/streams?application=${encodeURIComponent(name)}`;
     default:

@@ -78,7 +78,7 @@ export default function DeploymentPage() {
               {diagnosis && (
                 <Section title="Why">
                   <div className="line">
-                    <Explanation diagnosis={diagnosis} owner={deployment} />
+                    <Explanation diagnosis={diagnosis} />
                   </div>
                 </Section>
               )}

@@ -1,7 +1,7 @@
 /** What is wrong, why, and what to do. The API writes the sentences; this only arranges them. */
 import type { Schemas } from '@windlass/api-client';
 import { useReturnToRow } from '../data/place.ts';
-import { mayChange, type Owner } from '../data/rights.ts';
+import { mayChange } from '../data/rights.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { pathOf, targetOf } from '../data/steps.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
@@ -12,12 +12,11 @@ type Diagnosis = Schemas['Diagnosis'];
 
 type ExplanationProps = {
   readonly diagnosis: Diagnosis;
-  readonly owner?: Owner | null;
   /** The action that leads to the page that is already open. */
   readonly here?: Schemas['NextStep']['action'] | undefined;
 };
 
-export function Explanation({ diagnosis, owner = null, here }: ExplanationProps) {
+export function Explanation({ diagnosis, here }: ExplanationProps) {
   const { me } = useSession();
   const { summary, causes, stillWorks, next } = diagnosis;
   const steps = next.map((step) => {
@@ -37,7 +36,7 @@ export function Explanation({ diagnosis, owner = null, here }: ExplanationProps)
         </RunbookLink>
       );
     }
-    if (action !== 'compare' && !mayChange(me, owner)) return null;
+    if (action !== 'compare' && !mayChange(me, diagnosis)) return null;
     return (
       <DialogLink key={label} dialog={target.dialog}>
         {label}

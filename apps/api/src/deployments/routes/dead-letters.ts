@@ -68,7 +68,7 @@ function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDepend
     handler: async (request, reply) => {
       const letter = await deadLetters.getDeadLetter(scopeOf(request.caller), request.params.id);
       if (letter === null) throw noDeadLetter();
-      return reply.send(presentDeadLetter(letter));
+      return reply.send(presentDeadLetter(letter, request.caller.teams));
     },
   });
 }

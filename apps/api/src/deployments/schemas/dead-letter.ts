@@ -1,6 +1,7 @@
 /** Dead letters in responses, and the result of a replay. */
 import type { DeadLetterRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
+import type { CallerTeams } from '../../http/caller.ts';
 import { pageOf } from '../../http/page.ts';
 import {
   nullableInteger,
@@ -13,6 +14,7 @@ const deadLetterSchema = Type.Object(
   {
     id: Type.String(),
     userId: nullableText('The user who created the deployment, if known.'),
+    team: nullableText('The team of the deployment; null: none, or not known.'),
     identifier: nullableText('The deployment, if known.'),
     requestId: nullableText('The ID of the request, if known.'),
     revision: nullableInteger('The revision that was given up, if known.'),
@@ -34,10 +36,11 @@ type DeadLetter = Static<typeof deadLetterSchema>;
 
 const deadLetterListSchema = pageOf<DeadLetter>('DeadLetterList', 'DeadLetter');
 
-export function presentDeadLetter(record: DeadLetterRecord): DeadLetter {
+export function presentDeadLetter(record: DeadLetterRecord, teams: CallerTeams): DeadLetter {
   return {
     id: record.id,
     userId: record.userId,
+    team: record.namespace === null ? null : teams.teamOf(record.namespace),
     identifier: record.identifier,
     requestId: record.request,
     revision: record.revision,

@@ -2,13 +2,14 @@
 import type { ScopedList } from '@windlass/postgres/sql';
 import type { DeadLetterRecord } from './dead-letters.ts';
 
+const requestNamespace = `(
+  SELECT q.namespace FROM deployment_requests q WHERE q.id = l.request_id)`;
+
 /**
  * A dead letter has the namespace of its request. Without a request, only admins see it. Unlike a
  * join, the sub-select uses the index even if an outage has just filled the table.
  */
-export const lettersWithNamespace = `(
-  SELECT l.*, (SELECT q.namespace FROM deployment_requests q WHERE q.id = l.request_id) AS namespace
-    FROM dead_letters l)`;
+export const lettersWithNamespace = `(SELECT l.*, ${requestNamespace} AS namespace FROM dead_letters l)`;
 
 /** For SQL on dead_letters as l. A replay or a drop also clears `dead_lettered`. */
 export const canBeReplayed = `coalesce((
@@ -19,7 +20,7 @@ export const canBeReplayed = `coalesce((
 export const deadLetterColumns = `
   id, user_id AS "userId", identifier, request_id AS request, revision, subject, reason, attempts,
   payload, created_at AS "createdAt", replayed_revision AS "replayedRevision",
-  dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable"`;
+  dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable", ${requestNamespace} AS namespace`;
 
 /** Those that are neither replayed nor dropped, newest first. */
 export const waitingLetters: ScopedList = {

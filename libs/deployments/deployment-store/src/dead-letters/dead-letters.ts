@@ -39,6 +39,8 @@ export type DeadLetterFilter = {
 export type DeadLetterRecord = {
   readonly id: string;
   readonly userId: string | null;
+  /** That of its request. */
+  readonly namespace: string | null;
   readonly identifier: string | null;
   readonly request: string | null;
   readonly revision: number | null;

@@ -3196,6 +3196,8 @@ export interface components {
             id: string;
             /** @description The user who created the deployment, if known. */
             userId: string | null;
+            /** @description The team of the deployment; null: none, or not known. */
+            team: string | null;
             /** @description The deployment, if known. */
             identifier: string | null;
             /** @description The ID of the request, if known. */
