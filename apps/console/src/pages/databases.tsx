@@ -1,10 +1,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { useFilters } from '../data/address.ts';
-import { usePagedList } from '../data/poll.ts';
 import { databaseState } from '../data/words.ts';
-import { type Column, PagedTable } from '../parts/data-table.tsx';
-import { Filters, OwnerFilters, optionsOf, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Page } from '../parts/page.tsx';
+import type { Column } from '../parts/data-table.tsx';
+import { ResourceList } from '../parts/resource-list.tsx';
 import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
@@ -17,11 +14,6 @@ const healths = [
   'halted',
   'healthy',
 ] as const;
-const healthOptions = {
-  '': 'any',
-  'unhealthy,degraded': 'unhealthy, degraded',
-  ...optionsOf(healths),
-};
 
 const columns: readonly Column<Schemas['Database']>[] = [
   { title: 'Health', widthRem: 8, phone: 'state', cell: (it) => <State of={databaseState(it)} /> },
@@ -50,30 +42,14 @@ const columns: readonly Column<Schemas['Database']>[] = [
 
 export default function DatabasesPage() {
   const { api } = useSession();
-  const filters = useFilters('search', 'health', 'namespace', 'team', 'user');
-  const health = healths.filter((each) => filters.health?.split(',').includes(each));
-  const list = usePagedList(['databases', filters], (position, signal) => {
-    const query = { ...filters, health, ...position };
-    return bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }));
-  });
   return (
-    <Page title="Databases">
-      <Filters>
-        <SelectFilter name="health" label="Health" options={healthOptions} />
-        <TextFilter name="search" label="Name" />
-        <OwnerFilters />
-      </Filters>
-      <PagedTable
-        label="Databases"
-        list={list}
-        columns={columns}
-        keyOf={(it) => it.id}
-        empty={
-          Object.keys(filters).length > 0
-            ? 'No database matches these filters.'
-            : 'There are no databases yet. Create one with “windlass db create”.'
-        }
-      />
-    </Page>
+    <ResourceList
+      kind="database"
+      healths={healths}
+      read={(query, signal) => bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }))}
+      columns={columns}
+      keyOf={(it) => it.id}
+      createCommand="windlass db create"
+    />
   );
 }

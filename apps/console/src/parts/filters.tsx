@@ -65,18 +65,3 @@ export function CheckFilter({ name, label }: FilterProps) {
     />
   );
 }
-
-/** The same for deployments and databases. */
-export function OwnerFilters() {
-  return (
-    <div className="owner-filters">
-      <TextFilter name="namespace" label="Namespace" />
-      <TextFilter name="team" label="Team" />
-      <TextFilter name="user" label="Owner" />
-    </div>
-  );
-}
-
-export function optionsOf(values: readonly string[]): Record<string, string> {
-  return Object.fromEntries(values.map((value) => [value.toLowerCase(), value.toLowerCase()]));
-}

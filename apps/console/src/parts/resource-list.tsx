@@ -1,0 +1,57 @@
+/** The page that lists deployments or databases, with the filters that both have. */
+import { useFilters } from '../data/address.ts';
+import type { ListPage, Position } from '../data/list-range.ts';
+import { usePagedList } from '../data/poll.ts';
+import { capitalized } from '../data/words.ts';
+import { type Column, PagedTable } from './data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from './filters.tsx';
+import { Page } from './page.tsx';
+
+type Query<Health> = Position & { readonly health: Health[] } & {
+  readonly [Name in 'search' | 'namespace' | 'team' | 'user']?: string;
+};
+
+export function ResourceList<Item, Health extends string>(props: {
+  readonly kind: 'deployment' | 'database';
+  /** Worst first. The first two can also be chosen together. */
+  readonly healths: readonly Health[];
+  readonly read: (query: Query<Health>, signal: AbortSignal) => Promise<ListPage<Item>>;
+  readonly columns: readonly Column<Item>[];
+  readonly keyOf: (item: Item) => string;
+  readonly createCommand: string;
+}) {
+  const { kind, healths, read, columns, keyOf, createCommand } = props;
+  const filters = useFilters('search', 'health', 'namespace', 'team', 'user');
+  const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
+  const list = usePagedList([`${kind}s`, filters], (position, signal) =>
+    read({ ...filters, health, ...position }, signal),
+  );
+  const names = healths.map((each) => each.toLowerCase());
+  const choices = [names.slice(0, 2).join(','), ...names];
+  const options = Object.fromEntries(choices.map((each) => [each, each.replace(',', ', ')]));
+  const title = capitalized(`${kind}s`);
+  return (
+    <Page title={title}>
+      <Filters>
+        <SelectFilter name="health" label="Health" options={{ '': 'any', ...options }} />
+        <TextFilter name="search" label="Name" />
+        <div className="owner-filters">
+          <TextFilter name="namespace" label="Namespace" />
+          <TextFilter name="team" label="Team" />
+          <TextFilter name="user" label="Owner" />
+        </div>
+      </Filters>
+      <PagedTable
+        label={title}
+        list={list}
+        columns={columns}
+        keyOf={keyOf}
+        empty={
+          Object.keys(filters).length > 0
+            ? `No ${kind} matches these filters.`
+            : `There are no ${kind}s yet. Create one with “${createCommand}”.`
+        }
+      />
+    </Page>
+  );
+}
