@@ -5,8 +5,9 @@ import { type DatabaseView, sendIfUnchanged, sizeProblem, viewOf } from './datab
 
 type Operation = Schemas['DatabaseOperation'];
 
+const at = '2026-12-26T03:00:00Z';
+
 function scale(id: string, replicas: number, status: Operation['status']): Operation {
-  const at = '2026-12-26T03:00:00Z';
   return {
     id,
     database: 'orders',
@@ -29,7 +30,7 @@ function scale(id: string, replicas: number, status: Operation['status']): Opera
 const view = (etag: string, replicas: number, ...operations: Operation[]) =>
   viewOf(
     etag,
-    { engine: 'postgres', operator: 'kubedb', spec: { ...usualSpec, replicas } },
+    { engine: 'postgres', operator: 'kubedb', spec: { ...usualSpec, replicas }, updatedAt: at },
     operations,
   );
 
@@ -46,6 +47,12 @@ const seen = view('1', 1, scale('a', 3, 'running'));
 test.each<[string, DatabaseView, string[], boolean]>([
   ['only the health has changed', { ...seen, etag: '2' }, ['replicas'], true],
   ['the earlier scale is done', view('2', 3, scale('a', 3, 'done')), ['replicas'], true],
+  [
+    'it has ended between the reads',
+    view('2', 1, { ...scale('a', 3, 'done'), endedAt: '2026-12-26T03:00:01Z' }),
+    ['replicas'],
+    true,
+  ],
   ['it has failed', view('2', 1, scale('a', 3, 'failed')), ['replicas'], false],
   ['it has failed, and no field is shown', view('2', 1, scale('a', 3, 'failed')), [], true],
   ['somebody has added an operation', view('2', 3, scale('b', 3, 'queued')), [], false],

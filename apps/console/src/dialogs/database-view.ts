@@ -9,7 +9,7 @@ import { canonicalJson } from '@windlass/base';
 import { checkChange, drivers, type SizeField, sizeFormProblem } from '@windlass/database-model';
 import { hasStatus } from '../data/errors.ts';
 
-type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec'>;
+type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec' | 'updatedAt'>;
 type Operation = Schemas['DatabaseOperation'];
 
 export type DatabaseView = {
@@ -21,8 +21,8 @@ export type DatabaseView = {
   readonly newest: Operation | undefined;
 };
 
-/** A try only fails if the database changes in the moment after it was read. */
-const TRIES_MAX = 3;
+/** At the end of an operation, the ETag can change several times within a moment. */
+const TRIES_MAX = 5;
 
 /** @param operations newest first, and read after the database, so that none is missing */
 export function viewOf(
@@ -31,8 +31,10 @@ export function viewOf(
   operations: readonly Operation[],
 ): DatabaseView {
   const planned = { ...database.spec };
-  for (const { endedAt, change } of operations.toReversed()) {
-    if (endedAt === null) Object.assign(planned, change);
+  for (const { status, endedAt, change } of operations.toReversed()) {
+    // The second case: it has ended between the two reads.
+    const isMissing = endedAt === null || (status === 'done' && endedAt > database.updatedAt);
+    if (isMissing) Object.assign(planned, change);
   }
   return { etag, database, planned, newest: operations[0] };
 }
