@@ -14,6 +14,7 @@ import {
   newPage,
   phone,
   sees,
+  seesSoon,
 } from './testing/browser.ts';
 import {
   crash,
@@ -132,6 +133,8 @@ function firstVisit(): void {
       expect(await page.getByRole('alert').allInnerTexts()).toEqual([]);
       if (name === 'Locks' || name === 'Streams') await sees(page, /not connected/);
     }
+    await page.goto(`${stack.pod.url}/console/deployments/%E0%A4`);
+    await sees(page, /Page not found/);
   });
 
   it('needs no sign-in behind a proxy, and says when its session ends', async () => {
@@ -230,11 +233,11 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(link(row, 'log before the crash'));
     // The simulated cluster answers with a line of its own.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
-    await sees(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
+    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
     await press(button(page, 'roll back to 1'));
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
-    await sees(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
+    await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
     expect(await stateOf(stack, `checkout-${hand}`)).toBe('healthy');
     // Closing the log once broke the page.
     await page.getByRole('tab', { name: 'Pods' }).click();
@@ -247,7 +250,8 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await sees(row, /restart.*failed/s);
     await press(button(row, 'retry the restart'));
     await confirm(page, 'Retry');
-    await sees(page, /restart accepted/);
+    await sees(page, /Before.*failed.*restart accepted/s);
+    expect(await button(page, 'Retry…').count()).toBe(0);
     await expect.poll(() => stateOf(stack, `orders-${hand}`), patiently).toBe('healthy');
   });
 
@@ -278,11 +282,13 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const shard = await laggingShard(stack);
     onTestFinished(shard.close);
     const page = await open('', 'admin', viewport);
-    await sees(problem(page, 'kds-consumer'), /shard 17.* 41 min behind and growing/);
+    await seesSoon(problem(page, 'kds-consumer'), /shard 17.* 41 min behind and growing/);
     await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
     await sees(page, /Behind.*shard 17.*kds-consumer-1/is);
     const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
     expect((await fetch(`${stack.api.url}${runbook}`)).status).toBe(200);
+    await page.goBack();
+    await sees(page.locator('a:focus'), /^kds-consumer$/);
   });
 }
 
@@ -308,21 +314,28 @@ function outages(): void {
     const page = await open('');
     const working =
       /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
-    await sees(page, working);
+    await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
-    await sees(
+    await seesSoon(
       page.getByRole('list', { name: 'Problems' }),
       /(?=.*NATS\s+unavailable)(?=.*lock[^\n]*\s+(?:unavailable|none granted))/s,
     );
     await postgres.current().process.kill();
-    const late = await open('');
-    for (const each of [page, late]) await sees(each, /PostgreSQL\s+unavailable/);
-    const developer = await open('', 'ada');
-    await sees(developer, /PostgreSQL|database.*not (?:available|reachable)/i);
+    const [late, developer] = await Promise.all([open(''), open('', 'ada')]);
+    await Promise.all([
+      ...[page, late].map((each) => seesSoon(each, /PostgreSQL\s+unavailable/)),
+      sees(developer, /PostgreSQL|database.*not (?:available|reachable)/i),
+    ]);
+    await late.close();
 
     await api.kill();
-    await sees(page, /\d s old.*PostgreSQL.*The API doesn't answer/s);
-    await Promise.all([nats.restart(), postgres.restart(), lockmgr.nodes[0]?.start()]);
+    // From here on, the pages must notice everything by themselves.
+    await Promise.all([
+      sees(page, /\d s old.*PostgreSQL.*The API doesn't answer/s),
+      nats.restart(),
+      postgres.restart(),
+      lockmgr.nodes[0]?.start(),
+    ]);
     await api.start();
     await sees(page, working);
     await sees(developer, /ada.*reconciles/s);

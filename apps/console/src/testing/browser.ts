@@ -34,6 +34,16 @@ export function sees(where: Page | Locator, text: RegExp): Promise<void> {
   }, patience);
 }
 
+/** Like `sees`, but doesn't wait 5 s for each poll: a page also asks when its tab is shown again. */
+export async function seesSoon(where: Page | Locator, text: RegExp): Promise<void> {
+  const page = 'goto' in where ? where : where.page();
+  const timer = await page.evaluate<number>(
+    "setInterval(() => dispatchEvent(new Event('visibilitychange')), 700)",
+  );
+  await sees(where, text);
+  await page.evaluate((id) => clearInterval(id), timer);
+}
+
 export function byPointer(target: Locator): Promise<void> {
   return target.click();
 }
