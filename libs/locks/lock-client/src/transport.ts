@@ -4,6 +4,8 @@
  *
  * lock-wire encodes and decodes the frames. grpc-js only gets and returns bytes.
  */
+import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
 import {
@@ -13,6 +15,7 @@ import {
   Metadata,
   type ServiceError,
   status,
+  type VerifyOptions,
 } from '@grpc/grpc-js';
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';
@@ -89,6 +92,13 @@ const channelOptions = {
   'grpc.service_config_disable_resolution': 1,
 } as const;
 
+/**
+ * grpc-js always sends a server name (SNI), by default the host. RFC 6066 forbids an IP address
+ * there: Node.js 22 and 24 print a warning, and 26 doesn't connect. So we send a name that no
+ * server has, and check the certificate against the IP address.
+ */
+const serverNameOfIps = 'ip-address.invalid';
+
 export function createTransport(options: TransportOptions): Transport {
   const { ownConnections = false, tls, token } = options;
   const credentials = credentialsOf(tls);
@@ -107,8 +117,10 @@ export function createTransport(options: TransportOptions): Transport {
   }
 
   function connect(address: string, isOwn: boolean): Client {
-    const client = new Client(address, credentials, {
+    const ip = tls === undefined ? null : ipOf(address);
+    const client = new Client(address, ip === null ? credentials : credentialsForIp(tls, ip), {
       ...channelOptions,
+      ...(ip === null ? {} : { 'grpc.ssl_target_name_override': serverNameOfIps }),
       'grpc.use_local_subchannel_pool': isOwn ? 1 : 0,
     });
     clients.set(address, client);
@@ -298,10 +310,22 @@ function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && typeof error.code === 'number';
 }
 
-function credentialsOf(tls: TlsOptions | undefined) {
+function credentialsOf(tls: TlsOptions | undefined, verify: VerifyOptions = {}) {
   if (tls === undefined) return grpcCredentials.createInsecure();
   const { ca, certificate, key } = tls;
-  return grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate));
+  return grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate), verify);
+}
+
+function credentialsForIp(tls: TlsOptions | undefined, ip: string) {
+  return credentialsOf(tls, {
+    checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate),
+  });
+}
+
+/** Null if the host is a name. */
+function ipOf(address: string): string | null {
+  const [, host = ''] = /^(?:dns:\/\/\/)?\[?(.*?)\]?:\d+$/.exec(address) ?? [];
+  return isIP(host) === 0 ? null : host;
 }
 
 function pem(text: string | Buffer | undefined): Buffer | null {
