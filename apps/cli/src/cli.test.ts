@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { Schemas } from '@windlass/api-client';
 import { describe, expect, it } from 'vitest';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
+import { toYaml } from './output.ts';
 import { createProgram } from './program/program.ts';
 import { referenceDocument } from './testing/reference.ts';
 import { runWindlass } from './testing/run.ts';
@@ -81,6 +82,10 @@ it('removes control characters before it aligns a table', () => {
       ['b', null],
     ]),
   ).toEqual(['a[2J  x y', 'b     -']);
+});
+
+it('quotes what readers of YAML 1.1, such as kubectl, would not read as a string', () => {
+  expect(toYaml(['on', '12:30', '0o7', 'web'])).toBe('- "on"\n- "12:30"\n- "0o7"\n- web\n');
 });
 
 describe('the target', () => {

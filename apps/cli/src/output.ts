@@ -61,5 +61,6 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
 }
 
 export function toYaml(data: unknown): string {
-  return stringify(data, { lineWidth: 0, aliasDuplicateObjects: false });
+  // Many tools still read YAML 1.1, in which `on` and `no` without quotes are booleans.
+  return stringify(data, { lineWidth: 0, aliasDuplicateObjects: false, compat: 'yaml-1.1' });
 }
