@@ -42,6 +42,7 @@ describe('the program', () => {
     ['get databases --waited', '--waited is no filter for databases'],
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
+    ['logs web --tail 0', 'Use at least 1.'],
     ['status', 'No API is configured'],
   ])('refuses "%s"', async (line, text) => {
     const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});

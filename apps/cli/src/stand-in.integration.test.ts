@@ -51,6 +51,15 @@ it('reports each error of the API with its exit code', async () => {
   }
 });
 
+it('names the deployment, and not its request, if a viewer tries to deploy', async () => {
+  const api = await standIn([
+    [200, { items: [request] }],
+    [404, { code: 'not-found', detail: 'There is no request r. Or you may only read it.' }],
+  ]);
+  const stderr = 'error: There is no deployment web. Or you may only read it.\n';
+  expect(await api.run('deploy web --image a:2')).toEqual({ code: 3, stdout: '', stderr });
+});
+
 it('names the address of an API that is gone, silent, or behind a broken proxy', async () => {
   const pings: Answer[] = ['cut', 'never', [502, 'Bad Gateway']];
   await Promise.all(

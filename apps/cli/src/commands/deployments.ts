@@ -58,7 +58,13 @@ async function setImage(
     request.status !== 'FAILURE';
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const call = api.PATCH('/api/v1/deployments/requests/{id}', { ...at(request.id), body });
-  return changeOf(await bodyOf(call));
+  const answer = await bodyOf(call).catch((error: unknown) => {
+    if (!isProblem(error, 'not-found')) throw error;
+    // Viewers get this. They have named a deployment, and don't know the ID of its request.
+    const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
+    throw new Failure(error.code, detail);
+  });
+  return changeOf(answer);
 }
 
 /** Another image alone isn't enough: an admission webhook may rewrite each one. */

@@ -41,7 +41,7 @@ export function addReading(program: Command, run: Run): void {
     .option('--all-pods', 'of up to 10 pods')
     .option('--pod <name>', 'of this pod')
     .option('-c, --container <name>', 'of this container')
-    .option('--tail <lines>', 'this many lines from the end', parseCount)
+    .option('--tail <lines>', 'this many lines from the end', parseLimit)
     .option('--since <duration>', 'only newer lines, such as 10m', parseDuration)
     .option('--timestamps', 'add the time to each line')
     .action((name: string, options: LogsOptions) =>
