@@ -49,6 +49,17 @@ describe('the program', () => {
     expect([code, JSON.parse(stdout).error.code]).toEqual([2, 'usage']);
     expect(stderr).toContain(text);
   });
+
+  it.each([
+    ['lock run k --wait 90 -- true', 'such as 90s'],
+    ['lock run k --ttl 90 -- true', 'such as 90s'],
+    // Without the separator, -w would be taken away from grep.
+    ['lock run k grep -w 5m log', 'put -- before the command'],
+    ['lock run k --bad -- kubectl -o json', 'unknown option'],
+  ])('refuses "%s", and leaves stdout alone', async (line, text) => {
+    const stderr = expect.stringContaining(text);
+    expect(await runWindlass(line, {})).toEqual({ code: 2, stdout: '', stderr });
+  });
 });
 
 describe('next steps', () => {

@@ -7,6 +7,7 @@ const ownCodes: Readonly<Record<string, ExitCode>> = {
   usage: ExitCode.Usage,
   'change-failed': ExitCode.Failure,
   superseded: ExitCode.Refused,
+  'lock-held': ExitCode.Refused,
   unreachable: ExitCode.TryAgain,
   timeout: ExitCode.TryAgain,
 };

@@ -13,6 +13,8 @@ export type View = {
   readonly note?: string | null;
 };
 
+type DataFormat = 'json' | 'yaml';
+
 export type Output = ReturnType<typeof createOutput>;
 
 const colours = { critical: 31, warning: 33, heading: 1 };
@@ -29,8 +31,7 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
   }
 
   function render({ data, names, lines }: View): string {
-    if (format === 'json') return `${JSON.stringify(data, null, 2)}\n`;
-    if (format === 'yaml') return toYaml(data);
+    if (isData) return dataText(format, data);
     return (format === 'name' ? names : lines).map((line) => `${paint(line)}\n`).join('');
   }
 
@@ -49,15 +50,23 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
     if (isData) print({ data: { items }, names: [], lines: [] });
   }
 
-  function fail({ code, message, errors, notes }: Failure): void {
+  function fail(failure: Failure): void {
+    const { message, errors, notes } = failure;
     note(`error: ${message}`);
     for (const each of errors) note(`  ${`${each.field} ${each.message}`.trim()}`);
     for (const each of notes) note(`  ${each}`);
-    const data = { error: { code, detail: message, errors, notes } };
-    if (isData) print({ data, names: [], lines: [] });
+    if (isData) io.stdout(errorText(format, failure));
   }
 
   return { format, isData, render, print, printEach, note, fail };
+}
+
+export function errorText(format: DataFormat, { code, message, errors, notes }: Failure): string {
+  return dataText(format, { error: { code, detail: message, errors, notes } });
+}
+
+function dataText(format: DataFormat, data: unknown): string {
+  return format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : toYaml(data);
 }
 
 export function toYaml(data: unknown): string {

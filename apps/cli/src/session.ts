@@ -4,7 +4,7 @@ import { readTarget } from './config.ts';
 import { connect } from './connect.ts';
 import { type Advice, Failure, failureOf } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
-import { createOutput, type Output } from './output.ts';
+import { createOutput, errorText, type Output } from './output.ts';
 import type { Place } from './text/next-steps.ts';
 
 export type Session = {
@@ -37,5 +37,5 @@ export async function runTask(io: Io, options: CommonOptions, task: Task): Promi
 /** Prints an error of commander for programs. It has already printed it for people. */
 export function printUsageError(io: Io, format: 'json' | 'yaml', message: string): void {
   const failure = new Failure('usage', message.replace(/^error: /, ''));
-  createOutput({ ...io, stderr: () => undefined }, format).fail(failure);
+  io.stdout(errorText(format, failure));
 }

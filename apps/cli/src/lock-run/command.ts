@@ -1,6 +1,10 @@
 /** `windlass lock run KEY -- COMMAND`. It must load fast for `--help`. Read next: run.ts. */
 import { type Command, Option } from 'commander';
+import { formats, type Io } from '../io.ts';
+import { parseDuration, scopeOption } from '../program/define.ts';
 import type { LockRunOptions } from './config.ts';
+
+const ttlDefault = '30s';
 
 const details = `
 The command gets the fencing token in WINDLASS_LOCK_TOKEN, and a process group
@@ -11,6 +15,12 @@ If the session can't be renewed, the group gets SIGTERM 5 s and SIGKILL 1 s
 before the session ends. If the lock is lost, it gets SIGKILL at once.
 If windlass itself is killed with SIGKILL, the command goes on, and only the
 token protects the resource.
+
+At a terminal, the command can read stdin, and gets Ctrl+C. It can't open
+/dev/tty, so ssh, sudo and git can't ask for a password. Ctrl+Z is ignored.
+
+If the command isn't started, -o json or yaml prints the error on stdout, such
+as lock-held. Once it has started, stdout belongs to the command.
 
 Environment:
   LOCKS_ADDRESS  host:port of the lock manager, or several, with commas
@@ -24,25 +34,32 @@ Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 Example:
   windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
 
-export function addLockRun(lock: Command): void {
+export function addLockRun(lock: Command, stdout: Io['stdout']): void {
+  const ttl = new Option('--ttl <duration>', 'time to live of the session, at least 10s');
+  const output = new Option('-o, --output <format>', 'print errors for programs; see below');
   lock
     .command('run')
-    .description('run a command while holding a lock')
+    .description('Run a command while holding a lock')
     .usage('[options] <key> -- <command...>')
     .argument('<key>', 'the name of the lock')
     .argument('<command...>', 'the program and its arguments')
-    .option('-w, --wait <duration>', 'give up after this time, such as 90s (default: no limit)')
-    .option('-n, --no-wait', 'give up at once if the lock is held')
-    .option('--ttl <duration>', 'time to live of the session, at least 10s', '30s')
-    .addOption(
-      new Option('--scope <scope>', 'global: a lock for all regions').choices([
-        'regional',
-        'global',
-      ]),
+    .option(
+      '-w, --wait <duration>',
+      'give up after this time, such as 90s (default: no limit)',
+      parseDuration,
     )
+    .option('-n, --no-wait', 'give up at once if the lock is held')
+    .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))
+    .addOption(scopeOption())
+    .addOption(output.choices(formats))
     .addHelpText('after', details)
-    .action(async (key: string, command: string[], _own: unknown, self: Command) => {
+    .action(async (key: string, command: string[], own: LockRunOptions, self: Command) => {
+      // Otherwise, we would take -n, -o and -w away from the command.
+      if (!lock.args.slice(0, -command.length).includes('--')) {
+        self.error('error: put -- before the command');
+      }
+      const options = { ...self.optsWithGlobals<LockRunOptions>(), ...own };
       const { lockRun } = await import('./run.ts');
-      process.exitCode = await lockRun(key, command, self.optsWithGlobals<LockRunOptions>());
+      process.exitCode = await lockRun(key, command, options, stdout);
     });
 }

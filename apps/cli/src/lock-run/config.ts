@@ -1,15 +1,15 @@
 /** The settings of `lock run`, from its options and the environment. */
 import { readFileSync } from 'node:fs';
 import { fail, ok, type Result } from '@windlass/base';
+import type { CommonOptions } from '../io.ts';
 import { readLocalStack } from '../local-stack.ts';
 
-export type LockRunOptions = {
-  readonly ttl: string;
+/** Durations are in milliseconds. */
+export type LockRunOptions = CommonOptions & {
+  readonly ttl: number;
   /** false: `--no-wait`. */
-  readonly wait?: string | boolean;
-  readonly scope?: 'regional' | 'global';
-  /** An option of all commands. */
-  readonly context?: string;
+  readonly wait?: number | boolean;
+  readonly scope?: 'REGIONAL' | 'GLOBAL';
 };
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -31,25 +31,22 @@ export type LockRunConfig = {
 /** SIGTERM comes 5 s before the session ends. The rest must be enough for a failover. */
 const ttlMsMin = 10_000;
 
-const unitsMs: Readonly<Record<string, number>> = { '': 1_000, s: 1_000, m: 60_000, h: 3_600_000 };
-
 /** The error lists all problems. */
 export function readConfig(
   options: LockRunOptions,
   env: Environment = process.env,
 ): Result<LockRunConfig, readonly string[]> {
   const problems: string[] = [];
-  const { scope = 'regional', ttl, wait = true } = options;
-  const ttlMs = durationMs(ttl);
-  if (!(ttlMs >= ttlMsMin)) problems.push(`--ttl: must be a duration of at least 10s, is ${ttl}`);
-  const waitMs = typeof wait === 'string' ? durationMs(wait) : wait ? Infinity : 0;
-  if (Number.isNaN(waitMs)) problems.push(`--wait: must be a duration such as 90s, is ${wait}`);
-  // If it were ignored, the user would hold a lock in another region than they think.
-  if (options.context !== undefined && options.context !== 'local') {
-    problems.push('--context: only chooses an API. Set LOCKS_ADDRESS to choose a lock manager');
-  }
+  const { context, ttl: ttlMs, wait = true } = options;
+  const scope = options.scope === 'GLOBAL' ? 'global' : 'regional';
+  const waitMs = typeof wait === 'number' ? wait : wait ? Infinity : 0;
+  if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, is ${ttlMs / 1_000}s`);
 
   const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
+  // If it were ignored, the user would hold a lock in another region than they think.
+  if (context !== undefined && (context !== 'local' || given.length > 0)) {
+    problems.push('--context: only chooses an API. LOCKS_ADDRESS chooses the lock manager');
+  }
   for (const address of given.filter((each) => !/.:\d{1,5}$/.test(each) || /^https?:/.test(each))) {
     problems.push(`LOCKS_ADDRESS: must be host:port, is ${address}`);
   }
@@ -65,12 +62,6 @@ export function readConfig(
 
   if (!ca.ok || problems.length > 0) return fail(problems);
   return ok({ addresses, isLocal: given.length === 0, ca: ca.value, scope, ttlMs, waitMs, env });
-}
-
-/** A number without a unit means seconds, as in flock. NaN if the text isn't a duration. */
-function durationMs(text: string): number {
-  const [, number, unit = ''] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text) ?? [];
-  return Math.round(Number(number) * (unitsMs[unit] ?? Number.NaN));
 }
 
 function localAddresses(env: Environment): readonly string[] {

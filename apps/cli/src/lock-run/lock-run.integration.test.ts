@@ -88,10 +88,11 @@ describe.concurrent('the command is dead before anybody else gets the lock', () 
 
 describe.concurrent('the command is killed without a SIGTERM', () => {
   it('if the lock is force-released', async () => {
-    const run = await startScript(['forced'], stubborn);
+    const run = await startScript(['forced', '-o', 'json'], stubborn);
     await rival.forceRelease('forced', { reason: 'a test' });
     const { code, stdout, stderr } = await run.ended;
-    expect([code, run.living(), stdout.includes('TERM')]).toEqual([3, 0, false]);
+    // Neither TERM nor the error: stdout belongs to the command.
+    expect([code, run.living(), stdout]).toEqual([3, 0, expect.stringMatching(/^\d+ \d+\n$/)]);
     expect(stderr).toBe('windlass: forced was force-released. Stopping the command\n');
   });
 
@@ -126,10 +127,16 @@ describe.concurrent('lock run', () => {
     const held = `windlass: busy is held by rival with token ${lock.token}`;
     const command = ['--', 'printenv', 'WINDLASS_LOCK_TOKEN'];
     const [patient, interrupted] = [start(['busy', ...command]), start(['busy', ...command])];
-    const refused = [['-n'], ['-w', '0.2']].map((wait) => start(['busy', ...wait, ...command]));
+    const refused = [['-n'], ['-w', '1s', '-o', 'yaml']].map((options) =>
+      start(['busy', ...options, ...command]),
+    );
     expect(await Promise.all(refused.map(({ ended }) => ended))).toEqual([
       { code: 3, stdout: '', stderr: `${held}\n` },
-      { code: 3, stdout: '', stderr: expect.stringContaining('busy is still held') },
+      {
+        code: 3,
+        stdout: expect.stringMatching(/^error:\n {2}code: lock-held\n/),
+        stderr: expect.stringContaining('busy is still held'),
+      },
     ]);
     await eventually(async () => (await rival.get('busy')).lock.waiterCount === 2);
     interrupted.child.kill('SIGINT');

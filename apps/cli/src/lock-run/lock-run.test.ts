@@ -23,27 +23,29 @@ it.each([
 it.each([
   [{}, { waitMs: Infinity, ttlMs: 30_000, scope: 'regional', addresses: ['a:1', 'b:2'] }],
   [{ wait: false }, { waitMs: 0 }],
-  [{ wait: '1.5' }, { waitMs: 1_500 }],
-  [{ ttl: '2m' }, { ttlMs: 120_000 }],
-])('reads the options %j', (options, value) => {
-  const config = readConfig({ ttl: '30s', ...options }, { LOCKS_ADDRESS: 'a:1, b:2' });
+  [{ wait: 2_000 }, { waitMs: 2_000 }],
+] as const)('reads the options %j', (options, value) => {
+  const config = readConfig({ ttl: 30_000, ...options }, { LOCKS_ADDRESS: 'a:1, b:2' });
   expect(config).toMatchObject({ value });
 });
 
 it('reports all problems at once', () => {
-  expect(readConfig({ ttl: '9s', wait: 'soon', context: 'eu' }, {})).toEqual({
+  expect(readConfig({ ttl: 9_000, context: 'eu' }, {})).toEqual({
     ok: false,
     error: [
-      '--ttl: must be a duration of at least 10s, is 9s',
-      '--wait: must be a duration such as 90s, is soon',
-      '--context: only chooses an API. Set LOCKS_ADDRESS to choose a lock manager',
+      '--ttl: must be at least 10s, is 9s',
+      '--context: only chooses an API. LOCKS_ADDRESS chooses the lock manager',
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
   });
 });
 
+it("doesn't take a lock at LOCKS_ADDRESS for somebody who asks for the local stack", () => {
+  expect(readConfig({ ttl: 30_000, context: 'local' }, { LOCKS_ADDRESS: 'a:1' }).ok).toBe(false);
+});
+
 it.each(['lockmgr', 'http://lockmgr:9090'])('refuses the address %s', (address) => {
-  expect(readConfig({ ttl: '30s' }, { LOCKS_ADDRESS: address })).toEqual({
+  expect(readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: address })).toEqual({
     ok: false,
     error: [`LOCKS_ADDRESS: must be host:port, is ${address}`],
   });

@@ -2,7 +2,6 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { formatDuration } from '@windlass/base';
-import { ExitCode } from '@windlass/errors';
 import {
   createLockClient,
   type Lock,
@@ -10,6 +9,8 @@ import {
   LockError,
   type LockErrorCode,
 } from '@windlass/lock-client';
+import { Failure } from '../failure.ts';
+import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
 import { say } from './say.ts';
 import { endingSignals, exitCodeOfSignal, supervise } from './supervise.ts';
@@ -21,12 +22,12 @@ const callDeadlineMs = 5_000;
 const programNameLengthMax = 40;
 
 /** All other codes mean that a retry may succeed. */
-const exitCodes: Partial<Record<LockErrorCode, ExitCode>> = {
-  Invalid: ExitCode.Usage,
-  Held: ExitCode.Refused,
-  PermissionDenied: ExitCode.Refused,
-  Unimplemented: ExitCode.Refused,
-  Untrusted: ExitCode.Refused,
+const failureCodes: Partial<Record<LockErrorCode, string>> = {
+  Invalid: 'usage',
+  Held: 'lock-held',
+  PermissionDenied: 'forbidden',
+  Unimplemented: 'conflict',
+  Untrusted: 'unauthenticated',
 };
 
 /** Returns the exit code. */
@@ -34,12 +35,28 @@ export async function lockRun(
   key: string,
   command: readonly string[],
   options: LockRunOptions,
+  stdout: Io['stdout'],
+): Promise<number> {
+  try {
+    return await runWithLock(key, command, options);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    say(error.message);
+    if (options.output === 'json' || options.output === 'yaml') {
+      stdout((await import('../output.ts')).errorText(options.output, error));
+    }
+    return error.exitCode;
+  }
+}
+
+/** @throws Failure if the command isn't started */
+async function runWithLock(
+  key: string,
+  command: readonly string[],
+  options: LockRunOptions,
 ): Promise<number> {
   const read = readConfig(options);
-  if (!read.ok) {
-    say(read.error.join('; '));
-    return ExitCode.Usage;
-  }
+  if (!read.ok) throw new Failure('usage', read.error.join('; '));
   const config = read.value;
   // The other commands may be talking to a real region.
   if (config.isLocal) say("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
@@ -60,9 +77,8 @@ export async function lockRun(
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
     if (interruptCode !== null) return interruptCode;
-    const exitCode = exitCodes[error.code] ?? ExitCode.TryAgain;
-    say(error.code === 'Unavailable' ? `${error.message}. Check LOCKS_ADDRESS` : error.message);
-    return exitCode;
+    const hint = error.code === 'Unavailable' ? '. Check LOCKS_ADDRESS' : '';
+    throw new Failure(failureCodes[error.code] ?? 'unavailable', `${error.message}${hint}`);
   }
 }
 

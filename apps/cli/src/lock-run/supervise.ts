@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { type Lock, LockError } from '@windlass/lock-client';
+import { Failure } from '../failure.ts';
 import { nextSignal, termBeforeEndMs } from './next-signal.ts';
 import { ProcessGroup } from './process-group.ts';
 import { say } from './say.ts';
@@ -34,15 +35,18 @@ export function exitCodeOfSignal(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }
 
-/** Returns the exit code when the whole group has ended. The caller then releases the lock. */
+/**
+ * Returns the exit code when the whole group has ended. The caller then releases the lock.
+ * @throws Failure if the command isn't started
+ */
 export async function supervise(
   lock: Lock,
   [program = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
   if (lock.remainingMs <= termBeforeEndMs) {
-    say(`${troubleOf(lock).message}. The command was not started`);
-    return troubleOf(lock).exitCode;
+    const { code, message } = troubleOf(lock);
+    throw new Failure(code, `${message}. The command was not started`);
   }
   let group: ProcessGroup | null = null;
   // Before the start, so that there is no moment in which a signal only reaches this process.
@@ -61,8 +65,7 @@ export async function supervise(
     });
     if (child.pid === undefined) throw (await once(child, 'error'))[0];
   } catch (error) {
-    say(`can't run ${program}: ${startProblemOf(error)}`);
-    return ExitCode.Usage;
+    throw new Failure('usage', `can't run ${program}: ${startProblemOf(error)}`);
   }
   group = new ProcessGroup(child.pid);
   return watch(lock, child, group);
@@ -117,14 +120,14 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
   return promise;
 }
 
-function troubleOf({ key, signal }: Lock): { message: string; exitCode: ExitCode } {
+function troubleOf({ key, signal }: Lock): Failure {
   const reason: unknown = signal.reason;
   if (reason instanceof LockError && reason.code === 'ForceReleased') {
-    return { message: `${key} was force-released`, exitCode: ExitCode.Refused };
+    return new Failure('conflict', `${key} was force-released`);
   }
   const why = reason instanceof Error ? reason.message : "the session can't be renewed";
   const state = signal.aborted ? 'is lost' : 'is about to be lost';
-  return { message: `${key} ${state}: ${why}`, exitCode: ExitCode.TryAgain };
+  return new Failure('unavailable', `${key} ${state}: ${why}`);
 }
 
 function startProblemOf(error: unknown): string {

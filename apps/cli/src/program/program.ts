@@ -53,14 +53,14 @@ export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run
   addDeploying(program.commandsGroup('Deploy:'), run);
   addOperations(program.commandsGroup('Operate a deployment:'), run);
   addDatabases(program.commandsGroup('More:'), run);
-  addLocks(program, run);
+  addLocks(program, run, io.stdout);
   addDeadLetters(program, run);
   return program.helpCommand('help [command]', 'Show the help of a command');
 }
 
-function addLocks(program: Command, run: Run): void {
+function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
   const lock = program.command('lock').description('Run a command under a lock, or release one');
-  addLockRun(lock);
+  addLockRun(lock, stdout);
   define(
     lock,
     'release <key>',
@@ -92,8 +92,9 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return 0;
-    // The options may not have been parsed yet.
-    const [, format] = /(?:^| )(?:-o ?|--output[ =])(json|yaml)(?: |$)/.exec(args.join(' ')) ?? [];
+    // The options may not have been parsed yet. Those after `--` belong to another program.
+    const own = args.slice(0, args.includes('--') ? args.indexOf('--') : undefined);
+    const [, format] = /(?:^| )(?:-o ?|--output[ =])(json|yaml)(?: |$)/.exec(own.join(' ')) ?? [];
     if (format === 'json' || format === 'yaml') {
       (await import('../session.ts')).printUsageError(io, format, error.message);
     }
