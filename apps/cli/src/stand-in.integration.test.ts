@@ -116,6 +116,13 @@ it('replays and drops dead letters', async () => {
   expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
 });
 
+it('only shows the message of a dead letter that has one', async () => {
+  const letter = { id: 'a', createdAt: '2026-01-01T00:00:00Z', reason: 'timeout' };
+  const api = await standIn(['', 'e30='].map((payload) => [200, { ...letter, payload }]));
+  expect((await api.run('get dead-letter a')).stdout).not.toContain('base64');
+  expect((await api.run('get dead-letter a')).stdout).toContain('in base64: e30=');
+});
+
 it('runs the tokenCommand once, and again when the token expires in a watch', async () => {
   const list: Answer = [200, { items: [], nextCursor: null }];
   const api = await standIn([list, [401, { code: 'unauthenticated' }]]);

@@ -171,7 +171,8 @@ const readers: Readonly<Record<KindName, Reader>> = {
   'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
     if (name !== '') {
       const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', at(name)));
-      return one(tables.deadLetters, letter, [`message, in base64: ${letter.payload}`]);
+      const message = letter.payload === '' ? [] : [`message, in base64: ${letter.payload}`];
+      return one(tables.deadLetters, letter, message);
     }
     const query = defined({ ...PAGE, replayable, reason: search });
     return list(tables.deadLetters, api.list('/api/v1/dead-letters', { query }), limit);
