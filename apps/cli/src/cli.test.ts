@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Schemas } from '@windlass/api-client';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
+import { renewing } from './connect.ts';
 import { toYaml } from './output.ts';
 import { createProgram } from './program/program.ts';
 import { referenceDocument } from './testing/reference.ts';
@@ -126,6 +127,24 @@ describe('the target', () => {
       'f: contexts[0].token is not one of name, url, user, tokenCommand',
     );
   });
+});
+
+it('renews each expired token once, also if several calls are refused', async () => {
+  let valid = 1;
+  let issued = 1;
+  vi.stubGlobal('fetch', async ({ headers }: Request) => {
+    const isValid = headers.get('authorization') === `Bearer ${valid}`;
+    return new Response(null, { status: isValid ? 200 : 401 });
+  });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const client = renewing('1', async () => String(++issued));
+  const call = async () => {
+    const headers = { authorization: `Bearer ${await client.token()}` };
+    return (await client.fetch(new Request('https://example.com', { headers }))).status;
+  };
+  for (; valid <= 3; valid++) {
+    expect([await Promise.all([call(), call()]), issued]).toEqual([[200, 200], valid]);
+  }
 });
 
 it.each([

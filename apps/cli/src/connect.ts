@@ -43,20 +43,21 @@ function asHeader(value: string, what: string): string {
   throw new Failure('usage', `${what} must be one word of visible ASCII characters.`);
 }
 
-/** Gets a new token if the API refuses one that it has accepted before: it has expired. */
-function renewing(first: string, renew: () => Promise<string>) {
+/** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
+export function renewing(first: string, renew: () => Promise<string>) {
   let token = Promise.resolve(first);
-  let accepted: string | null = null;
+  let hasWorked = false;
   return {
     token: () => token,
     fetch: async (request: Request) => {
       const sent = request.headers.get('authorization');
       const again = request.clone();
       const response = await fetch(request);
-      if (response.status !== 401) accepted = sent;
-      if (response.status !== 401 || sent !== accepted) return response;
-      accepted = null;
-      token = renew();
+      hasWorked ||= response.status !== 401;
+      if (response.status !== 401 || !hasWorked) return response;
+      // A wait and its progress run at the same time, so another call may have renewed it.
+      const newest = token;
+      if (sent === `Bearer ${await newest}` && token === newest) token = renew();
       again.headers.set('authorization', `Bearer ${await token}`);
       await response.body?.cancel();
       return fetch(again);

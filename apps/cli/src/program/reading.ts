@@ -36,7 +36,7 @@ export function addReading(program: Command, run: Run): void {
     'logs checkout --previous',
     'logs database/orders --follow --all-pods',
   )
-    .option('-f, --follow', 'also print new lines, for at most an hour')
+    .option('-f, --follow', 'also print new lines, for an hour or until your token expires')
     .option('-p, --previous', 'the log before the last crash')
     .option('--all-pods', 'of up to 10 pods')
     .option('--pod <name>', 'of this pod')
