@@ -34,7 +34,8 @@ function deletionConflict(
   { status, deletionProtection, engine, operator }: DatabaseRecord,
   removesData: boolean,
 ): string | null {
-  if (deletionProtection) return 'deletionProtection is on. Set it to false first.';
+  if (deletionProtection)
+    return 'deletionProtection is on. Set it to false first, for example with `windlass db unprotect`.';
   if (status === DatabaseStatus.Gone) return leaving;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';

@@ -107,7 +107,7 @@ export function addressTaken({ address, identifier }: AddressTaken): WindlassErr
 export function identifierTaken(ownRequest: string | null): WindlassError {
   const detail =
     ownRequest === null
-      ? 'The identifier is taken.'
+      ? 'The identifier is taken by another user or team. Choose another one.'
       : `The identifier belongs to request ${ownRequest}. Change it with PUT or PATCH. To move the deployment to another namespace, delete it first.`;
   return new WindlassError('identifier-taken', detail, {
     fields: [{ field: 'identifier', message: 'is taken' }],

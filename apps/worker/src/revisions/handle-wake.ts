@@ -9,7 +9,7 @@
  *                                     ├─ final → end ──┘
  *                                     └─ passing → release → again after the back-off
  */
-import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
+import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
 import type {
   ClaimedRevision,
   ClaimOutcome,
@@ -179,7 +179,7 @@ async function giveUp(
 ): Promise<void> {
   const error: Failure = {
     code: lastError?.code ?? FailureCode.AttemptsUsedUp,
-    message: `Given up after ${tries} attempts. ${lastError?.message ?? 'The worker crashed each time.'}`,
+    message: `Given up after ${formatCount(tries, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   await deps.publishDeadLetter(claim, error.message, tries);
   deps.log.error('revision_dead_lettered', {
