@@ -94,7 +94,9 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
   }
   const next: NextStep[] = [
     { action: 'events', label: 'Kubernetes events' },
-    { action: 'logs', label: 'log' },
+    health === 'missing'
+      ? { action: 'recreate', label: 'recreate it, with its data' }
+      : { action: 'logs', label: 'log' },
     runbook('database-unhealthy'),
   ];
   return { ...plain, severity: isDown ? 'critical' : 'warning', next };

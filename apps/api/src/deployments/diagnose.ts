@@ -35,10 +35,22 @@ export function diagnoseDeployment(
     userId: request.userId,
     stillWorks: deployment === null ? null : servingPods(deployment, pods),
   } as const;
-  if (change === null) return diagnosisOf(subject, health);
+  if (change === null) return diagnosisOf(subject, withOpenRevision(health, status));
   return health.severity === 'none'
     ? diagnosisOf(subject, change)
     : diagnosisOf(subject, health, [change]);
+}
+
+/** A change that isn't late yet. Otherwise, `healthy` would seem to be about that one. */
+function withOpenRevision(health: Finding, { deployment, revisions }: DeploymentStatus): Finding {
+  const open = revisions.findLast(({ status }) => status === 'OPEN');
+  if (open === undefined || open.operation === 'DELETE' || deployment === null) return health;
+  const cause = `revision ${open.revision} isn't applied yet: ${waitsFor(open)}`;
+  return { ...health, causes: [...(health.causes ?? []), cause] };
+}
+
+function waitsFor({ error }: ListedRevision): string {
+  return error?.message ?? 'that needs NATS and a worker';
 }
 
 /** The health of a paused deployment says nothing about its pods. */
@@ -62,9 +74,7 @@ function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
     } as const;
     const [newest] = status.revisions;
     if (newest?.status !== 'OPEN' || request.type === 'DELETE') return pending;
-    const causes = [
-      newest.error?.message ?? 'no worker has applied it yet; that needs NATS and a worker',
-    ];
+    const causes = [`it isn't applied yet: ${waitsFor(newest)}`];
     return { ...pending, causes, next: [runbook('outbox-lag')] };
   }
   const found = lastKnownHealth(deployment, status.revisions, nowMs, age);

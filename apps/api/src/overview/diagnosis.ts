@@ -19,6 +19,7 @@ const stepSchema = Type.Object(
         'rollback',
         'restart',
         'resume',
+        'recreate',
         'retry',
         'backups',
         'backup',

@@ -114,6 +114,13 @@ describe('a deployment', () => {
     ]);
   });
 
+  it('does not let a change look healthy that is not applied yet', () => {
+    const open = revision(41, 1, { spec: bad, previousSpec: good, status: 'OPEN' });
+    expect(diagnose([open, worked], { health: 'Healthy' })).toContain(
+      "revision 41 isn't applied yet: that needs NATS and a worker",
+    );
+  });
+
   it('is a problem if a change or deletion takes minutes, or a change has failed lately', () => {
     const healthy = { health: 'Healthy', healthMessage: 'ready' } as const;
     const open = (minutes: number) => [revision(41, minutes, { spec: bad, status: 'OPEN' })];
@@ -189,6 +196,10 @@ describe('a database', () => {
       'the database is healthy',
       'Kubernetes events; retry the scale; backups; back up now; /runbooks/operation-failed',
     ]);
+  });
+
+  it('offers to recreate a resource that is gone', () => {
+    expect(diagnose([], { health: 'missing' }).at(-1)).toContain('recreate it, with its data');
   });
 
   const fine = 'none: healthy for 5 min';

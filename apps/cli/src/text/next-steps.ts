@@ -49,7 +49,8 @@ function wordsOf(
     case 'backups':
       return ['get', 'backups', name];
     case 'backup':
-      return ['db', 'backup', name];
+    case 'recreate':
+      return ['db', step.action, name];
     case 'dead-letters':
       return ['get', 'dead-letters'];
     case 'replay':

@@ -3908,7 +3908,7 @@ export interface components {
              * @description What to do with the thing that the diagnosis is about. Skip actions that you do not know.
              * @enum {string}
              */
-            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "locks" | "streams" | "runbook";
+            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "locks" | "streams" | "runbook";
             /** @description The step in a few words, such as `roll back to 40`. */
             label: string;
             /** @description For `compare` and `rollback`. */
