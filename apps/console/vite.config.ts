@@ -29,6 +29,8 @@ export default defineConfig({
     // A test checks the compressed size instead.
     chunkSizeWarningLimit: 1_000,
     reportCompressedSize: false,
+    // Hundreds of Mantine's files begin with "use client", which only matters to servers.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
     license: { fileName: 'licenses.txt' },
   },
   server: { proxy: { '/api': api, '/runbooks': api, '/console/settings.json': api } },
