@@ -27,7 +27,7 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
     status: 'present',
     healthStatus: 'healthy',
     healthReason: 'Ready',
-    healthMessage: 'ready',
+    healthMessage: '',
     healthSince: ago(9_000),
     lastBackupAt: ago(13),
     deletionProtection: true,
@@ -45,7 +45,7 @@ export const databases = [
   database('invoices'),
   database('reports', {
     healthStatus: 'provisioning',
-    healthMessage: '1 of 3 replicas is ready',
+    healthMessage: '',
     lastBackupAt: null,
   }),
   database('users'),
@@ -58,9 +58,9 @@ export const ordersDiagnosis: Schemas['Diagnosis'] = {
   severity: 'warning',
   state: 'backups-missing',
   since: ago(3_000),
-  summary: 'no good backup for 2 d 2 h, planned daily',
-  causes: [],
-  stillWorks: null,
+  summary: 'no good backup for 2 d 2 h, planned daily at 03:00 UTC',
+  causes: ["2 scheduled backups in a row have failed or didn't start"],
+  stillWorks: 'the database is healthy',
   next: [
     { action: 'backups', label: 'backups' },
     { action: 'backup', label: 'back up now' },
@@ -100,11 +100,13 @@ export const operations = [
   operation('resize', 4, {
     status: 'running',
     change: { cpu: '4' },
-    reason: 'the operator has started',
     endedAt: null,
   }),
-  operation('scale', 32, { origin: 'drift', change: { replicas: 3 } }),
-  operation('backup', 123, { status: 'failed', reason: 'no space left on device' }),
+  operation('scale', 32, { origin: 'drift', createdBy: 'windlass', change: { replicas: 3 } }),
+  operation('backup', 123, {
+    status: 'failed',
+    reason: 'The operator failed: no space left on device',
+  }),
 ];
 
 export const drift: Schemas['DatabaseDrift'] = {
@@ -114,7 +116,7 @@ export const drift: Schemas['DatabaseDrift'] = {
       wanted: '20Gi',
       found: '30Gi',
       action: 'report',
-      reason: "only reported: volumes can't shrink",
+      reason: "the resource was edited, and volumes can't shrink",
     },
   ],
 };

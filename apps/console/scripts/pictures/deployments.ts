@@ -37,8 +37,8 @@ export function deployment(
     availableReplicas: replicas,
     paused: false,
     health: 'Healthy',
-    healthReason: 'Available',
-    healthMessage: 'all pods are ready',
+    healthReason: 'RolloutComplete',
+    healthMessage: `${replicas} of ${replicas} replicas ready`,
     healthSince: ago(14),
     conditions: [],
     labels: {},
@@ -76,8 +76,9 @@ export const deployments = [
     changedAt: ago(0.4),
     replicas: 10,
     readyReplicas: 9,
+    updatedReplicas: 3,
     health: 'Progressing',
-    healthMessage: '3 of 10 pods are updated',
+    healthMessage: '3 of 10 replicas are new, 9 are ready',
   }),
   ...Array.from({ length: 10 }, (_, index) => deployment(index)),
 ];
@@ -160,7 +161,7 @@ export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d
           ready: false,
           restarts: 9,
           reason: 'CrashLoopBackOff',
-          message: crash,
+          message: 'back-off 5m0s restarting failed container=app',
           createdAt: ago(15),
         }
       : {

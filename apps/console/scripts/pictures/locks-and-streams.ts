@@ -40,6 +40,16 @@ export const locks = [
   lock('uploads', '5 of 5 permits', ['thumbs-3'], 1),
 ];
 
+/** A lock with two holders. */
+export const sharedLock: Schemas['Lock'] = {
+  ...lock('prices', 'shared by 2', [], 0),
+  mode: 'shared',
+  holderCount: 2,
+  holders: locks
+    .slice(0, 2)
+    .flatMap(({ holders }, index) => holders.map((it) => ({ ...it, token: it.token + index }))),
+};
+
 const commitIndex = 1_000_004_812_337;
 
 function node(
@@ -58,6 +68,8 @@ function node(
   };
 }
 
+const showLocks = { action: 'locks', label: 'nodes' } as const;
+
 export const cluster: Schemas['LockCluster'] = {
   scope: 'REGIONAL',
   region: 'us-east',
@@ -74,14 +86,27 @@ export const cluster: Schemas['LockCluster'] = {
     node('lockmgr-2', 'behind', 4_211, '4,211 entries behind'),
   ],
   regions: [],
-  problems: [],
+  problems: [
+    {
+      kind: 'locks',
+      name: 'lockmgr-2',
+      namespace: null,
+      severity: 'warning',
+      state: 'node-behind',
+      since: ago(2),
+      summary: 'lock node has lagged for 2 min: 4,211 entries behind',
+      causes: [],
+      stillWorks: 'locks work: 3 of 3 answer, 1 may fail',
+      next: [showLocks, runbook('lock-node-lost')],
+    },
+  ],
   readAt: ago(0),
 };
 
 export const globalCluster: Schemas['LockCluster'] = {
   ...cluster,
   scope: 'GLOBAL',
-  summary: 'no other region may fail',
+  summary: '2 of 3 regions answer, no other region may fail',
   nodes: [
     node('us-east/lockmgr-0', 'leading', 0, 'leads'),
     node('us-west/lockmgr-0', 'following', 0, 'up to date'),
@@ -102,8 +127,8 @@ export const globalCluster: Schemas['LockCluster'] = {
       since: ago(14),
       summary: 'its lock nodes have not answered for 14 min',
       causes: [],
-      stillWorks: null,
-      next: [runbook('region-lost')],
+      stillWorks: 'GLOBAL locks work: 2 of 3 regions answer, no other region may fail',
+      next: [showLocks, runbook('region-lost')],
     },
   ],
 };
@@ -116,10 +141,10 @@ export const streamDiagnosis: Schemas['Diagnosis'] = {
   namespace: null,
   severity: 'warning',
   state: 'behind',
-  since: ago(41),
+  since: null,
   summary: lag,
   causes: [],
-  stillWorks: null,
+  stillWorks: '28 of 30 shards are up to date',
   next: [{ action: 'streams', label: 'workers and shards' }, runbook('stream-lag-grows')],
 };
 
@@ -132,7 +157,7 @@ function worker(index: number, count: number): Schemas['StreamApplication']['wor
     const size = number === 3 || number === 17 ? lags[number] : ('seconds' as const);
     return {
       ...shard(number),
-      lagSeconds: { seconds: 1, minutes: 130, long: 2_460 }[size],
+      lagSeconds: { seconds: 1, minutes: 180, long: 2_460 }[size],
       lagBeforeSeconds: null,
       lag: size,
     };
@@ -146,32 +171,35 @@ function worker(index: number, count: number): Schemas['StreamApplication']['wor
   };
 }
 
+const silence = 'silent for 12 s: 8 shards are not taken over yet';
+
+/** A little later than the overview: a worker has crashed. */
 export const streams: Schemas['Streams'] = {
   state: 'current',
-  summary: '30 shards on 3 workers, 1 behind',
+  summary: '30 shards on 2 workers, 2 behind, 2 unread',
   asOf: ago(0),
   applications: [
     {
       name: 'kds-consumer',
       stream: 'test-stream',
-      summary: '30 shards, 3 workers, at most 10 each',
-      diagnosis: streamDiagnosis,
+      summary: '30 shards, 2 workers, at most 10 each',
+      diagnosis: {
+        ...streamDiagnosis,
+        causes: [`also: kds-consumer-2 is ${silence}`],
+        stillWorks: '18 of 30 shards are up to date',
+      },
       shardCount: 30,
-      workerCount: 3,
+      workerCount: 2,
       shardsPerWorkerMax: 10,
       retentionSeconds: 86_400,
       workers: [
         worker(0, 10),
         worker(1, 10),
-        {
-          ...worker(2, 8),
-          state: 'silent',
-          summary: 'silent for 12 s: its 8 shards are taken over',
-        },
+        { ...worker(2, 8), state: 'silent', summary: silence },
       ],
       otherWorkers: [],
-      unread: [28, 29].map((number) => ({ ...shard(number), since: ago(1) })),
-      behindCount: 1,
+      unread: [28, 29].map((number) => ({ ...shard(number), since: ago(0.2) })),
+      behindCount: 2,
       behind: [
         {
           ...shard(17),
@@ -181,6 +209,15 @@ export const streams: Schemas['Streams'] = {
           lostInSeconds: 83_000,
           error: null,
           summary: lag,
+        },
+        {
+          ...shard(3),
+          lagSeconds: 180,
+          lagBeforeSeconds: null,
+          worker: 'kds-consumer-0',
+          lostInSeconds: null,
+          error: null,
+          summary: 'shard 3 is 3 min behind',
         },
       ],
       moves: [

@@ -45,16 +45,19 @@ const me: Schemas['Me'] = {
   defaultNamespace: 'default',
 };
 
+/** The overview doesn't read pods, so it doesn't know their revision. */
+const checkoutProblem = { ...app.checkoutDiagnosis, stillWorks: '3 pods serve' };
+
 const overview: Schemas['Overview'] = {
   at: app.ago(0),
   summary: '3 things need somebody',
   problemCount: 3,
-  problems: [app.checkoutDiagnosis, db.ordersDiagnosis, rest.streamDiagnosis],
+  problems: [checkoutProblem, db.ordersDiagnosis, rest.streamDiagnosis],
   parts: [
     part('deployments', '1,204 in total, 1 degraded, 3 rolling'),
     part('databases', '88 in total, 1 without a fresh backup'),
-    part('locks', '3 of 3 nodes, 35 wait; GLOBAL: any region may fail'),
-    part('streams', rest.streams.summary),
+    part('locks', '3 of 3 nodes, 35 clients wait; GLOBAL: any region may fail'),
+    part('streams', '30 shards on 3 workers, 2 behind'),
     part('windlass', 'windlass-7f reconciles; outbox empty; 0 dead letters'),
   ],
   changes: {
@@ -65,14 +68,14 @@ const overview: Schemas['Overview'] = {
         name: 'checkout',
         at: app.ago(15),
         userId: 'alice',
-        summary: 'revision 41: image 1.9.2 -> 1.9.3 and 1 more',
+        summary: 'revision 41: image 1.9.2 -> 1.9.3, env DB_URL removed',
       },
       {
         kind: 'database',
         name: 'orders',
         at: app.ago(32),
         userId: 'windlass',
-        summary: 'replicas set back to 3 (drift)',
+        summary: 'scale (replicas 3), to undo a direct edit: done',
       },
     ],
   },
@@ -107,7 +110,7 @@ const empty: Answers = {
   '/deployments': list([]),
   '/overview': {
     ...overview,
-    summary: 'nothing needs anybody',
+    summary: 'No problems',
     problemCount: 0,
     problems: [],
     parts: [
@@ -128,9 +131,7 @@ const large: Answers = {
     ...overview,
     summary: '312 things need somebody',
     problemCount: 312,
-    problems: many
-      .slice(0, 50)
-      .map(({ identifier }) => ({ ...app.checkoutDiagnosis, name: identifier })),
+    problems: many.slice(0, 50).map(({ identifier }) => ({ ...checkoutProblem, name: identifier })),
     parts: [part('deployments', '10,000 in total, 312 degraded'), ...overview.parts.slice(1)],
   },
 };
