@@ -128,3 +128,15 @@ export const connection: Schemas['DatabaseConnection'] = {
   external: null,
   secret: { name: 'orders-auth', usernameKey: 'username', passwordKey: 'password' },
 };
+
+export const credentials: Schemas['DatabaseCredentials'] = {
+  username: 'postgres',
+  password: 'only-an-example',
+};
+
+export const backups: Schemas['BackupList'] = {
+  items: [
+    { name: 'orders-1798247400', status: 'failed', size: null, createdAt: ago(123) },
+    { name: 'orders-1798074780', status: 'done', size: '4.2 GiB', createdAt: ago(3_000) },
+  ],
+};

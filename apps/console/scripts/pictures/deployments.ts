@@ -146,6 +146,10 @@ export const rollback: Schemas['DryRun'] = {
   diff: [],
 };
 
+export function dryRun(field: string, before: string | null, after: string): Schemas['DryRun'] {
+  return { ...rollback, changes: [{ field, before, after }] };
+}
+
 export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d8c'].map(
   (suffix, index): Schemas['Pod'] => ({
     name: `checkout-${suffix}`,

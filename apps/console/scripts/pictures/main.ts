@@ -1,59 +1,60 @@
 /**
  * Takes pictures of the built console, to judge its looks: `npm run pictures -- [scene…]`.
- * No API runs. Chromium's calls are answered from scenes.ts.
+ * It fails if axe finds something in a picture, or if a page is wider than the screen.
+ * No API runs. Chromium's calls are answered from answers.ts.
  */
 import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
 import type { ConsoleSettings } from '../../src/session/settings.ts';
+import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
+import { usualAnswers } from './answers.ts';
 import { NOW_MS } from './deployments.ts';
-import { type Scene, scenes, usualAnswers } from './scenes.ts';
+import { type Scene, scenes } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
 const dist = join(import.meta.dirname, '../../dist');
 const output = join(import.meta.dirname, '../../../../.windlass/pictures');
-const viewports = [
-  { width: 1_440, height: 900 },
-  { width: 360, height: 740 },
-];
 /** Longer pages only repeat their rows. */
 const HEIGHT_MAX = 1_500;
 
-const settings: ConsoleSettings = {
-  signIn: { kind: 'proxy' },
-  regions: [
-    { name: 'us-east', url: ORIGIN },
-    { name: 'us-west', url: 'https://us-west.example' },
-  ],
-};
+const regions: ConsoleSettings['regions'] = [
+  { name: 'us-east', url: ORIGIN },
+  { name: 'us-west', url: 'https://us-west.example' },
+];
 
-function answerFile(route: Route): Promise<void> {
+function answerFile(route: Route, { signIn: kind }: Scene): Promise<void> {
   const path = new URL(route.request().url()).pathname.replace('/console', '');
+  const settings: ConsoleSettings = { signIn: { kind: kind ?? 'proxy' }, regions };
   if (path === '/settings.json') return route.fulfill({ json: settings });
   return route.fulfill({ path: join(dist, path.startsWith('/assets/') ? path : 'index.html') });
 }
 
 function answerCall(route: Route, scene: Scene): Promise<void> {
-  const path = new URL(route.request().url()).pathname.replace('/api/v1', '');
-  const answer = scene.answers?.[path] ?? usualAnswers[path];
-  if (answer === undefined) throw new Error(`scenes.ts has no answer for ${path}`);
+  const { pathname, searchParams } = new URL(route.request().url());
+  const method = route.request().method();
+  const isChange = method !== 'GET' && !searchParams.has('dryRun');
+  const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
+  const answer = scene.answers?.[key] ?? usualAnswers[key];
+  if (answer === undefined) throw new Error(`answers.ts has no answer for ${key}`);
   if (typeof answer === 'string') return route.fulfill({ body: answer });
-  return route.fulfill({ json: answer, headers: { etag: '"1"' } });
+  const status = 'status' in answer && typeof answer.status === 'number' ? answer.status : 200;
+  return route.fulfill({ status, json: answer, headers: { etag: '"1"' } });
 }
 
 const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
 
 async function stage(page: Page, scene: Scene): Promise<void> {
-  const { path, outage, click } = scene;
+  const { path, outage, steps = [], shows } = scene;
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
   await page.clock.setFixedTime(NOW_MS);
-  await page.route('**/console/**', answerFile);
+  await page.route('**/console/**', (route) => answerFile(route, scene));
   await page.route('**/api/v1/**', (route) => answerCall(route, scene));
   if (outage === 'hangs') await page.route(isData, () => undefined);
   if (outage === 'fails') await fail();
   await page.goto(`${ORIGIN}/console${path}`);
-  await page.locator('.frame h1').waitFor();
+  await page.locator('h1', { hasNotText: 'Loading…' }).waitFor();
   if (outage === 'hangs') return;
   const filled = () => page.waitForFunction(() => !document.body.innerText.includes('Loading…'));
   await filled();
@@ -62,46 +63,52 @@ async function stage(page: Page, scene: Scene): Promise<void> {
     await page.clock.setFixedTime(NOW_MS + 40_000);
     await page.getByText('40 s old').waitFor();
   }
-  if (click !== undefined) {
-    await page.getByRole('button', { name: click, exact: true }).click();
-    await page.getByRole('dialog').waitFor();
-    await filled();
+  for (const step of steps) {
+    if (typeof step === 'string')
+      await page.getByRole('button', { name: step, exact: true }).click();
+    else await page.getByRole('textbox', { name: step[0] }).fill(step[1]);
   }
+  if (shows !== undefined) await page.getByText(shows).waitFor();
+  else if (steps.length > 0) await page.getByRole('dialog').waitFor();
+  await filled();
 }
 
-async function photograph(browser: Browser, name: string, scene: Scene): Promise<void> {
-  const page = await browser.newPage({
-    timezoneId: 'UTC',
-    viewport: { width: 1_440, height: 900 },
-  });
+/** Returns the defects of the scene, each with the name of its picture. */
+async function photograph(browser: Browser, name: string, scene: Scene): Promise<string[]> {
+  const page = await browser.newPage({ timezoneId: 'UTC', viewport: desktop });
   await stage(page, scene);
   await page.evaluate(() => document.fonts.ready);
-  for (const viewport of viewports) {
+  await page.mouse.move(0, 0);
+  const hasDialog = await page.getByRole('dialog').isVisible();
+  const defects: string[] = [];
+  for (const viewport of [desktop, phone]) {
     await page.setViewportSize(viewport);
-    const { width, height } = await page.evaluate(() => {
-      const { scrollWidth, scrollHeight } = document.documentElement;
-      return { width: scrollWidth, height: scrollHeight };
-    });
-    if (width > viewport.width) console.log(`${name} needs ${width} of ${viewport.width} px`);
-    if (scene.click === undefined) {
+    if (!hasDialog) {
+      const height = await page.evaluate(() => document.documentElement.scrollHeight);
       await page.setViewportSize({ ...viewport, height: Math.min(height, HEIGHT_MAX) });
     }
     for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
-      await page.screenshot({ path: join(output, `${name}.${viewport.width}.${colorScheme}.png`) });
+      const picture = `${name}.${viewport.width}.${colorScheme}.png`;
+      const found = await defectsIn(page, colorScheme);
+      defects.push(...found.map((defect) => `${picture}: ${defect}`));
+      await page.screenshot({ path: join(output, picture) });
     }
   }
   await page.close();
+  return defects;
 }
 
-const wanted = process.argv.slice(2);
+const wanted = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes);
 const browser = await chromium.launch({
   executablePath: required(findChromium(), 'Chromium on the PATH, or in CHROMIUM'),
 });
 try {
-  for (const [name, scene] of Object.entries(scenes)) {
-    if (wanted.length === 0 || wanted.includes(name)) await photograph(browser, name, scene);
+  for (const name of wanted) {
+    const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
+    for (const defect of await photograph(browser, name, scene)) {
+      console.error(defect);
+      process.exitCode = 1;
+    }
   }
   console.log(`The pictures are in ${output}`);
 } finally {

@@ -63,28 +63,31 @@ export async function byKeyboard(target: Locator): Promise<void> {
   throw new Error(`the keyboard doesn't reach ${String(target)}`);
 }
 
-/** What axe finds, light on a phone and dark on a desktop, and whether the page is wider than the screen. */
+/** What axe finds, and whether the page is wider than the screen. The colour scheme stays. */
+export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
+  await page.emulateMedia({ colorScheme });
+  await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
+  const { violations } = await page.evaluate<axe.AxeResults>(`
+    Promise.allSettled(document.getAnimations().map((each) => each.finished))
+      .then(() => axe.run({ resultTypes: ['violations'] }))`);
+  const isTooWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+  return [
+    ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+    ...(isTooWide ? ['wider than the screen'] : []),
+  ];
+}
+
+/** Light on a phone, and dark on a desktop. scripts/pictures checks all four combinations. */
 export async function defectsOf(page: Page): Promise<readonly string[]> {
-  await page.evaluate(axe.source);
   const defects: string[] = [];
   for (const [colorScheme, size] of [
     ['light', phone],
     ['dark', desktop],
   ] as const) {
     await page.setViewportSize(size);
-    await page.emulateMedia({ colorScheme });
-    await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
-    const { violations } = await page.evaluate<axe.AxeResults>(`
-      Promise.allSettled(document.getAnimations().map((each) => each.finished))
-        .then(() => axe.run({ resultTypes: ['violations'] }))`);
-    defects.push(
-      ...violations.flatMap(({ id, nodes }) =>
-        nodes.map(({ html }) => `${colorScheme}, ${id}: ${html}`),
-      ),
-    );
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) {
-      defects.push(`wider than ${size.width} px`);
-    }
+    const found = await defectsIn(page, colorScheme);
+    defects.push(...found.map((defect) => `${colorScheme}, ${size.width} px: ${defect}`));
   }
   return defects;
 }

@@ -1,0 +1,215 @@
+/** What the API answers in the scenes. */
+import type { Schemas } from '@windlass/api-client';
+import * as db from './databases.ts';
+import * as app from './deployments.ts';
+import * as rest from './locks-and-streams.ts';
+
+/**
+ * By path after /api/v1. A change has its method first, unless it is a dry run.
+ * A string is a log, and an object with a number as `status` an error.
+ */
+export type Answers = Readonly<Record<string, object | string>>;
+
+type Part = Schemas['Overview']['parts'][number];
+
+export const list = (items: readonly object[], nextCursor: string | null = null) => ({
+  items,
+  nextCursor,
+});
+const current = { state: 'current', readAt: app.ago(0), note: null } as const;
+const part = (name: Part['name'], summary: string): Part => ({
+  name,
+  summary,
+  counts: {},
+  ...current,
+});
+const absent = (name: Part['name']): Part => ({
+  ...part(name, 'not connected'),
+  state: 'not-connected',
+});
+
+export const problem = (status: number, code: string, detail: string) => ({
+  status,
+  code,
+  title: code,
+  detail,
+  errors: [],
+});
+export const noUser = problem(401, 'unauthenticated', 'The header X-User-ID is missing or empty.');
+
+const me: Schemas['Me'] = {
+  userId: 'ada',
+  role: 'admin',
+  groups: [],
+  groupsOmitted: false,
+  teams: [],
+  namespaces: [],
+  jobs: ['deployments', 'databases', 'locks', 'streams'],
+  defaultNamespace: 'default',
+};
+
+/** The overview doesn't read pods, so it doesn't know their revision. */
+const checkoutProblem = { ...app.checkoutDiagnosis, stillWorks: '3 pods serve' };
+
+const overview: Schemas['Overview'] = {
+  at: app.ago(0),
+  summary: '3 things need somebody',
+  problemCount: 3,
+  problems: [checkoutProblem, db.ordersDiagnosis, rest.streamDiagnosis],
+  parts: [
+    part('deployments', '1,204 in total, 1 degraded, 3 rolling'),
+    part('databases', '88 in total, 1 without a fresh backup'),
+    part('locks', '3 of 3 nodes, 35 clients wait; GLOBAL: any region may fail'),
+    part('streams', '30 shards on 3 workers, 2 behind'),
+    part('windlass', 'windlass-7f reconciles; outbox empty; 0 dead letters'),
+  ],
+  changes: {
+    ...current,
+    items: [
+      {
+        kind: 'deployment',
+        name: 'checkout',
+        at: app.ago(15),
+        userId: 'alice',
+        summary: 'revision 41: image 1.9.2 -> 1.9.3, env DB_URL removed',
+      },
+      {
+        kind: 'database',
+        name: 'orders',
+        at: app.ago(32),
+        userId: 'windlass',
+        summary: 'scale (replicas 3), to undo a direct edit: done',
+      },
+    ],
+  },
+};
+
+export const usualAnswers: Answers = {
+  '/me': me,
+  '/overview': overview,
+  '/deployments': list(app.deployments),
+  '/deployments/checkout': app.checkout,
+  '/deployments/checkout/history': list(app.history),
+  '/deployments/checkout/pods': list(app.pods),
+  '/deployments/checkout/events': list(app.events),
+  '/deployments/checkout/logs': app.log,
+  '/deployments/checkout/rollback': app.rollback,
+  '/deployments/checkout/restart': app.dryRun('restartedAt', null, app.ago(0)),
+  '/deployments/checkout/scale': app.dryRun('replicas', '3', '5'),
+  '/deployments/checkout/pause': app.dryRun('paused', 'false', 'true'),
+  '/deployments/checkout/resume': app.dryRun('paused', 'true', 'false'),
+  '/deployments/cart/history': list(app.history.map((each) => ({ ...each, revision: 12 }))),
+  '/why/checkout': list([app.checkoutDiagnosis]),
+  '/databases': list(db.databases),
+  '/databases/orders': db.orders,
+  '/databases/orders/operations': list(db.operations),
+  '/databases/orders/drift': db.drift,
+  '/databases/orders/connection': db.connection,
+  '/databases/orders/credentials': db.credentials,
+  '/databases/orders/backups': db.backups,
+  '/databases/orders/pods': list(
+    app.pods.slice(1).map((pod, index) => ({ ...pod, name: `orders-${index}`, revision: null })),
+  ),
+  '/databases/orders/events': list([]),
+  '/databases/orders/logs': '',
+  ...Object.fromEntries(db.operations.map((each) => [`/operations/${each.id}`, each])),
+  '/why/orders': list([db.ordersDiagnosis]),
+  '/dead-letters': list(app.deadLetters),
+  ...Object.fromEntries(app.deadLetters.map((each) => [`/dead-letters/${each.id}`, each])),
+  '/audit': list(app.audit),
+  '/locks': list(rest.locks),
+  '/locks/cluster': rest.cluster,
+  '/streams': rest.streams,
+};
+
+export const empty: Answers = {
+  '/me': { ...me, jobs: ['deployments', 'databases'] },
+  '/deployments': list([]),
+  '/dead-letters': list([]),
+  '/overview': {
+    ...overview,
+    summary: 'No problems',
+    problemCount: 0,
+    problems: [],
+    parts: [
+      part('deployments', 'none'),
+      part('databases', 'none'),
+      absent('locks'),
+      absent('streams'),
+      ...overview.parts.slice(-1),
+    ],
+    changes: { ...current, items: [] },
+  },
+};
+
+const many = Array.from({ length: 100 }, (_, index) => app.deployment(index));
+export const large: Answers = {
+  '/deployments': list(many, 'next'),
+  '/overview': {
+    ...overview,
+    summary: '312 things need somebody',
+    problemCount: 312,
+    problems: many.slice(0, 50).map(({ identifier }) => ({ ...checkoutProblem, name: identifier })),
+    parts: [part('deployments', '10,000 in total, 312 degraded'), ...overview.parts.slice(1)],
+  },
+};
+
+export const longName = 'checkout-payment-provider-reconciliation-worker-eu-central-blue';
+const longDeployment = {
+  ...app.checkout,
+  identifier: longName,
+  changedBy: 'alice.longname@corp.example.com',
+  image: `registry.example.com/shop/checkout@sha256:${'9f86d081'.repeat(8)}`,
+};
+const longDiagnosis = { ...app.checkoutDiagnosis, name: longName };
+export const long: Answers = {
+  '/deployments': list([longDeployment, ...app.deployments]),
+  [`/deployments/${longName}`]: longDeployment,
+  [`/deployments/${longName}/history`]: list(app.history),
+  [`/deployments/${longName}/pods`]: list(
+    app.pods.map((pod) => ({ ...pod, name: pod.name.replace('checkout', longName) })),
+  ),
+  [`/why/${longName}`]: list([longDiagnosis]),
+  '/overview': {
+    ...overview,
+    problems: [longDiagnosis, ...overview.problems.slice(1)],
+    changes: {
+      ...current,
+      items: overview.changes.items.map((each) => ({ ...each, name: longName })),
+    },
+  },
+};
+
+export const paused: Answers = {
+  '/deployments/checkout': { ...app.checkout, paused: true, health: 'Suspended' },
+  '/why/checkout': list([
+    {
+      ...app.checkoutDiagnosis,
+      severity: 'none',
+      state: 'suspended',
+      summary: "paused for 14 min: changes don't reach the pods",
+      causes: ["1 pod doesn't run: CrashLoopBackOff"],
+      next: [{ action: 'resume', label: 'resume' }],
+    },
+  ]),
+};
+
+export const halted: Answers = {
+  '/databases/orders': {
+    ...db.orders,
+    healthStatus: 'halted',
+    spec: { ...db.orders.spec, halted: true },
+  },
+  '/databases/orders/operations': list([]),
+  '/why/orders': list([
+    {
+      ...db.ordersDiagnosis,
+      severity: 'none',
+      state: 'halted',
+      summary: 'halted for 2 d 2 h',
+      causes: [],
+      stillWorks: null,
+      next: [],
+    },
+  ]),
+};
