@@ -58,7 +58,7 @@ const overview: Schemas['Overview'] = {
   problems: [checkoutProblem, db.ordersDiagnosis, rest.streamDiagnosis],
   parts: [
     part('deployments', '1,204 in total, 1 degraded, 3 rolling'),
-    part('databases', '88 in total, 1 without a fresh backup'),
+    part('databases', '88 in total, 1 with a failed operation'),
     part('locks', '3 of 3 nodes, 35 clients wait; GLOBAL: any region may fail'),
     part('streams', '30 shards on 3 workers, 2 behind'),
     part('windlass', 'windlass-7f reconciles; outbox empty; 0 dead letters'),

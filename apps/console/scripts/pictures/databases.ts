@@ -51,20 +51,27 @@ export const databases = [
   database('users'),
 ];
 
+const noSpace = 'The operator failed: no space left on device';
+
 export const ordersDiagnosis: Schemas['Diagnosis'] = {
   kind: 'database',
   name: 'orders',
   namespace: 'shop',
   severity: 'warning',
-  state: 'backups-missing',
-  since: ago(3_000),
-  summary: 'no good backup for 2 d 2 h, planned daily at 03:00 UTC',
-  causes: ["2 scheduled backups in a row have failed or didn't start"],
+  state: 'operation-failed',
+  since: ago(122),
+  summary: `backup failed 2 h 2 min ago: ${noSpace}`,
+  causes: [
+    'alice asked for it 2 h 3 min ago',
+    'also: no good backup for 2 d 2 h, planned daily at 03:00 UTC',
+  ],
   stillWorks: 'the database is healthy',
   next: [
+    { action: 'events', label: 'Kubernetes events' },
+    { action: 'retry', label: 'retry the backup', id: 'backup' },
     { action: 'backups', label: 'backups' },
     { action: 'backup', label: 'back up now' },
-    runbook('backups-missing'),
+    runbook('operation-failed'),
   ],
 };
 
@@ -105,7 +112,7 @@ export const operations = [
   operation('scale', 32, { origin: 'drift', createdBy: 'windlass', change: { replicas: 3 } }),
   operation('backup', 123, {
     status: 'failed',
-    reason: 'The operator failed: no space left on device',
+    reason: noSpace,
   }),
 ];
 

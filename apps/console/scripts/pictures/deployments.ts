@@ -233,7 +233,7 @@ export const deadLetters = [
   deadLetter(null, {
     revision: null,
     attempts: 1,
-    reason: 'not a message of Windlass',
+    reason: 'the message type is "ping", not windlass.deployment.v1.DeploymentWake',
     createdAt: ago(1_440),
     replayable: false,
     replayMessage: 'can only be dropped',

@@ -11,7 +11,7 @@ import {
   paused,
   problem,
 } from './answers.ts';
-import { rollback } from './deployments.ts';
+import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 
 export type Scene = {
@@ -43,6 +43,10 @@ const accepts = 'would accept it';
 const rollBack = { path: checkout, steps: ['roll back to 40', 'Roll back'] };
 
 const deploymentScenes: Record<string, Scene> = {
+  'deployments-more': {
+    path: '/deployments',
+    answers: { '/deployments': list(deployments.slice(0, 3), 'next') },
+  },
   deployment: { path: checkout },
   'deployment-long': { path: `/deployments/${longName}`, answers: long },
   'deployment-missing': { path: checkout, answers: { '/why/checkout': list([]) } },
@@ -71,7 +75,7 @@ const deploymentScenes: Record<string, Scene> = {
   'deployment-outdated': {
     ...rollBack,
     answers: { [`POST ${checkout}/rollback`]: problem(412, 'precondition-failed', '') },
-    shows: 'Somebody else',
+    shows: 'in the meantime',
   },
   'deployment-accepted': {
     ...rollBack,
@@ -98,6 +102,11 @@ const databaseScenes: Record<string, Scene> = {
   'database-scale': { path: orders, steps: ['Scale…'] },
   'database-resize': { path: orders, steps: ['Resize…', ['Memory', '8Gi']] },
   'database-grow': { path: orders, steps: ['Grow…', ['Storage', '40Gi']] },
+  'database-invalid': {
+    path: orders,
+    steps: ['Grow…', ['Storage', '10Gi']],
+    shows: 'must be at least',
+  },
   'database-backup': { path: orders, steps: ['Back up now…'] },
   'database-resume': { path: orders, answers: halted, steps: ['Resume…'] },
   'database-retry': { path: orders, steps: ['Retry… backup'] },
