@@ -187,7 +187,7 @@ export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
         {(it) => (
           <>
             <div>
-              {operationText(it)}, by {it.createdBy}. {it.status}
+              {operationText(it)} by {it.createdBy}, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
             <Loaded once answer={seen}>

@@ -25,6 +25,13 @@ const verbs = {
   resume: 'Resume',
 };
 
+/** Their dry run only shows a field, which doesn't say what happens. */
+const notes: { readonly [Action in Change['action']]?: string } = {
+  restart: 'All its pods are replaced.',
+  pause: "Its pods keep running. Changes don't reach them until you resume it.",
+  resume: 'Changes reach its pods again, also those made during the pause.',
+};
+
 function questionOf({ action, name, revision }: Change): string {
   if (action !== 'rollback') return `${action} ${name}?`;
   return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
@@ -92,6 +99,7 @@ export function DeploymentDialog(change: Change) {
           onChange={({ target }) => setTyped(target.value.trim())}
         />
       )}
+      {notes[action] && <div>{notes[action]}</div>}
       <Loaded once answer={seen}>
         {({ body }) => (
           <>
