@@ -1,5 +1,6 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
+import { describeSchedule } from '@windlass/database-model';
 import { sentenceOf } from '../data/errors.ts';
 import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
 import { operationText, textOf } from '../data/words.ts';
@@ -33,7 +34,12 @@ function Progress({ of: it }: { readonly of: Operation }) {
     return `done in ${formatAge(Date.parse(endedAt) - Date.parse(startedAt))}`;
   }
   if (status !== 'running' || startedAt === null) {
-    return <State of={status}>{reason === '' ? status : `${status}: ${reason}`}</State>;
+    return (
+      <>
+        <State of={status} />
+        {reason && `: ${reason}`}
+      </>
+    );
   }
   return (
     <>
@@ -132,6 +138,11 @@ export function Drift({ name }: { readonly name: string }) {
   );
 }
 
+function scheduleText(schedule: string): string {
+  const words = describeSchedule(schedule);
+  return words === schedule ? `, schedule ${schedule} (UTC)` : `, planned ${words}`;
+}
+
 export function BackupSummary(props: {
   readonly of: Schemas['Database'];
   readonly canChange: boolean;
@@ -142,13 +153,7 @@ export function BackupSummary(props: {
       <div className="line prose">
         {lastBackupAt === null ? 'no good one is known' : 'last good one '}
         <Ago at={lastBackupAt} />
-        {spec.backupSchedule === null ? (
-          ', no schedule'
-        ) : (
-          <>
-            , schedule <code>{spec.backupSchedule}</code> (UTC)
-          </>
-        )}
+        {spec.backupSchedule === null ? ', no schedule' : scheduleText(spec.backupSchedule)}
         <div className="steps">
           {props.canChange && (
             <DialogLink dialog={{ kind: 'database', name, action: 'backup' }}>

@@ -43,7 +43,7 @@ export default function DatabasePage() {
             {diagnosis && (
               <Section title="Why">
                 <div className="line">
-                  <Explanation diagnosis={diagnosis} />
+                  <Explanation diagnosis={diagnosis} warns />
                 </div>
               </Section>
             )}

@@ -78,7 +78,7 @@ export default function DeploymentPage() {
               {diagnosis && (
                 <Section title="Why">
                   <div className="line">
-                    <Explanation diagnosis={diagnosis} />
+                    <Explanation diagnosis={diagnosis} warns />
                   </div>
                 </Section>
               )}

@@ -14,9 +14,11 @@ type ExplanationProps = {
   readonly diagnosis: Diagnosis;
   /** The action that leads to the page that is already open. */
   readonly here?: Schemas['NextStep']['action'] | undefined;
+  /** Names a warning, because the heading above it may say "healthy". */
+  readonly warns?: boolean;
 };
 
-export function Explanation({ diagnosis, here }: ExplanationProps) {
+export function Explanation({ diagnosis, here, warns }: ExplanationProps) {
   const { me } = useSession();
   const { summary, causes, stillWorks, next } = diagnosis;
   const steps = next.map((step) => {
@@ -45,7 +47,10 @@ export function Explanation({ diagnosis, here }: ExplanationProps) {
   });
   return (
     <div className="prose">
-      <div>{summary}</div>
+      <div>
+        {warns && diagnosis.severity === 'warning' && <b data-tone="warning">warning: </b>}
+        {summary}
+      </div>
       {[...causes, ...(stillWorks === null ? [] : [stillWorks])].map((line) => (
         <div key={line} data-tone="quiet">
           {line}
