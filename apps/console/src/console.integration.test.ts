@@ -284,7 +284,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const page = await open('', 'admin', viewport);
     await seesSoon(problem(page, 'kds-consumer'), /shard 17.* 41 min behind and growing/);
     await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
-    await sees(page, /Behind.*shard 17.*kds-consumer-1/is);
+    await sees(page, /Behind\s+kds-consumer-1\s+shard 17/);
     const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
     expect((await fetch(`${stack.api.url}${runbook}`)).status).toBe(200);
     await page.goBack();

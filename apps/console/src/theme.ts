@@ -41,7 +41,8 @@ export const cssVariables: CSSVariablesResolver = () => ({
     '--mantine-color-error': '#b42318',
     '--warning': '#935600',
     '--line': '#e3e6e9',
-    '--bar': '#5c636a',
+    '--edge': '#adb3b9',
+    '--bar': '#868e96',
   },
   dark: {
     '--mantine-color-body': '#141517',
@@ -51,6 +52,7 @@ export const cssVariables: CSSVariablesResolver = () => ({
     '--mantine-color-error': '#ff8a80',
     '--warning': '#f2b84b',
     '--line': '#303236',
-    '--bar': '#a0a5ab',
+    '--edge': '#55595f',
+    '--bar': '#7c8188',
   },
 });

@@ -77,6 +77,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
 test('only times of other days have a date', () => {
   const time = new Date(2026, 11, 26, 3, 7);
   expect(clockText(time, time)).toBe('03:07');
+  expect(clockText(time, null)).toBe('2026-12-26 03:07');
   expect(clockText(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
 });
 

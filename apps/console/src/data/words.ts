@@ -31,10 +31,10 @@ export function capitalized(text: string): string {
 
 const two = (number: number) => String(number).padStart(2, '0');
 
-/** Local time, such as `03:12`. Other days than today have their date. */
-export function clockText(time: Date, now: Date, withSeconds = false): string {
+/** Local time, such as `03:12`. Other days than today have their date. So has each, without `now`. */
+export function clockText(time: Date, now: Date | null, withSeconds = false): string {
   const parts = [time.getHours(), time.getMinutes(), ...(withSeconds ? [time.getSeconds()] : [])];
   const clock = parts.map(two).join(':');
-  if (time.toDateString() === now.toDateString()) return clock;
+  if (time.toDateString() === now?.toDateString()) return clock;
   return `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${clock}`;
 }

@@ -78,8 +78,8 @@ function ShownCredentials({ name }: Named) {
 
 const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] = [
   { title: 'Status', widthRem: 8, phone: 'state', cell: (it) => <State of={it.status} /> },
-  { title: 'Created', widthRem: 10, cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Size', widthRem: 8, cell: (it) => it.size },
+  { title: 'Created', widthRem: 14, cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Size', widthRem: 9, cell: (it) => it.size },
   { title: 'Name', phone: 'name', cell: (it) => <code>{it.name}</code> },
 ];
 
@@ -93,7 +93,8 @@ export function Backups({ name }: Named) {
       {({ items }) => (
         <>
           <Note>
-            A restore creates a new database, and leaves this one as it is:{' '}
+            A restore creates a new database, and leaves this one as it is:
+            <br />
             <code>windlass db restore {name} BACKUP NEW_NAME</code>
           </Note>
           <DataTable

@@ -30,7 +30,7 @@ export function Frame(props: {
       transitionProps={{ duration: 0 }}
     >
       <Modal.Overlay />
-      <Modal.Content bd="1px solid var(--line)">
+      <Modal.Content bd="1px solid var(--edge)">
         <Modal.Title p="md" pb="sm" fz="1.25rem" lh="1.75rem" fw={600}>
           {props.title}
         </Modal.Title>
@@ -117,6 +117,8 @@ export type FieldChange = {
 };
 
 export function Changes(props: { readonly of: readonly FieldChange[]; readonly empty?: string }) {
+  const widest = Math.max(0, ...props.of.map(({ before }) => (before ?? '(none)').length));
+  const style: Record<string, string> = { '--before-width': `${widest}ch` };
   return (
     <DataTable
       headless
@@ -130,7 +132,12 @@ export function Changes(props: { readonly of: readonly FieldChange[]; readonly e
           title: 'Change',
           cell: (it) => (
             <>
-              <code>{it.before ?? '(none)'}</code> {'->'} <code>{it.after ?? '(none)'}</code>
+              <code className="before" style={style}>
+                {it.before ?? '(none)'}
+              </code>{' '}
+              <span className="after">
+                {'->'} <code>{it.after ?? '(none)'}</code>
+              </span>
             </>
           ),
         },

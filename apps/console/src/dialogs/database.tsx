@@ -125,7 +125,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
       onOutdated={seen.readAgain}
     >
       {fields.length > 0 && (
-        <Group gap="sm" align="start" grow>
+        <Group gap="md" align="start" grow maw="19rem">
           {fields.map((field) => (
             <SizeInput
               key={field}

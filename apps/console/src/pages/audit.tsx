@@ -5,14 +5,14 @@ import { usePagedList } from '../data/poll.ts';
 import { type Column, PagedTable } from '../parts/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
 import { Page } from '../parts/page.tsx';
-import { State, Time } from '../parts/text.tsx';
+import { Quiet, State, Time } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const HOUR_MS = 3_600_000;
 const periods = { '': 'any', '1h': 'last hour', '24h': 'last 24 hours', '168h': 'last 7 days' };
 
 const columns: readonly Column<Schemas['AuditEntry']>[] = [
-  { title: 'Time', widthRem: 12, phone: 'state', cell: (it) => <Time at={it.at} seconds /> },
+  { title: 'Time', widthRem: 12, phone: 'state', cell: (it) => <Time at={it.at} seconds dated /> },
   { title: 'User', widthRem: 12, cell: (it) => it.userId },
   { title: 'Action', widthRem: 14, cell: (it) => it.action },
   {
@@ -25,7 +25,7 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     title: 'Outcome',
     widthRem: 10,
     cell: ({ outcome }) =>
-      outcome === 'accepted' ? outcome : <State of="warning">{outcome}</State>,
+      outcome === 'accepted' ? <Quiet>{outcome}</Quiet> : <State of="warning">{outcome}</State>,
   },
   { title: 'From', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
 ];

@@ -26,7 +26,11 @@ const columns: readonly Column<Letter>[] = [
     ),
   },
   { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
-  { title: 'Reason', cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}` },
+  {
+    title: 'Reason',
+    phone: 'line',
+    cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}`,
+  },
   { title: 'Given up', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
   { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
   { title: ACTIONS, widthRem: 10, cell: (it) => <Actions of={it} /> },

@@ -1,7 +1,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import type { Column } from '../parts/data-table.tsx';
 import { ResourceList } from '../parts/resource-list.tsx';
-import { Ago, Image, PageLink, Quiet, State } from '../parts/text.tsx';
+import { Address, Ago, Image, PageLink, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const healths = [
@@ -31,11 +31,14 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
   },
   {
     title: 'Revision',
-    widthRem: 9,
+    widthRem: 10,
     phone: 'hidden',
     cell: (it) => (
       <>
-        <span className="digits">{it.revision}</span> <Quiet>{it.changedBy}</Quiet>
+        <span className="digits revision">{it.revision}</span>{' '}
+        <Quiet>
+          <Address text={it.changedBy ?? ''} />
+        </Quiet>
       </>
     ),
   },

@@ -98,7 +98,7 @@ function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
   const columns: readonly Column<Lock>[] = [
     { title: 'Key', widthRem: 14, phone: 'name', cell: (it) => <code>{it.key}</code> },
     { title: 'Holder', widthRem: 22, cell: (it) => it.summary },
-    { title: 'Waiting', cell: queueOf },
+    { title: 'Waiting', phone: 'line', cell: queueOf },
     { title: ACTIONS, widthRem: 9, phone: 'state', cell: release },
   ];
   const empty =

@@ -16,10 +16,10 @@ type Application = Schemas['StreamApplication'];
 const NOBODY = 'nobody';
 
 const marks = {
-  seconds: { shape: '·', text: 'seconds', tone: undefined },
+  seconds: { shape: '·', text: 'seconds behind', tone: undefined },
   minutes: { shape: '○', text: 'minutes', tone: undefined },
   long: { shape: '●', text: 'over 30 min', tone: 'warning' },
-  unread: { shape: '×', text: 'unread', tone: 'critical' },
+  unread: { shape: '×', text: 'unread', tone: 'warning' },
 };
 
 type Shard = { readonly id: string; readonly title: string; readonly lag: keyof typeof marks };
@@ -52,10 +52,16 @@ function Streams() {
       {({ state, summary, applications }) => {
         const chosen = applications.filter(({ name }) => name === application);
         const shown = chosen.length > 0 ? chosen : applications;
+        // A single application says the same below.
+        const isRepeated = state === 'current' && applications.length === 1;
         return (
           <>
             <Group gap="0 1rem">
-              {state === 'stale' ? <State of="warning">{summary}</State> : <Quiet>{summary}</Quiet>}
+              {state === 'stale' ? (
+                <State of="warning">{summary}</State>
+              ) : (
+                !isRepeated && <Quiet>{summary}</Quiet>
+              )}
               {shown.length < applications.length && (
                 <PageLink to="/streams">all applications</PageLink>
               )}

@@ -11,8 +11,8 @@ export type Column<Item> = {
   readonly cell: (item: Item) => ReactNode;
   /** Fixed, so that new data moves no column. Columns without a width share the rest. */
   readonly widthRem?: number;
-  /** `name` and `state` are the first line. By default, a cell is in the second. */
-  readonly phone?: 'name' | 'state' | 'hidden';
+  /** `name` and `state` are the first line, and `line` is one of its own. Default: the second. */
+  readonly phone?: 'name' | 'state' | 'line' | 'hidden';
 };
 
 type TableProps<Item> = {
@@ -58,7 +58,11 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
           <Table.Tr key={key} mod={{ gone: isGone }}>
             {columns.map((column) => (
               <Table.Td key={column.title} data-phone={column.phone} style={widthOf(column)}>
-                {column.cell(item)}
+                {column.widthRem ? (
+                  column.cell(item)
+                ) : (
+                  <div className="prose">{column.cell(item)}</div>
+                )}
               </Table.Td>
             ))}
           </Table.Tr>

@@ -14,8 +14,19 @@ function Moment({ at, children }: { readonly at: string; readonly children: Reac
   );
 }
 
-export function Time({ at, seconds }: { readonly at: string; readonly seconds?: boolean }) {
-  const text = useTicking((nowMs) => clockText(new Date(at), new Date(nowMs), seconds));
+export function Time({
+  at,
+  seconds,
+  dated,
+}: {
+  readonly at: string;
+  readonly seconds?: boolean;
+  /** With the date even today, so that a column of several days lines up. */
+  readonly dated?: boolean;
+}) {
+  const text = useTicking((nowMs) =>
+    clockText(new Date(at), dated ? null : new Date(nowMs), seconds),
+  );
   return <Moment at={at}>{text}</Moment>;
 }
 
@@ -38,9 +49,26 @@ export function Quiet({ children }: { readonly children: ReactNode }) {
   return <span data-tone="quiet">{children}</span>;
 }
 
+/** An address or an image. If it is too long, it wraps at its `@`. */
+export function Address({ text }: { readonly text: string }) {
+  const at = text.indexOf('@');
+  if (at < 0) return text;
+  return (
+    <>
+      {text.slice(0, at)}
+      <wbr />
+      {text.slice(at)}
+    </>
+  );
+}
+
 /** A digest is shortened, as in Docker. The tooltip has all of it. */
 export function Image({ name }: { readonly name: string }) {
-  return <code title={name}>{name.replace(/(@sha256:\w{12})\w+$/, '$1…')}</code>;
+  return (
+    <code title={name}>
+      <Address text={name.replace(/(@sha256:\w{12})\w+$/, '$1…')} />
+    </code>
+  );
 }
 
 /** Plain text if there is no page to go to. */
@@ -64,5 +92,5 @@ export function RunbookLink(props: { readonly path: string; readonly children: R
 
 /** The text beside it says the same, so screen readers skip it. */
 export function Bar({ share }: { readonly share: number }) {
-  return <Progress aria-hidden value={Math.min(1, share) * 100} size={8} my={6} />;
+  return <Progress aria-hidden value={Math.min(1, share) * 100} size={4} my={8} />;
 }

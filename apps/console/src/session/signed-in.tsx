@@ -50,8 +50,10 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
   return (
     <SessionContext value={session}>
       {hasEnded && (
-        <Group role="alert" px={16} py={8} gap={16}>
-          <Text fw={600}>Your session has ended, so this page is no longer updated.</Text>
+        <Group role="alert" className="frame" py="sm" gap="0.5rem 1rem">
+          <Text fw={600} c="var(--warning)">
+            Your session has ended, so this page is no longer updated.
+          </Text>
           <Button onClick={() => location.reload()}>Sign in again</Button>
         </Group>
       )}
