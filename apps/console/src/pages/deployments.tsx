@@ -25,9 +25,15 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
   { title: 'Image', widthRem: 18, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {
     title: 'Ready',
-    widthRem: 5,
+    widthRem: 7,
     phone: 'hidden',
-    cell: (it) => <span className="digits">{`${it.readyReplicas}/${it.replicas}`}</span>,
+    // Old pods count as ready, which would hide a stuck rollout.
+    cell: (it) => (
+      <>
+        <span className="digits">{`${it.readyReplicas}/${it.replicas}`}</span>
+        {it.updatedReplicas < it.replicas && <Quiet>, {it.updatedReplicas} new</Quiet>}
+      </>
+    ),
   },
   {
     title: 'Revision',
