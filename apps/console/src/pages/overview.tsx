@@ -1,15 +1,14 @@
 /** The first page: what needs somebody, a line for each job, and what has changed. */
 import { Title } from '@mantine/core';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
-import { usePoll } from '../data/poll.ts';
+import { useOverview } from '../data/overview.ts';
 import { pathOf } from '../data/steps.ts';
 import { capitalized } from '../data/words.ts';
 import { type Column, DataTable } from '../parts/data-table.tsx';
 import { Problems } from '../parts/diagnosis.tsx';
 import { Loaded, Note, Page } from '../parts/page.tsx';
 import { PageLink, Quiet, Time } from '../parts/text.tsx';
-import { useSession } from '../session/session.ts';
 
 type Overview = Schemas['Overview'];
 type Part = Overview['parts'][number];
@@ -61,8 +60,7 @@ const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
 ];
 
 export function OverviewPage() {
-  const { api } = useSession();
-  const answer = usePoll(['overview'], (signal) => bodyOf(api.GET('/api/v1/overview', { signal })));
+  const answer = useOverview();
   return (
     <Page title="Overview" heading={answer.data && capitalized(answer.data.summary)}>
       <Loaded answer={answer}>

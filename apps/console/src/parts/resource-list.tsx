@@ -1,18 +1,36 @@
 /** The page that lists deployments or databases, with the filters that both have. */
 import { useFilters } from '../data/address.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
+import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
 import { capitalized } from '../data/words.ts';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
 import { Page } from './page.tsx';
+import { PageLink, Quiet } from './text.tsx';
+
+type Kind = 'deployment' | 'database';
 
 type Query<Health> = Position & { readonly health: Health[] } & {
   readonly [Name in 'search' | 'namespace' | 'team' | 'user']?: string;
 };
 
+/** The first rows may all be healthy, and a healthy database may lack backups. */
+function Summary({ kind }: { readonly kind: Kind }) {
+  const { data } = useOverview();
+  const part = data?.parts.find(({ name }) => name === `${kind}s`);
+  if (part?.state !== 'current' || part.counts['total'] === 0) return null;
+  const hasProblems = data?.problems.some((problem) => problem.kind === kind);
+  return (
+    <>
+      <Quiet>{part.summary}</Quiet>
+      {hasProblems && <PageLink to="/">see the problems</PageLink>}
+    </>
+  );
+}
+
 export function ResourceList<Item, Health extends string>(props: {
-  readonly kind: 'deployment' | 'database';
+  readonly kind: Kind;
   /** Worst first. The first two can also be chosen together. */
   readonly healths: readonly Health[];
   readonly read: (query: Query<Health>, signal: AbortSignal) => Promise<ListPage<Item>>;
@@ -31,7 +49,7 @@ export function ResourceList<Item, Health extends string>(props: {
   const options = Object.fromEntries(choices.map((each) => [each, each.replace(',', ', ')]));
   const title = capitalized(`${kind}s`);
   return (
-    <Page title={title}>
+    <Page title={title} state={<Summary kind={kind} />}>
       <Filters>
         <SelectFilter name="health" label="Health" options={{ '': 'any', ...options }} />
         <TextFilter name="search" label="Name" />
