@@ -103,7 +103,7 @@ export function clusterUnread(sinceMs: number, nowMs: number): Diagnosis {
     state: 'not-read',
     since: new Date(sinceMs),
     summary: `not read for ${formatAge(nowMs - sinceMs)}, so the health shown here is out of date`,
-    causes: ['no worker runs, or it cannot reach the cluster'],
+    causes: ['no worker runs, it cannot reach the cluster, or PostgreSQL was down until just now'],
     next: [runbook('watcher-stale')],
   });
 }

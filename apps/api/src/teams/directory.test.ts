@@ -12,8 +12,9 @@ afterEach(() => void vi.useRealTimers());
 
 /** @param first the members of `shop`; null: PostgreSQL is not reachable */
 function start(first: readonly string[] | null) {
-  const table = { users: first };
+  const table = { users: first, answered: Promise.resolve() };
   const listNamespaces = async () => {
+    await table.answered;
     if (table.users === null) throw new Error('no PostgreSQL');
     return [teamNamespace({ namespace: 'shop', team: 'shop', users: table.users })];
   };
@@ -48,4 +49,15 @@ it("doesn't use the teams from before an outage", async () => {
   await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
   table.users = [];
   expect(await directory.teamsOf(ada)).toMatchObject({ own: [] });
+});
+
+it('names PostgreSQL after five seconds if it hangs', async () => {
+  const { table, directory } = start(['ada']);
+  const { promise, resolve } = Promise.withResolvers<void>();
+  table.answered = promise;
+  await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
+  const failure = Promise.resolve(directory.teamsOf(ada)).catch((error: unknown) => error);
+  await vi.advanceTimersByTimeAsync(5_000);
+  resolve();
+  expect(await failure).toMatchObject({ code: 'unavailable' });
 });

@@ -1,6 +1,7 @@
 /** Keeps the teams in memory, so that a request needs no query for them. */
 import { pause } from '@windlass/base';
-import { superviseLoop } from '@windlass/lifecycle';
+import { WindlassError } from '@windlass/errors';
+import { superviseLoop, withDeadline } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import type { CallerTeams, Identity } from '../http/caller.ts';
@@ -22,6 +23,8 @@ export type TeamDirectory = {
 const readIntervalMs = 2_000;
 /** Older teams aren't used, for example after an outage: somebody may have left in the meantime. */
 export const teamsAgeMsMax = 5_000;
+/** Shorter than the console waits. So if PostgreSQL hangs, callers don't blame the API. */
+const waitMsMax = 5_000;
 
 export function startTeamDirectory(options: {
   readonly store: Pick<TeamStore, 'listNamespaces'>;
@@ -65,7 +68,7 @@ export function startTeamDirectory(options: {
     teamsOf: (identity) =>
       isFresh()
         ? callerTeamsOf(identity, latest)
-        : readTogether().then(() => callerTeamsOf(identity, latest)),
+        : inTime(readTogether()).then(() => callerTeamsOf(identity, latest)),
     lastKnownTeamsOf: (identity) => callerTeamsOf(identity, latest),
     ping: async () => {
       if (!isFresh()) await readTogether();
@@ -76,4 +79,11 @@ export function startTeamDirectory(options: {
       await loop;
     },
   };
+}
+
+function inTime(reading: Promise<void>): Promise<void> {
+  return withDeadline(reading, waitMsMax, 'reading the teams').catch((cause: unknown) => {
+    if (!(cause instanceof WindlassError) || cause.code !== 'deadline') throw cause;
+    throw new WindlassError('unavailable', 'PostgreSQL does not answer.', { cause });
+  });
 }

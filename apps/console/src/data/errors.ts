@@ -15,7 +15,7 @@ export function sentenceOf(error: Error): string {
   // The text is then a proxy's error page.
   if (error.code === UNEXPECTED_ANSWER) return `The API doesn't answer (HTTP ${error.status}).`;
   const fields = error.errors.map(({ field, message }) => `${field} ${message}.`);
-  return [error.detail, ...fields].join(' ');
+  return [error.detail.replace(/\w$/, '$&.'), ...fields].join(' ');
 }
 
 export async function nullIfMissing<Body>(call: Promise<Body>): Promise<Body | null> {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ApiUnreachable } from './problem.ts';
 import { createSend, TRIES_MAX } from './send.ts';
 
-type Reply = () => Response;
+type Reply = (request: Request) => Response | Promise<Response>;
 const busy =
   (retryAfter: string, status = 503): Reply =>
   () =>
@@ -21,10 +21,10 @@ function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
     deadlineMs,
     credentials: async () => ({}),
     surroundings: {
-      fetch: async () => {
+      fetch: async (request) => {
         tries += 1;
         const reply = replies[Math.min(tries, replies.length) - 1] ?? done;
-        return reply();
+        return reply(request);
       },
       clock: { ...systemClock, nowMs: () => nowMs, monotonicMs: () => nowMs },
       random: { next: () => 1 },
@@ -52,6 +52,14 @@ describe('send', () => {
     const { send, pausesMs } = setUp([busy('61')]);
     expect((await send(get())).status).toBe(503);
     expect(pausesMs).toEqual([]);
+  });
+
+  it('returns the last error of a read if the deadline ends the next try', async () => {
+    const hangs: Reply = ({ signal }) =>
+      new Promise((_resolve, reject) => signal.addEventListener('abort', reject));
+    const send = (request: Request) => setUp([busy('0'), hangs], 50).send(request);
+    expect((await send(get())).status).toBe(503);
+    await expect(send(post(keyed))).rejects.toThrow(ApiUnreachable);
   });
 
   it('waits longer after each failure, and gives up after TRIES_MAX', async () => {

@@ -60,12 +60,16 @@ async function sendUntil(
   const { clock, random } = surroundings;
   const signal = AbortSignal.any([request.signal, deadline.over]);
   const body = request.body === null ? null : await request.text();
+  let lastAnswer: Response | null = null;
   for (let tries = 1; ; tries += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
     if (outcome.kind === 'no-answer' && deadline.over.aborted) {
+      // It names the cause, such as PostgreSQL. Not for a change: the last try may have made it.
+      if (lastAnswer !== null && request.method === 'GET') return lastAnswer;
       throw new ApiUnreachable(UnreachableReason.Deadline, tries, outcome.cause);
     }
+    lastAnswer = outcome.kind === 'answer' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(tries, backoff, random);
     const inTime = clock.monotonicMs() + delayMs < deadline.endMs;

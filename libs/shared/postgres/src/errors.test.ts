@@ -38,7 +38,7 @@ describe('passingError', () => {
     expect(isPassing(sorted)).toBe(true);
   });
 
-  it.each(['23505', '23514', '42P01', '42601', '28P01', '22003'])(
+  it.each(['23505', '23514', '42P01', '42601', '28P01', '22003', '55000'])(
     'lets SQLSTATE %s through',
     (code) => {
       const error = answer(code);
@@ -55,6 +55,11 @@ describe('passingError', () => {
     'Cannot use a pool after calling end on the pool',
   ])('takes "%s" as passing', (message) => {
     expect(passingError(new Error(message))).toMatchObject({ code: 'unavailable' });
+  });
+
+  it('takes a database that accepts no connections as passing', () => {
+    const error = Object.assign(answer('55000'), { severity: 'FATAL' });
+    expect(passingError(error)).toMatchObject({ code: 'unavailable' });
   });
 
   it('takes system errors as passing, also several of one attempt', () => {

@@ -22,6 +22,9 @@ const passingStates: ReadonlySet<string> = new Set([
   '58030', // I/O error of the server
 ]);
 
+/** At a login: the database doesn't accept connections. For a statement, it means a bug. */
+const refusedState = '55000';
+
 /** Messages of `pg` and its pool that have no code. */
 const passingMessages: readonly RegExp[] = [
   /^timeout exceeded when trying to connect$/,
@@ -92,6 +95,7 @@ export function unstorableText(cause?: unknown): WindlassError {
 }
 
 function isPassingError(error: Error, state: string | null): boolean {
+  if (state === refusedState) return 'severity' in error && error.severity === 'FATAL';
   if (state !== null) return passingStates.has(state) || passingStates.has(state.slice(0, 2));
   if (isPassing(error)) return true;
   if (passingMessages.some((form) => form.test(error.message))) return true;
