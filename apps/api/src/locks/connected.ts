@@ -78,6 +78,7 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
   const { nodes, cluster, journal, log, settings } = connection;
   const { scope, key, token, reason } = request;
   await requireWorking(cluster, scope);
+  await requireHeld(nodes, request);
   const entry = {
     ...actor,
     action: forceReleaseAction,
@@ -110,6 +111,27 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
   }
 }
 
+/** Otherwise, the audit trail would name somebody who came too late. */
+async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<void> {
+  const message = {
+    scope: LockScope[request.scope],
+    key: request.key,
+    token: BigInt(request.token),
+  };
+  const { valid } = await nodes
+    .call((calls) => calls.validate(message, { deadlineMs: callDeadlineMs }))
+    .catch((cause: unknown) => {
+      if (!(cause instanceof GrpcError)) throw cause;
+      throw new WindlassError('unavailable', `Nothing was released: ${cause.message}`, { cause });
+    });
+  if (!valid) throw notHeld(request);
+}
+
+function notHeld({ key, token }: ForceRelease): WindlassError {
+  const detail = `Nothing was released: ${key} is not held with token ${token}. That hold has already ended, or the key, scope or token is wrong.`;
+  return new WindlassError('conflict', detail);
+}
+
 /** Says at once what a call would only find out after seconds. */
 async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<void> {
   const { state, summary } = await cluster.read(scope);
@@ -130,7 +152,7 @@ function listFailure(cause: unknown): unknown {
   return new WindlassError('unavailable', detail, { cause });
 }
 
-function releaseFailure(cause: unknown, { key, token }: ForceRelease, hasToken: boolean): unknown {
+function releaseFailure(cause: unknown, request: ForceRelease, hasToken: boolean): unknown {
   if (!(cause instanceof GrpcError)) return cause;
   const { codeName, message } = cause;
   if (isPassing(cause)) {
@@ -138,10 +160,7 @@ function releaseFailure(cause: unknown, { key, token }: ForceRelease, hasToken: 
       'The lock manager did not answer. The lock may have been released. It is safe to try again.';
     return new WindlassError('deadline', detail, { cause });
   }
-  if (codeName === 'NOT_FOUND') {
-    const detail = `Nothing was released: ${key} is not held with token ${token}. That hold has already ended, or the key, scope or token is wrong.`;
-    return new WindlassError('conflict', detail);
-  }
+  if (codeName === 'NOT_FOUND') return notHeld(request);
   const problem = hasToken ? 'the lock manager rejects LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
   const why =
     codeName === 'PERMISSION_DENIED' || codeName === 'UNAUTHENTICATED'

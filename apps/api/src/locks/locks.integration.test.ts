@@ -122,8 +122,9 @@ it('shows holder and queue, and a force-release passes the lock on', async () =>
     regions.clusters.east.nodes.map(({ logFile }) => readFileSync(logFile, 'utf8'));
   await eventually(() => logs().join().includes('root: it hangs'), patiently);
 
-  // A retry doesn't hit the next holder.
-  await release({ key, token });
+  // A retry doesn't hit the next holder, and isn't recorded as a second release.
+  expect((await release({ key, token })).status).toBe(409);
+  expect((await auditOf(key)).filter((entry) => entry.endsWith('accepted'))).toHaveLength(1);
   await shown(second, { items: [{ holders: [{ token: await waiter.granted }] }] });
 });
 
@@ -155,7 +156,8 @@ it('keeps GLOBAL locks apart, and shows the regions', async () => {
 
 it('names the setting that is missing or wrong, and is ready without a lock manager', async () => {
   const withWrongToken = await otherApi({ LOCKS_ADDRESS: address, LOCKS_TOKEN: `${adminToken}!` });
-  const { body } = await release({ key: 'refused', token: 1 }, withWrongToken);
+  const token = await (await acquire('billing-7', 'refused')).granted;
+  const { body } = await release({ key: 'refused', token }, withWrongToken);
   expect(body.detail).toContain('the lock manager rejects LOCKS_TOKEN');
   expect(await auditOf('refused')).toEqual([
     'root lock.force-release unavailable',

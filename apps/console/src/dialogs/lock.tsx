@@ -37,7 +37,7 @@ export function LockDialog({ scope, lock: { key, holders } }: DialogOf<'lock'>) 
       </div>
       <TextInput
         label="Reason"
-        description="It is logged with your name."
+        description="It is kept in the audit trail, with your name."
         aria-required
         value={reason}
         onChange={({ target }) => setReason(target.value)}
