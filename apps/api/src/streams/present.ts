@@ -143,7 +143,13 @@ function diagnose(situation: Situation, timeOf: TimeFormat): Diagnosis {
   const stillWorks = worst === undefined ? null : describeWorking(situation);
   return diagnosisOf(
     { kind: 'stream', name: application.name, namespace: null, stillWorks },
-    worst ?? { ...withoutProblem(application), severity: 'none', since: null, next: [show] },
+    worst ?? {
+      ...withoutProblem(application),
+      severity: 'none',
+      since: null,
+      causes: replacedWorkers(situation),
+      next: [show],
+    },
     others,
   );
 }
@@ -156,6 +162,14 @@ function withoutProblem(application: Application): Pick<Diagnosis, 'state' | 'su
   return workers.some(isAlive)
     ? { state: 'starting', summary: `is starting to read ${stream}` }
     : { state: 'stopped', summary: `has stopped reading ${stream}` };
+}
+
+/** They are no problem, but they explain why the others read more. */
+function replacedWorkers({ application, nowMs }: Situation): string[] {
+  return application.workers
+    .filter(({ state }) => state === 'silent')
+    .slice(0, 3)
+    .map((worker) => `${worker.name} is ${describeWorker(worker, 0, nowMs)}`);
 }
 
 function describeWorking({ application: { fleet }, shards }: Situation): string | null {

@@ -83,6 +83,7 @@ describe('workers', () => {
       'a reads 2 shards',
       'b silent for 12 s: its 1 shard is taken over',
     ]);
+    expect(api.first().diagnosis.causes).toEqual([expect.stringMatching(/^b is silent for 12 s/)]);
     api.send('a', stopped);
     expect(api.said()).toBe('none: has stopped reading orders');
     api.pass(600);

@@ -18,12 +18,12 @@ const sampleMs = 15_000;
 
 /** What the worker can't do, by the `what` of the event `unavailable`. */
 const needs = new Map([
-  ['shards', "can't list the shards"],
-  ['stream', "can't check its tables"],
+  ['shards', "can't list the shards in Kinesis"],
+  ['stream', "can't check its tables in DynamoDB"],
   ['metadata', "can't read the metadata table"],
   ['coordinator', "can't write the metadata table"],
   ['heartbeat', "can't write the metadata table"],
-  ['tables', "can't read its tables"],
+  ['tables', "can't read its tables in DynamoDB"],
 ]);
 
 type Status = MessageInitShape<typeof WorkerStatusSchema>;
