@@ -116,6 +116,11 @@ it('replays and drops dead letters', async () => {
   expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
 });
 
+it('does not take the list of engines for a database', async () => {
+  const api = await standIn([[200, { items: [] }]]);
+  expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
+});
+
 it('only shows the message of a dead letter that has one', async () => {
   const letter = { id: 'a', createdAt: '2026-01-01T00:00:00Z', reason: 'timeout' };
   const api = await standIn(['', 'e30='].map((payload) => [200, { ...letter, payload }]));

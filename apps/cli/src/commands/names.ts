@@ -12,8 +12,14 @@ export function splitName(text: string): { readonly kind: string | null; readonl
   return { kind: kind === 'db' ? 'database' : (kind ?? null), name };
 }
 
+/** In the API, these lead to other lists. */
+const reservedNames = { deployment: 'requests', database: 'engines', stream: null };
+
 export function nameOf(wanted: Owner['kind'] | 'stream', text: string): string {
   const { kind, name } = splitName(text);
+  if (name === reservedNames[wanted]) {
+    throw new Failure('usage', `No ${wanted} can have the name "${name}".`);
+  }
   if (kind === null || kind === wanted) return name;
   const notes = kind === 'database' ? ['For databases, see `windlass db --help`.'] : [];
   throw new Failure('usage', `This command needs a ${wanted}, not a ${kind}.`, { notes });
