@@ -194,6 +194,11 @@ export const paused: Answers = {
   ]),
 };
 
+export const missing: Answers = {
+  '/databases/orders': { ...db.orders, healthStatus: 'missing' },
+  '/databases/orders/operations': list([]),
+};
+
 export const halted: Answers = {
   '/databases/orders': {
     ...db.orders,

@@ -7,6 +7,7 @@ import {
   list,
   long,
   longName,
+  missing,
   noUser,
   paused,
   problem,
@@ -109,6 +110,7 @@ const databaseScenes: Record<string, Scene> = {
   },
   'database-backup': { path: orders, steps: ['Back up now…'] },
   'database-resume': { path: orders, answers: halted, steps: ['Resume…'] },
+  'database-recreate': { path: orders, answers: missing, steps: ['Recreate…'] },
   'database-retry': { path: orders, steps: ['Retry… backup'] },
   'database-cancel': { path: orders, steps: ['Cancel… restart'] },
 };

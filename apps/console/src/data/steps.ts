@@ -54,6 +54,7 @@ export function targetOf(subject: Subject, step: Schemas['NextStep']): Target | 
     case 'resume':
       return open({ kind: kind === 'database' ? kind : 'deployment', name, action });
     case 'backup':
+    case 'recreate':
       return open({ kind: 'database', name, action });
     case 'retry':
       return id === undefined ? null : open({ kind: 'operation', name, action, id });

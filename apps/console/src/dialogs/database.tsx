@@ -26,6 +26,11 @@ const forms: Readonly<Record<DialogOf<'database'>['action'], Form>> = {
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
   scale: { verb: 'Scale', fields: ['replicas'] },
   resize: { verb: 'Resize', fields: ['cpu', 'memory'] },
+  recreate: {
+    verb: 'Recreate',
+    fields: [],
+    note: 'Its resource is created again, with the data that remains.',
+  },
   grow: { verb: 'Grow', fields: ['storage'], note: "Volumes can't shrink again." },
 };
 

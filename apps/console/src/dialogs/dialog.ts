@@ -14,7 +14,7 @@ export type Dialog =
   | {
       readonly kind: 'database';
       readonly name: string;
-      readonly action: 'restart' | 'scale' | 'resize' | 'grow' | 'backup' | 'resume';
+      readonly action: 'restart' | 'scale' | 'resize' | 'grow' | 'backup' | 'resume' | 'recreate';
     }
   | {
       readonly kind: 'operation';

@@ -92,10 +92,11 @@ function Facts({ of: it }: { readonly of: Database }) {
   );
 }
 
-function Actions({ of: { name, spec } }: { readonly of: Database }) {
+function Actions({ of: { name, spec, healthStatus } }: { readonly of: Database }) {
   const button = (action: DialogOf<'database'>['action'], text: string) => (
     <DialogButton dialog={{ kind: 'database', name, action }}>{text}</DialogButton>
   );
+  if (healthStatus === 'missing') return button('recreate', 'Recreate…');
   if (spec.halted) return button('resume', 'Resume…');
   return (
     <>
