@@ -123,10 +123,15 @@ function stuckFinding({ operations, nowMs, age }: Context): Finding | null {
   };
 }
 
-/** Of each type, only the newest operation counts: another try ends the problem. */
+/** Of each type, only the newest operation counts: another try ends the problem. So does a new resource. */
 function failureFindings({ database, operations, age }: Context): readonly Finding[] {
+  const recreated = operations.findIndex(
+    ({ type, status }) => type === 'recreate' && status === 'done',
+  );
   const byType = Map.groupBy(
-    operations.filter(({ status }) => status !== 'cancelled'),
+    operations
+      .slice(0, recreated < 0 ? undefined : recreated)
+      .filter(({ status }) => status !== 'cancelled'),
     ({ type }) => type,
   );
   return [...byType.values()]

@@ -26,7 +26,7 @@ export function diagnoseDeployment(
 ): Diagnosis {
   const { request, deployment } = status;
   const age: Age = (since) => formatAge(nowMs - since.getTime());
-  const health = withPausedPods(healthFinding(status, nowMs, age), pods);
+  const health = withOutsideEdits(healthFinding(status, pods, nowMs, age), status, age);
   const change = changeFinding(status, nowMs, age);
   const subject = {
     kind: 'deployment',
@@ -53,15 +53,32 @@ function waitsFor({ error }: ListedRevision): string {
   return error?.message ?? 'that needs NATS and a worker';
 }
 
-/** The health of a paused deployment says nothing about its pods. */
-function withPausedPods(health: Finding, pods: readonly Pod[] | null): Finding {
-  const failing = pods?.filter(({ reason, deletedAt }) => reason !== null && deletedAt === null);
-  if (health.state !== 'suspended' || failing?.[0] === undefined) return health;
-  const count = formatCount(failing.length, "pod doesn't", "pods don't");
-  return { ...health, causes: [`${count} run: ${failing[0].reason}`] };
+/** What a healthy deployment runs can differ from its revision. Problems name edits themselves. */
+function withOutsideEdits(health: Finding, status: DeploymentStatus, age: Age): Finding {
+  const { deployment, request, revisions } = status;
+  if (deployment === null || health.severity !== 'none') return health;
+  const { replicas, revision, outsideChanges } = deployment;
+  // Kubernetes doesn't record who has scaled to 0.
+  const wanted = revisions.find((each) => each.revision === revision)?.spec.replicas ?? replicas;
+  const scaled = `scaled from ${wanted} to ${replicas}, outside of Windlass`;
+  const images = outsideChanges
+    .filter(({ fields }) => fields.some((field) => field.endsWith('].image')))
+    .map(({ manager, at }) => ({ manager, time: new Date(at ?? 0) }))
+    // Edits from before an adoption are in its revision.
+    .filter(({ time }) => time.getTime() >= request.createdAt.getTime() - 1_000)
+    .map(
+      ({ manager, time }) => `${manager} changed an image ${age(time)} ago, outside of Windlass`,
+    );
+  const edits = wanted === replicas ? images : [scaled, ...images];
+  return { ...health, causes: [...edits, ...(health.causes ?? [])] };
 }
 
-function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Finding {
+function healthFinding(
+  status: DeploymentStatus,
+  pods: readonly Pod[] | null,
+  nowMs: number,
+  age: Age,
+): Finding {
   const { deployment, request } = status;
   if (deployment === null) {
     const where = request.type === 'DELETE' ? 'gone from the cluster' : 'not in the cluster yet';
@@ -77,7 +94,7 @@ function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
     const causes = [`it isn't applied yet: ${waitsFor(newest)}`];
     return { ...pending, causes, next: [runbook('outbox-lag')] };
   }
-  const found = lastKnownHealth(deployment, status.revisions, nowMs, age);
+  const found = lastKnownHealth(deployment, status.revisions, pods, nowMs, age);
   const { unreadSince } = deployment;
   if (unreadSince === null) return found;
   const unread = `the cluster has not been read for ${age(unreadSince)}`;
@@ -92,6 +109,7 @@ function healthFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
 function lastKnownHealth(
   deployment: DeploymentRecord,
   revisions: readonly ListedRevision[],
+  pods: readonly Pod[] | null,
   nowMs: number,
   age: Age,
 ): Finding {
@@ -127,7 +145,7 @@ function lastKnownHealth(
         next: [runbook('deletion-blocked')],
       };
     case 'Suspended':
-      return pausedFinding(deployment, age);
+      return pausedFinding(deployment, revisions, pods, age);
     case 'Healthy':
     case 'Progressing':
       return { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
@@ -136,21 +154,41 @@ function lastKnownHealth(
   }
 }
 
-/** People pause a rollout that fails. That is only a problem if the old pods don't serve either. */
-function pausedFinding(deployment: DeploymentRecord, age: Age): Finding {
-  const { healthSince: since, replicas, readyReplicas } = deployment;
-  const isDown = replicas > 0 && readyReplicas === 0;
-  const resume = { action: 'resume', label: 'resume' } as const;
-  const looks = [
-    { action: 'events', label: 'Kubernetes events' },
-    { action: 'logs', label: 'log' },
-  ] as const;
-  return {
-    severity: isDown ? 'critical' : 'none',
+/** People pause a rollout that fails. That is only a problem if too few pods serve meanwhile. */
+function pausedFinding(
+  deployment: DeploymentRecord,
+  revisions: readonly ListedRevision[],
+  pods: readonly Pod[] | null,
+  age: Age,
+): Finding {
+  const { healthSince: since, replicas, readyReplicas: ready } = deployment;
+  const isShort = ready < replicas;
+  const lack = ready === 0 ? 'no pod serves' : `only ${ready} of ${replicas} pods are ready`;
+  const paused = {
+    severity: isShort ? (ready === 0 ? 'critical' : 'warning') : 'none',
     state: 'suspended',
     since,
-    summary: `paused for ${age(since)}${isDown ? ', and no pod serves' : ''}: changes don't reach the pods`,
-    next: isDown ? [...looks, resume] : [resume],
+    summary: `paused for ${age(since)}${isShort ? `, and ${lack}` : ''}: changes don't reach the pods`,
+  } as const;
+  const resume = { action: 'resume', label: 'resume' } as const;
+  // Its health says nothing about the pods.
+  const failing =
+    pods?.filter(({ reason, deletedAt }) => reason !== null && deletedAt === null) ?? [];
+  if (!isShort && failing.length === 0) return { ...paused, next: [resume] };
+  const count = formatCount(failing.length, "pod doesn't", "pods don't");
+  const blame = blameOf(deployment, revisions, age);
+  return {
+    ...paused,
+    causes: [
+      ...failing.slice(0, 1).map(({ reason }) => `${count} run: ${reason}`),
+      ...blame.causes,
+    ],
+    next: [
+      { action: 'events', label: 'Kubernetes events' },
+      { action: 'logs', label: 'log' },
+      ...blame.next,
+      resume,
+    ],
   };
 }
 

@@ -123,14 +123,14 @@ it('without NATS, names it first', async () => {
   }
 });
 
-it('names a paused deployment only if none of its pods serves', async () => {
+it('names a paused deployment only if too few of its pods serve', async () => {
   const request = await deploy('paused', 'shop/paused:1');
   const namesWith = async (readyReplicas: number) => {
-    await showDeployment(api, request, { health: 'Suspended', readyReplicas });
+    await showDeployment(api, request, { health: 'Suspended', replicas: 2, readyReplicas });
     return namesOf((await overviewOf('owner')).problems);
   };
-  expect(await namesWith(0)).toContain('deployment paused');
-  expect(await namesWith(1)).not.toContain('deployment paused');
+  expect(await namesWith(1)).toContain('deployment paused');
+  expect(await namesWith(2)).not.toContain('deployment paused');
 });
 
 it('the next steps end the problems', async () => {

@@ -101,16 +101,33 @@ describe('a deployment', () => {
     ]);
   });
 
-  it('names pods that crash while it is paused', () => {
+  it('names pods that crash while it is paused, and the way back', () => {
     const pods = [row<Pod>({ ready: false, reason: 'CrashLoopBackOff', deletedAt: null })];
-    expect(diagnose([broke], { health: 'Suspended' }, {}, pods)).toEqual([
+    const paused = (readyReplicas: number) =>
+      diagnose([broke, worked], { health: 'Suspended', replicas: 3, readyReplicas }, {}, pods);
+    expect(paused(3)).toEqual([
       "none: paused for 14 min: changes don't reach the pods",
       "1 pod doesn't run: CrashLoopBackOff",
-      'resume',
+      'since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3',
+      'Kubernetes events; log; what revision 41 changed; roll back to 40; resume',
     ]);
-    expect(diagnose([broke], { health: 'Suspended', replicas: 3, readyReplicas: 0 })).toEqual([
+    expect([paused(1)[0], paused(0)[0]]).toEqual([
+      "warning: paused for 14 min, and only 1 of 3 pods are ready: changes don't reach the pods",
       "critical: paused for 14 min, and no pod serves: changes don't reach the pods",
-      'Kubernetes events; log; resume',
+    ]);
+  });
+
+  it('names edits of the replicas or the image of a healthy one, since its adoption', () => {
+    const image = 'spec.template.spec.containers[name=app].image';
+    const outsideChanges = [
+      { manager: 'kubectl-set', at: ago(5).toISOString(), fields: [image] },
+      { manager: 'helm', at: ago(90).toISOString(), fields: [image] },
+    ];
+    const deployment = { health: 'Healthy', revision: 40, replicas: 0, outsideChanges } as const;
+    expect(diagnose([worked], deployment, { createdAt: ago(60) }).slice(1, 4)).toEqual([
+      'scaled from 3 to 0, outside of Windlass',
+      'kubectl-set changed an image 5 min ago, outside of Windlass',
+      expect.stringMatching(/^revision 40/),
     ]);
   });
 
@@ -221,6 +238,11 @@ describe('a database', () => {
       'an operation past its deadline',
       diagnose([{ ...running, status: 'deadline', deadline: ago(4), reason: '' }]),
       'warning: scale (replicas 3) is past its deadline by 4 min',
+    ],
+    [
+      'a failure before it was recreated',
+      diagnose([operation({ type: 'recreate', status: 'done' }), operation({})]),
+      fine,
     ],
     ['one missed backup', diagnose([], scheduled(ago(26 * 60))), fine],
     ['backups that nobody has read', diagnose([], scheduled(ago(50 * 60), ago(49 * 60))), fine],

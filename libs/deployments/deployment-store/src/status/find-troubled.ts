@@ -23,11 +23,13 @@ const statement: Statement = {
 SELECT identifier, count(*) OVER ()::int AS total
   FROM (
     SELECT d.identifier, d.health_since AS since,
-           CASE WHEN d.health = 'Deleting' THEN 2 WHEN d.ready_replicas > 0 THEN 1 ELSE 0 END AS rank
+           CASE WHEN d.health <> 'Deleting' AND d.ready_replicas = 0 THEN 0
+                WHEN d.health IN ('Degraded', 'Missing') THEN 1
+                ELSE 2 END AS rank
       FROM deployments d
      WHERE NOT d.tombstone AND ${inScope('d')}
        AND (d.health IN ('Degraded', 'Missing')
-            OR (d.health = 'Suspended' AND d.replicas > 0 AND d.ready_replicas = 0)
+            OR (d.health = 'Suspended' AND d.ready_replicas < d.replicas)
             OR (d.health = 'Deleting' AND d.health_since <= ${ago('$4')}))
     UNION ALL
     SELECT q.identifier, q.updated_at, 2
