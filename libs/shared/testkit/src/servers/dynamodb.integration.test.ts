@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { eventually } from '../eventually.ts';
 import { ownServer } from '../run/own-server.ts';
 import { startDynamodb } from './dynamodb.ts';
 
@@ -31,7 +32,10 @@ describe('startDynamodb', () => {
     const own = await ownServer(startDynamodb, {});
     const { url, port, process: server } = own.current();
     await ask(url, 'CreateTable', table);
-    await ask(url, 'PutItem', { TableName: 'kept', Item: row });
+    // Even without a delay, a new table is CREATING for a moment, and refuses rows.
+    await eventually(async () => {
+      expect(await ask(url, 'PutItem', { TableName: 'kept', Item: row })).toEqual({});
+    });
     expect(await server.kill()).toEqual({ code: null, signal: 'SIGKILL' });
     await expect(ask(url, 'ListTables', {})).rejects.toThrow(/fetch failed/);
     const again = await own.restart();
