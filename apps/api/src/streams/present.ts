@@ -164,7 +164,7 @@ function withoutProblem(application: Application): Pick<Diagnosis, 'state' | 'su
     : { state: 'stopped', summary: `has stopped reading ${stream}` };
 }
 
-/** They are no problem, but they explain why the others read more. */
+/** Silent workers whose shards were taken over. They explain why the others read more. */
 function replacedWorkers({ application, nowMs }: Situation): string[] {
   return application.workers
     .filter(({ state }) => state === 'silent')

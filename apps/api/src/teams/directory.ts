@@ -23,7 +23,7 @@ export type TeamDirectory = {
 const readIntervalMs = 2_000;
 /** Older teams aren't used, for example after an outage: somebody may have left in the meantime. */
 export const teamsAgeMsMax = 5_000;
-/** Shorter than the console waits. So if PostgreSQL hangs, callers don't blame the API. */
+/** Below the console's deadline, so that it can name PostgreSQL as the cause of a hang. */
 const waitMsMax = 5_000;
 
 export function startTeamDirectory(options: {

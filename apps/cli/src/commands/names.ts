@@ -12,7 +12,7 @@ export function splitName(text: string): { readonly kind: string | null; readonl
   return { kind: kind === 'db' ? 'database' : (kind ?? null), name };
 }
 
-/** In the API, these lead to other lists. */
+/** The API uses these paths for lists, such as /databases/engines. */
 const reservedNames = { deployment: 'requests', database: 'engines', stream: null };
 
 export function nameOf(wanted: Owner['kind'] | 'stream', text: string): string {

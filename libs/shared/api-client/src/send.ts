@@ -65,7 +65,7 @@ async function sendUntil(
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
     if (outcome.kind === 'no-answer' && deadline.over.aborted) {
-      // It names the cause, such as PostgreSQL. Not for a change: the last try may have made it.
+      // An earlier error names the cause. Only for reads: the last try of a change may have worked.
       if (lastAnswer !== null && request.method === 'GET') return lastAnswer;
       throw new ApiUnreachable(UnreachableReason.Deadline, tries, outcome.cause);
     }
