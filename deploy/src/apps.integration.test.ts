@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import {
   eventually,
   freePorts,
+  run,
   type TemporaryFolder,
   type TestKubernetes,
   type TestNats,
@@ -20,7 +21,6 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { appCharts, render, repositoryDir } from './testing/charts.ts';
-import { run } from './testing/command.ts';
 import { type RunningContainer, startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { type Kubectl, kubectlOf } from './testing/kubectl.ts';

@@ -3,10 +3,9 @@
  */
 import { rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { locateServers, testKubernetes } from '@windlass/testkit';
+import { locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { render, repositoryDir } from './testing/charts.ts';
-import { succeed } from './testing/command.ts';
 import { type Kubectl, kubectlOf } from './testing/kubectl.ts';
 
 it('deploys, restarts and deletes only its own objects', async () => {

@@ -11,6 +11,7 @@ import {
   ownServer,
   startDynamodb,
   startKinesis,
+  succeed,
   temporaryFolder,
   testKubernetes,
   testNats,
@@ -18,7 +19,6 @@ import {
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { of, type Question, refusedTo } from './testing/access-reviews.ts';
 import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
-import { succeed } from './testing/command.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
 import { kubectlOf } from './testing/kubectl.ts';

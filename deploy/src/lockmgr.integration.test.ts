@@ -3,7 +3,7 @@
  * both versions of Helm.
  */
 import { dirname } from 'node:path';
-import { eventually, locateServers, testKubernetes } from '@windlass/testkit';
+import { eventually, locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import {
@@ -14,7 +14,6 @@ import {
   render,
   tryRender,
 } from './testing/charts.ts';
-import { succeed } from './testing/command.ts';
 import { kubectlOf } from './testing/kubectl.ts';
 import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
 

@@ -3,10 +3,9 @@
  * cluster. The migrations come first, then the apps. KWOK replaces the kubelets, so no containers
  * run.
  */
-import { eventually, locateServers, testKubernetes } from '@windlass/testkit';
+import { eventually, locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { it } from 'vitest';
 import { appCharts, type ChartName, chartDir, helmNames } from './testing/charts.ts';
-import { succeed } from './testing/command.ts';
 import { kubectlOf } from './testing/kubectl.ts';
 
 /** How long Helm waits for a release. Other tests use the same cluster. */

@@ -4,7 +4,7 @@
  */
 import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { infraModuleDir, pinnedVersion, temporaryFolder } from '@windlass/testkit';
+import { infraModuleDir, pinnedVersion, succeed, temporaryFolder } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import {
@@ -15,7 +15,6 @@ import {
   parseManifests,
   repositoryDir,
 } from './testing/charts.ts';
-import { succeed } from './testing/command.ts';
 import { readDockerfile, type Stage } from './testing/dockerfile.ts';
 import { containerOf, type Manifest, only, podOf } from './testing/manifest.ts';
 

@@ -1,10 +1,9 @@
 /** Runs the generated rules through the incidents of ../testing/incidents.ts, with promtool. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryFolder } from '@windlass/testkit';
+import { run, succeed, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { repositoryDir } from '../testing/charts.ts';
-import { run, succeed } from '../testing/command.ts';
 import { type Incident, incidents } from '../testing/incidents.ts';
 import { endSeconds, scrapeSeconds, seriesOf, startSeconds } from '../testing/time-series.ts';
 import { graphs } from './graphs.ts';

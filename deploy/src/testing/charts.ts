@@ -2,9 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { infraModuleDir, locateServers, pinnedVersion } from '@windlass/testkit';
+import {
+  type CommandOutcome,
+  infraModuleDir,
+  locateServers,
+  pinnedVersion,
+  run,
+} from '@windlass/testkit';
 import { parseAllDocuments } from 'yaml';
-import { type CommandOutcome, run } from './command.ts';
 import { isManifest, type Manifest } from './manifest.ts';
 
 export const repositoryDir = resolve(import.meta.dirname, '../../..');

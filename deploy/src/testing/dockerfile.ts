@@ -1,8 +1,9 @@
 /** Reads Dockerfiles, as far as this repository needs it, and runs their steps without Docker. */
+
 import { cpSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { required } from '@windlass/base';
-import { succeed } from './command.ts';
+import { succeed } from '@windlass/testkit';
 
 export type Instruction = { readonly keyword: string; readonly rest: string };
 

@@ -1,6 +1,5 @@
 /** Runs kubectl on a test's cluster. */
-import { locateServers } from '@windlass/testkit';
-import { succeed } from './command.ts';
+import { locateServers, succeed } from '@windlass/testkit';
 
 /** Objects for `-f -`. */
 export type ObjectList = { readonly items: readonly object[] };

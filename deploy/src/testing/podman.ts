@@ -5,9 +5,8 @@
 import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
-import { cacheDir } from '@windlass/testkit';
+import { cacheDir, run, succeed } from '@windlass/testkit';
 import { repositoryDir } from './charts.ts';
-import { run, succeed } from './command.ts';
 
 const cache = join(cacheDir(), 'podman');
 const store = ['--root', join(cache, 'storage'), '--runroot', '/run/windlass-podman'];

@@ -5,6 +5,7 @@
  * a separate export.
  */
 export { findChromium } from './chromium.ts';
+export { type CommandOptions, type CommandOutcome, run, succeed } from './command.ts';
 export {
   documentedArguments,
   runExample,
