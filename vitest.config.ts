@@ -11,6 +11,8 @@ const excluded = [
   '**/.windlass/**',
   '**/.nx/**',
   'tools/check/fixtures/**',
+  // They need a real cluster: see tools/cluster-test.
+  '**/*.cluster.test.ts',
 ];
 
 const longTests = '**/*.long.test.ts';

@@ -1,0 +1,34 @@
+/** The settings of `make test-cluster`, and the paths that all suites need. See ../README.md. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+export const root = resolve(import.meta.dirname, '../../..');
+
+const { env } = process;
+const registry = env.REGISTRY ?? '';
+const checkout: { readonly version: string } = JSON.parse(
+  readFileSync(resolve(root, 'package.json'), 'utf8'),
+);
+
+export const settings = {
+  context: env.CONTEXT ?? '',
+  registry,
+  version: env.VERSION || checkout.version,
+  /** Empty: all suites. */
+  suites: (env.ONLY ?? '').split(',').filter((name) => name !== ''),
+  /** Leaves the installation of the last suite in the cluster, for debugging. */
+  keep: env.KEEP === '1',
+  /** As in `make release`, a registry on this machine needs no TLS. */
+  isPlainHttp: /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/.test(registry),
+};
+
+/** Every image that isn't part of the release. Undefined: the one in the manifest. */
+export const images = {
+  node: env.NODE_IMAGE || `node:${process.versions.node}-bookworm-slim`,
+  nginx: env.NGINX_IMAGE || 'nginx:1',
+  busybox: env.BUSYBOX_IMAGE || 'busybox:1',
+  postgres: env.POSTGRES_IMAGE || undefined,
+  nats: env.NATS_IMAGE || undefined,
+  kinesis: env.KINESIS_IMAGE || undefined,
+  dynamodb: env.DYNAMODB_IMAGE || undefined,
+};

@@ -1,0 +1,36 @@
+/** The command line of this checkout, connected to the API in the cluster by a forwarded port. */
+import { join } from 'node:path';
+import { type CommandOutcome, eventually, run } from '@windlass/testkit';
+import { commandDeadlineMs, forward } from './cluster.ts';
+import { root } from './settings.ts';
+
+export type Windlass = {
+  /** Such as `http://localhost:40123`. */
+  readonly url: string;
+  /** Returns any exit code. */
+  readonly run: (...args: readonly string[]) => Promise<CommandOutcome>;
+  /** Returns the standard output. @throws with the output, if the exit code isn't 0 */
+  readonly succeed: (...args: readonly string[]) => Promise<string>;
+  /** `windlass apply -f` with this document. Returns any exit code. */
+  readonly apply: (document: object, ...args: readonly string[]) => Promise<CommandOutcome>;
+};
+
+/** @param service `windlass` for the single pod, or `windlass-api` */
+export async function connectWindlass(service = 'windlass', user = 'admin'): Promise<Windlass> {
+  const url = `http://localhost:${await forward('windlass', service, 80)}`;
+  const env = { ...process.env, WINDLASS_URL: url, WINDLASS_USER: user, WINDLASS_TOKEN: undefined };
+  const start = (args: readonly string[], input = '') =>
+    run(join(root, 'tools/bin/windlass'), args, { env, input, deadlineMs: commandDeadlineMs });
+  const succeed = async (...args: readonly string[]) => {
+    const { exitCode, stdout, stderr } = await start(args);
+    if (exitCode === 0) return stdout;
+    throw new Error(`windlass ${args.join(' ')} exited with ${exitCode}\n${stderr}${stdout}`);
+  };
+  await eventually(() => succeed('whoami'));
+  return {
+    url,
+    run: (...args) => start(args),
+    succeed,
+    apply: (document, ...args) => start(['apply', '-f', '-', ...args], JSON.stringify(document)),
+  };
+}
