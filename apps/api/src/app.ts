@@ -12,6 +12,7 @@ import {
   closeHttpServer,
   createHttpServer,
   defaultHttpLimits,
+  drainConnections,
   type Listening,
   listen,
 } from '@windlass/http';
@@ -161,6 +162,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   });
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });
   scope.onStop('http-server', () => closeHttpServer(server, settings.shutdownGraceMs * closeShare));
+  scope.onStop('http-connections', () => drainConnections(server));
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
   return { ...listening, readTeams: teams.read };
 }

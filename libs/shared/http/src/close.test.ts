@@ -1,11 +1,24 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { closeHttpServer } from './close.ts';
+import { closeHttpServer, drainConnections } from './close.ts';
 import { sendRaw, startDemoServer } from './demo-server.fixture.ts';
 
 /** The default of expect.poll is 1 s, which is too short on a busy machine. */
 const settling = { timeout: 20_000 };
+
+it('drainConnections serves the next request of a busy connection, and then ends it', async () => {
+  const demo = await startDemoServer();
+  const busy = net.connect(demo.port, '127.0.0.1').setEncoding('utf8');
+  const request = async () => {
+    busy.write('GET /info HTTP/1.1\r\nHost: x\r\n\r\n');
+    return String(await once(busy, 'data'));
+  };
+  expect(await request()).toMatch(/connection: keep-alive/i);
+  const closed = drainConnections(demo.server).then(() => closeHttpServer(demo.server, 10_000));
+  expect(await request()).toMatch(/^HTTP\/1.1 200.*connection: close/is);
+  await closed;
+});
 
 describe('closeHttpServer', () => {
   it('lets requests in flight finish, and accepts no new ones', async () => {

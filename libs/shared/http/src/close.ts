@@ -1,13 +1,38 @@
 /** Graceful shutdown: finishes the requests in flight, but doesn't wait for idle connections. */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 
 /** How often idle connections are closed during the shutdown. */
 const idleCheckIntervalMs = 50;
 
-/** The open connections of each server. The server's limit of connections also limits them. */
-const openSockets = new WeakMap<Server, Set<Socket>>();
+/** After this time without a request, a client is unlikely to send one while we close. */
+const quietMs = 1_000;
+
+type Connections = {
+  /** The server's limit of connections also limits them. */
+  readonly sockets: Set<Socket>;
+  isClosing: boolean;
+  /** Monotonic time of the last response that left its connection open. */
+  lastKeptAliveMs: number;
+};
+
+const connectionsByServer = new WeakMap<Server, Connections>();
+
+/**
+ * Call this before `closeHttpServer` if clients keep connections alive. Kubernetes doesn't move
+ * those to another pod, and closing one resets a request that is on its way. So for up to a
+ * second, the server still serves them, and responds with `Connection: close`.
+ */
+export async function drainConnections(server: FastifyInstance): Promise<void> {
+  const connections = connectionsByServer.get(server.server);
+  if (connections === undefined) return;
+  connections.isClosing = true;
+  const endMs = connections.lastKeptAliveMs + quietMs;
+  while (connections.sockets.size > 0 && performance.now() < endMs)
+    await sleep(idleCheckIntervalMs);
+}
 
 /**
  * Stops accepting connections, waits for requests in flight, and closes the rest at the deadline.
@@ -31,7 +56,7 @@ export async function closeHttpServer(server: FastifyInstance, deadlineMs: numbe
 
 /** Node doesn't count a connection without any request as idle, and would wait for it. */
 function closeUnusedConnections(server: Server): void {
-  for (const socket of openSockets.get(server) ?? []) {
+  for (const socket of connectionsByServer.get(server)?.sockets ?? []) {
     if (socket.bytesRead === 0) socket.destroy();
   }
 }
@@ -39,18 +64,19 @@ function closeUnusedConnections(server: Server): void {
 /** Sends `Connection: close` during a shutdown, so that clients don't reuse the connection. */
 export function endConnectionsAtClose(server: FastifyInstance): void {
   const sockets = new Set<Socket>();
-  openSockets.set(server.server, sockets);
+  const connections: Connections = { sockets, isClosing: false, lastKeptAliveMs: -quietMs };
+  connectionsByServer.set(server.server, connections);
   server.server.on('connection', (socket) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });
-  let isClosing = false;
   server.addHook('preClose', (done) => {
-    isClosing = true;
+    connections.isClosing = true;
     done();
   });
   server.addHook('onSend', (_request, reply, payload, done) => {
-    if (isClosing) reply.header('connection', 'close');
+    if (connections.isClosing) reply.header('connection', 'close');
+    else connections.lastKeptAliveMs = performance.now();
     done(null, payload);
   });
 }

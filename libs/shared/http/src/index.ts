@@ -1,5 +1,5 @@
 /** HTTP servers, based on Fastify. Read next: server.ts, limits.ts, serve-probes.ts. */
-export { closeHttpServer } from './close.ts';
+export { closeHttpServer, drainConnections } from './close.ts';
 export { defaultHttpLimits, type HttpLimits } from './limits.ts';
 export { type ProbesSettings, serveProbes } from './serve-probes.ts';
 export {
