@@ -50,7 +50,8 @@ const closeDeadlineMs = 10_000;
  * index. For a small table, the planner would choose a full scan, and prepared statements would
  * keep that plan until the next ANALYZE. In a burst on a new database, that is too late.
  */
-const plannerOptions = '-c enable_seqscan=off -c enable_hashjoin=off -c enable_mergejoin=off';
+const plannerOptions =
+  '-c enable_seqscan=off -c enable_hashjoin=off -c enable_mergejoin=off -c jit=off';
 
 /** Connects on demand, so it also resolves during an outage. @throws if a TLS file can't be read */
 export async function connectPostgres(options: ConnectOptions): Promise<Postgres> {
