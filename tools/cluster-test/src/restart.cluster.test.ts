@@ -49,18 +49,10 @@ it("fails no request during a rolling restart, and restarts no user's pod", asyn
   );
 
   expect(failures).toEqual([]);
-  const grace = '--output=jsonpath={.spec.template.spec.terminationGracePeriodSeconds}';
+  const grace = '--output=jsonpath={.items[0].spec.template.spec.terminationGracePeriodSeconds}';
+  const get = ['get', 'deployments', '--selector=windlass.dev/identifier=load', grace];
   await eventually(async () => {
-    expect(
-      await kubectl(
-        '-n',
-        'default',
-        'get',
-        'deployments',
-        '--selector=windlass.dev/identifier=load',
-        grace.replace('{', '{.items[0]'),
-      ),
-    ).toBe(String(changes));
+    expect(await kubectl('-n', 'default', ...get)).toBe(String(changes));
   });
   expect(await userPods()).toBe(before);
 });

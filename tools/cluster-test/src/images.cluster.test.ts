@@ -1,6 +1,6 @@
 /**
- * Builds the images of the migrations and of the single pod as a user does, starts both, and calls
- * the API. The other tests only run the steps of the Dockerfiles.
+ * Builds the images of the migrations and of the single pod from this checkout, starts both
+ * outside of Kubernetes, and calls the API. `make test` only runs the steps of the Dockerfiles.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,14 +13,15 @@ import {
   testPostgres,
 } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { buildImage, cleanUp, missingForImages, podman, runContainer } from './testing/podman.ts';
+import { buildImage, cleanUp, podman, pullBase, runContainer } from './podman.ts';
 
-/** Minutes on a quiet machine. The first run also makes the base image. */
+/** Minutes on a quiet machine. */
 const timeout = 2_400_000;
 
 it('the images of the migrations and the single pod work', { timeout }, async ({ skip }) => {
-  const missing = await missingForImages();
-  skip(missing.length > 0, `images can't be built without ${missing.join(', ')}`);
+  await pullBase().catch((error: unknown) =>
+    skip(`it needs podman and NODE_IMAGE: ${String(error)}`),
+  );
   const folder = temporaryFolder();
   const [database, nats, cluster] = await Promise.all([
     testPostgres({ migrated: false }),
