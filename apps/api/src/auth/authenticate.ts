@@ -43,7 +43,10 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
     case 'header': {
       const options = {
         proxies: settings.trustedProxies,
-        sharedSecret: settings.proxySharedSecret,
+        // It can be rotated.
+        get sharedSecret() {
+          return settings.proxySharedSecret;
+        },
         loopbackOnly: isLoopback(settings.httpHost),
         allowedHosts: settings.allowedHosts,
         groupsHeader: settings.groupsHeader,

@@ -30,11 +30,11 @@ type JudgePeer = (peerAddress: string, shownSecret: string | undefined) => Trust
 
 export function createPeerJudge(rules: TrustRules): JudgePeer {
   const ranges = rules.proxies.map(parseRange);
-  const secretDigest = rules.sharedSecret === null ? null : digest(rules.sharedSecret);
-  const trustsNeighbours = ranges.length === 0 && secretDigest === null && rules.loopbackOnly;
+  const trustsNeighbours = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
   return (peerAddress, shownSecret) => {
+    const secret = rules.sharedSecret;
     // Digests have the same length, so the comparison always takes the same time.
-    if (secretDigest !== null && timingSafeEqual(digest(shownSecret ?? ''), secretDigest)) {
+    if (secret !== null && timingSafeEqual(digest(shownSecret ?? ''), digest(secret))) {
       return 'secret';
     }
     if (isInside(peerAddress, ranges)) return 'address';

@@ -41,7 +41,7 @@ export function openPeerNetwork(
 ): PeerNetwork {
   const { credentials, stop: stopRenewing } = renewedClientCredentials(clientTlsOf(settings), log);
   const guard = createPeerGuard({
-    settings: { ...settings, tokenSetting: 'PEER_TOKEN', peerTokens: peerTokensOf(settings) },
+    settings: { ...settings, tokenSetting: 'PEER_TOKEN', peerTokens: () => peerTokensOf(settings) },
     log,
     metrics,
     monotonicMs: systemClock.monotonicMs,

@@ -9,7 +9,7 @@ const [older, newer] = ['token-of-the-nodes-1', 'token-of-the-nodes-2'];
 const remote: PeerIdentity = { address: '10.0.0.9:5000', certificate: null };
 const open: PeerGuardSettings = {
   tokenSetting: 'PEER_TOKEN',
-  peerTokens: [],
+  peerTokens: () => [],
   peerNames: [],
   tlsClientCertificates: false,
 };
@@ -42,7 +42,7 @@ function named(name: string): PeerIdentity {
 
 describe('a token', () => {
   it('is required from all callers; two are accepted, and the first one is sent', () => {
-    const { guard } = guardOf({ peerTokens: [older, newer] });
+    const { guard } = guardOf({ peerTokens: () => [older, newer] });
     expect(guard.isGuarded).toBe(true);
     expect(guard.headers).toEqual({ authorization: `Bearer ${older}` });
     for (const token of [older, newer]) guard.require(bearer(token), remote);
@@ -55,7 +55,7 @@ describe('a token', () => {
 
   it('and a certificate are required if both are set', () => {
     const { guard } = guardOf({
-      peerTokens: [older],
+      peerTokens: () => [older],
       peerNames: ['node'],
       tlsClientCertificates: true,
     });
@@ -86,7 +86,7 @@ describe('a certificate', () => {
 
 describe('a rejection', () => {
   it('is always counted, and sometimes logged, with the address', async () => {
-    const { guard, lines, metrics, pass } = guardOf({ peerTokens: [older] });
+    const { guard, lines, metrics, pass } = guardOf({ peerTokens: () => [older] });
     const refuse = () => expect(() => guard.require(bearer(newer), remote)).toThrow('PEER_TOKEN');
     for (let time = 0; time < 3; time += 1) refuse();
     expect(lines).toHaveLength(1);

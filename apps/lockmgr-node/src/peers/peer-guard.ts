@@ -17,8 +17,8 @@ import type { CallHeaders } from './routes.ts';
 export type PeerGuardSettings = {
   /** The setting with the tokens. */
   readonly tokenSetting: 'PEER_TOKEN' | 'REGION_TOKEN';
-  /** All are accepted. The first one is sent to other nodes. */
-  readonly peerTokens: readonly string[];
+  /** All are accepted. The first one is sent to other nodes. They can be rotated. */
+  readonly peerTokens: () => readonly string[];
   readonly peerNames: readonly string[];
   readonly tlsClientCertificates: boolean;
 };
@@ -33,7 +33,7 @@ type PeerGuardParts = {
 export type PeerGuard = {
   /** True if callers can prove that they are nodes. */
   readonly isGuarded: boolean;
-  /** Metadata that this node sends with each call to another node. */
+  /** Metadata that this node sends with each call to another node. Don't keep a copy. */
   readonly headers: CallHeaders;
   /** True if the caller has proved that it is a node. */
   readonly isNode: (metadata: Metadata, peer: PeerIdentity) => boolean;
@@ -51,10 +51,14 @@ export function createPeerGuard({
   settings,
 }: PeerGuardParts): PeerGuard {
   const { peerNames, peerTokens, tokenSetting } = settings;
-  const hashes = peerTokens.map(hashOf);
+  const asksToken = peerTokens().length > 0;
   const asksName = hasNodeCertificates(settings);
-  const isGuarded = hashes.length > 0 || asksName;
-  const [token] = peerTokens;
+  const isGuarded = asksToken || asksName;
+  const bearer = {
+    get authorization() {
+      return `Bearer ${peerTokens()[0]}`;
+    },
+  };
   const refusals = metrics.counter(
     'lockmgr_peer_refusals_total',
     'Rejected calls of nodes, because of a wrong token or certificate.',
@@ -63,7 +67,7 @@ export function createPeerGuard({
   const logRefusal = createRefusalLog(log, 'peer_refused', refusalLogIntervalMs, monotonicMs);
 
   function lacks(metadata: Metadata, peer: PeerIdentity): Reason | null {
-    if (hashes.length > 0 && !isAmong(hashes, bearerToken(metadata))) return 'token';
+    if (asksToken && !isAmong(peerTokens().map(hashOf), bearerToken(metadata))) return 'token';
     const hasName = () => namesOf(peer).some((name) => peerNames.includes(name));
     return asksName && !hasName() ? 'certificate' : null;
   }
@@ -76,7 +80,7 @@ export function createPeerGuard({
 
   return {
     isGuarded,
-    headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+    headers: asksToken ? bearer : {},
     isNode: (metadata, peer) => isGuarded && lacks(metadata, peer) === null,
     require: (metadata, peer) => {
       const reason = lacks(metadata, peer);

@@ -72,7 +72,11 @@ function portOf(server: ReturnType<typeof createServer>): number {
 
 /** A node that forwards calls to lockmgr-1, which it reaches on this port. */
 async function startEntry(port: number): Promise<number> {
-  const settings = { tokenSetting: 'REGION_TOKEN', peerTokens: [token], peerNames: [] } as const;
+  const settings = {
+    tokenSetting: 'REGION_TOKEN',
+    peerTokens: () => [token],
+    peerNames: [],
+  } as const;
   const gate = await startGrpcServer({
     ...common,
     services: regionGate({

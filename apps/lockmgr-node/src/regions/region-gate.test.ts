@@ -49,7 +49,7 @@ it('only lets regions in, whose calls are marked as forwarded', async () => {
       guard: createPeerGuard({
         settings: {
           tokenSetting: 'REGION_TOKEN',
-          peerTokens: [token],
+          peerTokens: () => [token],
           peerNames: [],
           tlsClientCertificates: false,
         },

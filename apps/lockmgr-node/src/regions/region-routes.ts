@@ -31,18 +31,20 @@ export function nodesOfRegion(settings: RegionSettings): ReadonlyMap<string, str
 
 /** @param headers metadata for calls between nodes of this region */
 export function regionRoutes(settings: RegionSettings, headers: CallHeaders): FindRoute {
-  const { regionId, regionPeers, regionToken } = settings;
+  const { regionId, regionPeers } = settings;
   const nodes = nodesOfRegion(settings);
   const regions = new Map(peersOf(regionPeers).map(({ address, name }) => [name, address]));
-  const token = regionToken === null ? {} : { authorization: `Bearer ${regionToken}` };
   return (address) => {
     const [region = '', node = ''] = address.split('/');
-    if (region === regionId) {
-      return {
-        target: nodes.get(node) ?? nowhere,
-        headers: { ...headers, [groupKey]: regionsGroup },
-      };
-    }
-    return { target: regions.get(region) ?? nowhere, headers: { ...token, [memberKey]: node } };
+    return {
+      target: (region === regionId ? nodes.get(node) : regions.get(region)) ?? nowhere,
+      // Links keep their route, and the tokens can be rotated.
+      get headers() {
+        if (region === regionId) return { ...headers, [groupKey]: regionsGroup };
+        const { regionToken } = settings;
+        const token = regionToken === null ? {} : { authorization: `Bearer ${regionToken}` };
+        return { ...token, [memberKey]: node };
+      },
+    };
   };
 }

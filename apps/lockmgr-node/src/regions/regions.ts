@@ -8,6 +8,7 @@
 
 import { create } from '@bufbuild/protobuf';
 import { systemClock } from '@windlass/base';
+import { overrideSettings } from '@windlass/config';
 import { type ServerTlsFiles, startGrpcServer } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import {
@@ -54,7 +55,7 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   const history = await openHistory(dataFolder, settings.regionPeers, log);
   const name = memberName(settings.regionId, settings.nodeName);
   // It can still ask regions that are no longer in the settings.
-  const groupSettings = { ...settings, regionPeers: history.peers };
+  const groupSettings = overrideSettings(settings, { regionPeers: history.peers });
   const group = await RaftGroup.open(
     { ...deps, settings: groupSettings, log: log.child({ group: 'regions' }) },
     {
@@ -69,12 +70,12 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   void otherGroups.watch(scope.signal).catch(scope.fail);
 
   async function listen(tls: ServerTlsFiles | null): Promise<void> {
-    const { grpcHost, regionPort, regionToken } = settings;
+    const { grpcHost, regionPort } = settings;
     const gate = createPeerGuard({
       settings: {
         ...settings,
         tokenSetting: 'REGION_TOKEN',
-        peerTokens: regionToken === null ? [] : [regionToken],
+        peerTokens: () => (settings.regionToken === null ? [] : [settings.regionToken]),
       },
       log,
       metrics,
@@ -120,8 +121,7 @@ async function openHistory(
 
 /** The node's settings, adapted for the group over all regions. */
 export function settingsOf(settings: LockmgrSettings): LockmgrSettings {
-  return {
-    ...settings,
+  return overrideSettings(settings, {
     dataFolder: regionsFolder(settings.dataFolder),
     electionTimeoutMs,
     heartbeatIntervalMs,
@@ -129,5 +129,5 @@ export function settingsOf(settings: LockmgrSettings): LockmgrSettings {
     defaultTimeoutMs: Math.max(settings.defaultTimeoutMs, ttlMinMs),
     maxTimeoutMs: Math.max(settings.maxTimeoutMs, ttlMinMs),
     locksMax: Math.min(settings.locksMax, locksMax),
-  };
+  });
 }

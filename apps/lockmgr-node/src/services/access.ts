@@ -37,11 +37,12 @@ export const operatorTokenKey = 'windlass-operator-authorization';
 
 /** @param refused is told about callers who wanted to be operators, for the log */
 export function createAccessRules(
-  { adminNames, adminToken }: Pick<LockmgrSettings, 'adminNames' | 'adminToken'>,
+  settings: Pick<LockmgrSettings, 'adminNames' | 'adminToken'>,
   peers: Pick<PeerGuard, 'isGuarded' | 'isNode' | 'require'>,
   refused: (caller: { readonly address: string; readonly reason: string }) => void,
 ): AccessRules {
-  const hasRule = adminToken !== null || adminNames.length > 0;
+  const { adminNames } = settings;
+  const hasRule = settings.adminToken !== null || adminNames.length > 0;
 
   function operatorOf(metadata: Metadata, peer: PeerIdentity): string | null {
     if (peers.isGuarded) {
@@ -54,6 +55,7 @@ export function createAccessRules(
       if (metadata.get(forwardedKey).length > 0) return null;
     }
     const token = bearerToken(metadata, operatorTokenKey) ?? bearerToken(metadata);
+    const { adminToken } = settings;
     if (adminToken !== null && token !== null && same(adminToken, token)) return 'admin token';
     const name = namesOf(peer).find((each) => adminNames.includes(each));
     if (name !== undefined) return name;

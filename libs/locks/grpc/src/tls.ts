@@ -2,6 +2,7 @@
  * TLS with certificates from files. Servers and long-lived clients check their files regularly, and
  * use new ones for new connections. Open connections keep the old ones.
  */
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, getCACertificates, type SecureContextOptions } from 'node:tls';
 import {
@@ -121,6 +122,8 @@ function contextOf({ caFile, certificateFile, privateKeyFile }: ClientTlsFiles):
   const [cert, key, ca] = [certificateFile, privateKeyFile, caFile].map(readIfAny);
   const options = { ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) };
   createSecureContext(options);
+  // OpenSSL ignores an empty or invalid file of authorities, and would then trust nobody.
+  if (ca) void new X509Certificate(ca);
   return { options, text: [cert, key, ca].map(String).join('\n') };
 }
 

@@ -18,6 +18,7 @@ export {
 } from './groups.ts';
 export { type LoadInput, loadSettings } from './load.ts';
 export { type Environment, parseSettings, type ReadTextFile } from './parse.ts';
+export { followSecretFiles, overrideSettings } from './rotation.ts';
 export { type AnySettings, type Setting, type SettingsOfMap, setting } from './setting.ts';
 export { settingFileName } from './settings-file.ts';
 export { settingsTable } from './tables.ts';

@@ -1,7 +1,8 @@
 /** The first step of an app: reads the settings, prints the help, or refuses to start. */
 import { fail, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
-import { type Environment, parseSettings } from './parse.ts';
+import { type Environment, findSecretFiles, parseSettings } from './parse.ts';
+import { secretFiles } from './rotation.ts';
 import type { AnySettings, SettingsOfMap } from './setting.ts';
 import { settingsHelp } from './tables.ts';
 
@@ -46,7 +47,10 @@ export function loadSettings<const Map extends AnySettings>(
   input: LoadInput,
 ): SettingsOfMap<Map> {
   const settled = settleSettings(definition, input);
-  if (settled.ok) return settled.value;
+  if (settled.ok) {
+    secretFiles.set(settled.value, findSecretFiles(definition, input.env));
+    return settled.value;
+  }
   process[settled.error.stream].write(settled.error.text);
   return process.exit(settled.error.exitCode);
 }

@@ -43,6 +43,35 @@ export function parseSettings<const Map extends AnySettings>(
   return ok(values as SettingsOfMap<Map>);
 }
 
+/** A secret that comes from a file. */
+export type SecretFile = {
+  readonly key: string;
+  /** Reads the file again, and checks it as at the start, together with the other settings. */
+  readonly read: (settings: Readonly<Record<string, unknown>>) => Result<unknown, SettingProblem>;
+};
+
+/** By the name of the variable, without `_FILE`. */
+export function findSecretFiles(
+  definition: SettingsDefinition<AnySettings>,
+  environment: Environment,
+): ReadonlyMap<string, SecretFile> {
+  const file = readConfigFile(definition, environment, readSmallFile);
+  const merged = mergedEnvironment(definition, environment, file);
+  const found = new Map<string, SecretFile>();
+  for (const [key, setting] of Object.entries(definition.settings)) {
+    if (!setting.secret || (merged[`${setting.env}_FILE`] ?? '') === '') continue;
+    const read: SecretFile['read'] = (settings) => {
+      const outcome = readSetting(setting, merged, readSmallFile);
+      if (!outcome.ok) return outcome;
+      const changed = { ...settings, [key]: outcome.value };
+      const [problem] = definition.rules.flatMap((rule) => rule.check(changed));
+      return problem === undefined ? outcome : fail(problem);
+    };
+    found.set(setting.env, { key, read });
+  }
+  return found;
+}
+
 const nothing: FileSettings = { values: new Map(), problems: [] };
 
 function readConfigFile(

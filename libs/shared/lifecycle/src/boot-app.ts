@@ -2,6 +2,7 @@
  * The common part of all apps after the settings are loaded: sets up log, metrics and tracing,
  * starts the app, and shuts down in order. An app's main.ts only adds settings and connections.
  */
+import { followSecretFiles } from '@windlass/config';
 import {
   createLog,
   createMetrics,
@@ -48,6 +49,7 @@ export async function bootApp<Settings extends BootSettings>(
     log,
     graceMs: settings.shutdownGraceMs,
     start: async (scope) => {
+      scope.onStop('secrets', followSecretFiles(settings, log));
       const tracing = await startTracing({ app, otlpEndpoint: settings.otlpEndpoint });
       scope.onStop('tracing', tracing.stop);
       await start({ app, settings, scope, log, metrics: createMetrics(app) });

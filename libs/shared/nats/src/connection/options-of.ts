@@ -1,22 +1,32 @@
 import type { natsSettings, SettingsOfMap } from '@windlass/config';
 import type { ConnectOptions } from './bus.ts';
 
+type NatsSettings = SettingsOfMap<typeof natsSettings>;
+
 /** Converts an app's settings to connection options. */
 export function natsOptionsOf(
-  settings: SettingsOfMap<typeof natsSettings>,
+  settings: NatsSettings,
 ): Pick<ConnectOptions, 'url' | 'tls' | 'credentials'> {
-  const { natsTlsCaFile, natsTlsCertFile, natsTlsKeyFile, natsToken, natsCredentialsFile } =
-    settings;
+  const { natsTlsCaFile, natsTlsCertFile, natsTlsKeyFile } = settings;
   const usesTls = natsTlsCaFile !== null || natsTlsCertFile !== null;
   const tls = { caFile: natsTlsCaFile, certFile: natsTlsCertFile, keyFile: natsTlsKeyFile };
   return {
     url: settings.natsUrl,
     tls: usesTls ? tls : null,
-    credentials: credentialsOf(natsToken, natsCredentialsFile),
+    credentials: credentialsOf(settings),
   };
 }
 
-function credentialsOf(token: string | null, file: string | null): ConnectOptions['credentials'] {
-  if (file !== null) return { kind: 'file', path: file };
-  return token === null ? null : { kind: 'token', token };
+function credentialsOf(settings: NatsSettings): ConnectOptions['credentials'] {
+  if (settings.natsCredentialsFile !== null) {
+    return { kind: 'file', path: settings.natsCredentialsFile };
+  }
+  if (settings.natsToken === null) return null;
+  return {
+    kind: 'token',
+    // Read for each connection, because it can be rotated.
+    get token() {
+      return settings.natsToken ?? '';
+    },
+  };
 }
