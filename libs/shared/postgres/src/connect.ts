@@ -10,10 +10,13 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
 import { connectionOptions, type PostgresTls } from './connection-options.ts';
 import { passingError } from './errors.ts';
+import { followCredentials } from './follow-credentials.ts';
 import { PrismaClient } from './generated/client.ts';
 
 export type ConnectOptions = {
   readonly url: string;
+  /** The current URL, if it can be rotated. */
+  readonly readUrl?: () => string;
   /** Maximum number of connections of this process, at least 2. */
   readonly poolMax: number;
   readonly tls: PostgresTls | null;
@@ -57,8 +60,11 @@ const plannerOptions =
 export async function connectPostgres(options: ConnectOptions): Promise<Postgres> {
   const { log, metrics } = options;
   const app = metrics.build.app;
+  const read = () =>
+    connectionOptions(options.readUrl?.() ?? options.url, options.tls, `windlass-${app}`);
+  const first = await read();
   const pool = new Pool({
-    ...(await connectionOptions(options.url, options.tls, `windlass-${app}`)),
+    ...first,
     max: options.poolMax,
     idleTimeoutMillis: idleMs,
     statement_timeout: statementDeadlineMs,
@@ -66,6 +72,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
     idle_in_transaction_session_timeout: idleInTransactionDeadlineMs,
     options: plannerOptions,
   });
+  followCredentials(pool, first, read, log);
   // An idle connection failed. The pool has already dropped it.
   pool.on('error', (error) => log.warn('postgres_connection_lost', { error }));
   // A connection in use failed: its query reports it. Without a listener, the process would exit.

@@ -18,9 +18,10 @@ export function postgresOptionsOf(settings: {
   readonly databaseTlsCaFile: string | null;
   readonly databaseTlsCertFile: string | null;
   readonly databaseTlsKeyFile: string | null;
-}): { readonly url: string; readonly poolMax: number; readonly tls: PostgresTls | null } {
+}) {
   const { databaseUrl, databasePoolMax } = settings;
-  return { url: databaseUrl, poolMax: databasePoolMax, tls: postgresTls(settings) };
+  const readUrl = () => settings.databaseUrl;
+  return { url: databaseUrl, readUrl, poolMax: databasePoolMax, tls: postgresTls(settings) };
 }
 
 /** The TLS part of `postgresSettings`. Null if the URL configures TLS. */
