@@ -22,6 +22,8 @@ const api = { target: 'http://127.0.0.1:8000' };
 
 export default defineConfig({
   base: '/console/',
+  // For a proxy with a path prefix. The API does the same for index.html, which has many addresses.
+  experimental: { renderBuiltUrl: (_file, { hostType }) => ({ relative: hostType !== 'html' }) },
   plugins: [precompress],
   build: {
     // The content security policy allows no fonts in data: URLs.

@@ -208,7 +208,7 @@ describe('the dead letters', () => {
       revision: 2,
       deadLettered: false,
     });
-    expect(replayed.headers.get('location')).toBe(`${requests}/${made.id}`);
+    expect(replayed.location).toBe(`${requests}/${made.id}`);
     expect((await api.call(user, 'POST', `${path}/replay`)).status).toBe(409);
     expect((await api.call(user, 'GET', path)).body).toMatchObject({
       replayedRevision: 2,

@@ -115,6 +115,7 @@ describe('the target', () => {
     [{ WINDLASS_USER: 'ada' }, 'local', local, { user: 'ada' }],
     [{ WINDLASS_URL: us.url }, undefined, us.url, us],
     [{ WINDLASS_URL: other }, undefined, other, {}],
+    [{ WINDLASS_URL: `${eu.url}/staging` }, undefined, `${eu.url}/staging`, {}],
     [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, undefined, other, { token: 't' }],
     [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, 'eu', eu.url, eu],
   ])('with %j and the context %s', (env, context, url, as) => {

@@ -32,20 +32,20 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
 }
 
-/** Invariant: a token is only sent to the origin with which it was configured. */
+/** Invariant: a token is only sent to the API with which it was configured. */
 export function chooseTarget(sources: Sources, contextName: string | undefined): Target {
   const { env, file, contexts, localUrl } = sources;
   const { WINDLASS_URL: url, WINDLASS_TOKEN: token, WINDLASS_USER: user } = env;
-  const origin = url ? originOf(url, 'WINDLASS_URL') : null;
+  const base = url ? parseBase(url, 'WINDLASS_URL') : null;
   const own = token ? { token: token.trim() } : user ? { user } : null;
   const login = 'Check WINDLASS_TOKEN or WINDLASS_USER.';
   if (url && contextName === undefined) {
-    const same = contexts.find((each) => new URL(each.url).origin === origin);
+    const same = contexts.find((each) => toBase(each.url) === base);
     const address = 'Check WINDLASS_URL, and your network.';
     return { url, as: own ?? same ?? {}, address, login };
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
-  const ownFor = (to: string) => (origin === null || origin === new URL(to).origin ? own : null);
+  const ownFor = (to: string) => (base === null || base === toBase(to) ? own : null);
   if (context !== undefined) {
     const place = `the context ${context.name} in ${file}`;
     const as = ownFor(context.url) ?? context;
@@ -95,15 +95,21 @@ export function parseContexts(file: string, read: () => string): readonly Contex
     }
     const { name, url } = texts;
     if (!name || !url) throw wrong(`${path} must have a name and a url`);
-    originOf(url, `${file}: ${path}.url`);
+    parseBase(url, `${file}: ${path}.url`);
     return { ...texts, name, url };
   });
 }
 
-function originOf(text: string, place: string): string {
+/** Includes the path, because a proxy can serve several installations on one host. */
+function toBase(text: string): string {
+  const { origin, pathname } = new URL(text);
+  return `${origin}${pathname.replace(/\/+$/, '')}`;
+}
+
+function parseBase(text: string, place: string): string {
   const url = URL.parse(text);
   if (url !== null && /^https?:\/\//i.test(text) && !url.username && !url.password) {
-    if (!/\/api\/v1\/?$/.test(url.pathname)) return url.origin;
+    if (!/\/api\/v1\/?$/.test(url.pathname)) return toBase(text);
     throw new Failure('usage', `${place} must not end with /api/v1.`);
   }
   throw new Failure('usage', `${place} must be an address such as https://windlass.example.com.`);

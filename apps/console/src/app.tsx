@@ -1,6 +1,7 @@
 /** The frame and the routes. Only the overview is in the first download. */
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
+import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { ErrorBoundary } from './parts/error-boundary.tsx';
@@ -21,7 +22,7 @@ const pages: Readonly<Record<string, ComponentType>> = {
 
 export function App() {
   return (
-    <Router base="/console">
+    <Router base={consolePath}>
       <div className="frame">
         <Header />
         <main>

@@ -26,6 +26,7 @@ import {
   untilState,
 } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
+import { startProxy } from './testing/proxy.ts';
 import { patience, type Stack, startStack } from './testing/stack.ts';
 
 const executablePath = findChromium() ?? '';
@@ -82,7 +83,7 @@ describe.skipIf(executablePath === '')('the console (needs Chromium)', { timeout
   describe('while the failures develop', () => {
     firstVisit();
   });
-  describe('with a provider', () => {
+  describe('with a provider, behind a proxy with a path prefix', () => {
     signInWithProvider();
   });
   describe('with failures', () => {
@@ -155,18 +156,20 @@ function firstVisit(): void {
 }
 
 function signInWithProvider(): void {
-  let origin: string;
+  let proxy: Awaited<ReturnType<typeof startProxy>>;
+  let apiUrl: string;
   beforeAll(async () => {
     const [port = 0] = await freePorts(1);
-    origin = `http://127.0.0.1:${port}`;
-    const provider = await startProvider(origin);
-    const regions = `us-east=${origin},us-west=https://west.example.com`;
+    proxy = await startProxy(port);
+    apiUrl = proxy.url;
+    const provider = await startProvider(apiUrl);
+    const regions = `us-east=${apiUrl},us-west=https://west.example.com`;
     const api = await stack.start('api', port, { ...provider.env, CONSOLE_REGIONS: regions });
-    return () => api.kill().finally(provider.stop);
+    return () => api.kill().finally(provider.stop).finally(proxy.stop);
   });
 
   it('returns to the same page, renews its token, stores none, and signs out', async () => {
-    const address = `${origin}/console/deployments?name=c`;
+    const address = `${apiUrl}/console/deployments?name=c`;
     const page = await open(address, null);
     await link(page, 'Log in').click();
     await sees(page, /us-east.*admin, admin/s);
@@ -194,14 +197,30 @@ function signInWithProvider(): void {
   });
 
   it('stops after a refusal, and after an answer that it did not ask for', async () => {
-    const page = await open(`${origin}/console/locks`, null);
+    const page = await open(`${apiUrl}/console/locks`, null);
     await link(page, 'Cancel').click();
     await sees(page, /Sign-in failed.*access_denied/s);
-    expect(page.url()).toBe(`${origin}/console/locks`);
+    expect(page.url()).toBe(`${apiUrl}/console/locks`);
     await button(page, 'Sign in again').click();
     await link(page, 'Log in').waitFor();
-    await page.goto(`${origin}/console/?code=stolen&state=guessed`);
+    await page.goto(`${apiUrl}/console/?code=stolen&state=guessed`);
     await sees(page, /does not belong to a sign-in/);
+  });
+
+  it('keeps the prefix in redirects, the runbooks and Swagger UI', async () => {
+    const page = await open(`${apiUrl}/`, null);
+    await link(page, 'Log in').click();
+    await sees(page, /admin, admin/);
+    await page.goto(`${apiUrl}/runbooks`);
+    await link(page, 'quota').click();
+    await page.waitForURL(`${apiUrl}/runbooks/quota`);
+    await page.goto(`${apiUrl}/swagger`);
+    await page.locator('.opblock-summary-path[data-path="/api/v1/ping"]').click();
+    await button(page, 'Try it out').click();
+    const ping = page.waitForResponse(/api\/v1\/ping/);
+    await button(page, 'Execute').click();
+    expect((await ping).status()).toBe(200);
+    expect(proxy.outside).toEqual([]);
   });
 }
 

@@ -103,11 +103,12 @@ it('refuses settings with which the console cannot work', () => {
   expect(signIn('header', 'https://id.example.com')).toEqual(['CONSOLE_CLIENT_ID']);
   const consoleRegions = [
     'a=https://a.example.com/console/',
+    'prefix=https://example.com/windlass',
     'b=https://u:p@b.example.com',
     'a=http://c.example.com',
   ];
   expect(consoleRegionProblems({ consoleRegions }).map(({ message }) => message)).toEqual([
-    'must have only a scheme, a host and a port in the address of b',
+    'must have only a scheme, a host, a port and a path in the address of b',
     'must name a only once',
   ]);
 });

@@ -3,10 +3,12 @@
  * also loads during an outage.
  */
 import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
 import type { Access } from '../auth/authenticate.ts';
+import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
 import type { ConsoleOptions } from './settings.ts';
 
 /** A bundle has a copy: see tools/check/src/bundle/console.ts. */
@@ -46,7 +48,9 @@ export async function serveConsole(
       reply.header('content-security-policy', contentSecurityPolicyOf(options));
       done();
     });
-    files.get('/console', hidden, (_request, reply) => reply.redirect('/console/'));
+    files.get('/console', hidden, (request, reply) =>
+      reply.redirect(toRelativeUrl(request, '/console/')),
+    );
     files.get('/console/settings.json', hidden, (request, reply) => {
       const { provider, regions } = options;
       const signIn =
@@ -64,17 +68,13 @@ export async function serveConsole(
         .sendFile(`assets/${name}`, { maxAge: '1y', immutable: true });
     });
     // The page reads the rest of the address itself.
-    files.get('/console/*', hidden, (_request, reply) => {
+    files.get('/console/*', hidden, async (request, reply) => {
       reply.header('cache-control', 'no-cache');
       if (!existsSync(join(root, 'index.html'))) {
         return reply.code(503).type('text/plain; charset=utf-8').send(notBuilt);
       }
-      // These validators come from a file's size and time, which can be the same in two images.
-      return reply.sendFile('index.html', {
-        cacheControl: false,
-        etag: false,
-        lastModified: false,
-      });
+      const page = await readFile(join(root, 'index.html'), 'utf8');
+      return reply.type('text/html; charset=utf-8').send(withRelativeUrls(request, page));
     });
   });
 }

@@ -57,9 +57,10 @@ export function consoleOptionsOf(
   const { jwtIssuer: issuer, consoleClientId: clientId, consoleScope: scope } = settings;
   return {
     provider: issuer === null || clientId === null ? null : { issuer, clientId, scope },
-    regions: settings.consoleRegions
-      .map(regionOf)
-      .map(({ name, url }) => ({ name, url: new URL('/console/', url).href })),
+    regions: settings.consoleRegions.map(regionOf).map(({ name, url }) => ({
+      name,
+      url: new URL(url).href.replace(/(?:\/console)?\/*$/, '/console/'),
+    })),
   };
 }
 
@@ -89,10 +90,9 @@ export function consoleRegionProblems(given: {
   const regions = given.consoleRegions.map(regionOf);
   return regions.flatMap(({ name, url }, index) => {
     const parsed = URL.parse(url);
-    const isPlain =
-      parsed !== null && /^\/(?:console\/?)?$/.test(parsed.href.slice(parsed.origin.length));
+    const isPlain = parsed !== null && parsed.href === `${parsed.origin}${parsed.pathname}`;
     const message = !isPlain
-      ? `must have only a scheme, a host and a port in the address of ${name}`
+      ? `must have only a scheme, a host, a port and a path in the address of ${name}`
       : regions.findIndex((each) => each.name === name) < index
         ? `must name ${name} only once`
         : null;

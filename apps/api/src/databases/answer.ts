@@ -7,6 +7,7 @@ import type {
 import { codeOf } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { scopeOf } from '../http/caller.ts';
+import { toRelativeUrl } from '../http/relative-url.ts';
 import type { WaitPlace, WaitPlaces } from '../http/wait-places.ts';
 import type { DatabaseDependencies } from './dependencies.ts';
 import { refusalOf } from './refusals.ts';
@@ -50,7 +51,7 @@ export async function answerAccepted(
   if (operation.endedAt === null) reply.header('retry-after', retryAfterSeconds);
   return reply
     .code(kind === 'accepted' ? 202 : 200)
-    .header('location', `${operationsPath}/${operation.id}`)
+    .header('location', toRelativeUrl(reply.request, `${operationsPath}/${operation.id}`))
     .send({
       database: presentDatabase(now ?? outcome.database, request.caller.teams),
       operation: presentOperation(operation),

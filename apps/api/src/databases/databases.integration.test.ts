@@ -42,7 +42,7 @@ describe('a database', () => {
       expect((await api.call('alice', 'GET', `${path}/${target}`)).body.id).toBe(id);
       expect((await api.call('bob', 'GET', `${path}/${target}`)).status).toBe(404);
     }
-    const { location } = Object.fromEntries(accepted.headers);
+    const { location } = accepted;
     expect((await api.call('alice', 'GET', location ?? '')).body.type).toBe('create');
   });
 

@@ -4,6 +4,7 @@ import type { RequestRecord } from '@windlass/deployment-store';
 import type { Scope } from '@windlass/postgres';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { entityTag } from '../http/entity-tag.ts';
+import { toRelativeUrl } from '../http/relative-url.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { WaitQuery } from './schemas/parameters.ts';
@@ -52,7 +53,7 @@ export function sendRequest(
 ): FastifyReply {
   reply
     .code(status)
-    .header('location', `${requestsPath}/${record.id}`)
+    .header('location', toRelativeUrl(reply.request, `${requestsPath}/${record.id}`))
     .header('etag', entityTag(record.version))
     .header('x-request-id', record.requestId);
   if (record.status === RequestStatus.Created) reply.header('retry-after', retryAfterSeconds);

@@ -109,7 +109,7 @@ describe('operations', () => {
       revision: 2,
       spec: { replicas: 3 },
     });
-    expect(scaled.headers.get('location')).toBe(`${requests}/${request.id}`);
+    expect(scaled.location).toBe(`${requests}/${request.id}`);
     const restarted = await call('restart');
     expect(restarted.body.operation).toBe('RESTART');
     expect(Date.parse(restarted.body.spec.restartedAt)).toBeGreaterThan(Date.now() - 60_000);

@@ -53,11 +53,11 @@ describe('POST /requests/create', () => {
       attempts: 0,
       completedAt: null,
     });
-    expect(answer.headers.get('location')).toBe(`${requests}/${answer.body.id}`);
+    expect(answer.location).toBe(`${requests}/${answer.body.id}`);
     expect(answer.headers.get('retry-after')).toBe('1');
     expect(answer.headers.get('etag')).toBe('"1"');
     expect(answer.headers.get('x-request-id')).toBe(`make-${identifier}`);
-    const read = await api.call('alice', 'GET', answer.headers.get('location') ?? '');
+    const read = await api.call('alice', 'GET', answer.location ?? '');
     expect(read.body).toEqual(answer.body);
   });
 
@@ -83,7 +83,7 @@ describe('POST /requests/create', () => {
     });
     expect(again.status).toBe(200);
     expect(again.body).toEqual(first.body);
-    expect(again.headers.get('location')).toBe(first.headers.get('location'));
+    expect(again.location).toBe(first.location);
   });
 
   it('refuses another payload with the same ID (422)', async () => {

@@ -42,7 +42,8 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
     },
     security: [{ userHeader: [] }, { bearer: [] }],
   },
-  transformObject: withOptionalBodies,
+  // Relative to this document, for a proxy with a path prefix. The plugin only takes absolute URLs.
+  transformObject: (document) => ({ ...withOptionalBodies(document), servers: [{ url: '.' }] }),
   refResolver: {
     // Names the components after the `$id` of their schemas.
     buildLocalReference: (json, _baseUri, _fragment, index) =>

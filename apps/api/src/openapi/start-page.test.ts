@@ -5,8 +5,8 @@ it('has a Content-Security-Policy in every answer for browsers', async () => {
   const server = await serverWithoutParts();
   for (const [url, status] of [
     ['/', 302],
-    ['/swagger', 200],
-    ['/swagger/', 200],
+    ['/swagger', 302],
+    ['/swagger/', 302],
     ['/swagger/index.html', 200],
     ['/swagger/static/index.html', 302],
     ['/swagger/static/oauth2-redirect.html', 200],
@@ -35,9 +35,9 @@ it('redirects browsers to the console, and shows the addresses to curl', async (
   const server = await serverWithoutParts();
   const start = await server.inject({ url: '/', headers: { host: 'localhost:8000' } });
   expect(start.statusCode).toBe(302);
-  expect(start.headers.location).toBe('/console/');
-  expect(start.body).toContain('http://localhost:8000/console/\n');
-  expect(start.body).toContain('http://localhost:8000/swagger/index.html\n');
+  expect(start.headers.location).toBe('./console/');
+  expect(start.body).toContain(' console/\n');
+  expect(start.body).toContain(' swagger/index.html\n');
   const page = await server.inject({ url: '/swagger/index.html' });
   expect([page.statusCode, page.body]).toEqual([200, expect.stringContaining('swagger-ui')]);
   await server.close();

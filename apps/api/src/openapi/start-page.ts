@@ -1,20 +1,23 @@
 /** GET /: redirects browsers to the console, and lists the main addresses for curl. */
 import type { FastifyInstance } from 'fastify';
+import { toRelativeUrl } from '../http/relative-url.ts';
+
+const text = `Windlass API
+
+Below this address:
+Console:           console/
+Documentation:     swagger/index.html
+OpenAPI document:  openapi.json
+Runbooks:          runbooks/
+Health:            api/v1/ping
+`;
 
 export function serveStartPage(server: FastifyInstance): void {
-  server.get('/', { schema: { hide: true } }, (request, reply) => {
-    const base = `${request.protocol}://${request.host}`;
-    return reply
+  server.get('/', { schema: { hide: true } }, (request, reply) =>
+    reply
       .code(302)
-      .header('location', '/console/')
+      .header('location', toRelativeUrl(request, '/console/'))
       .type('text/plain; charset=utf-8')
-      .send(`Windlass API
-
-Console:           ${base}/console/
-Documentation:     ${base}/swagger/index.html
-OpenAPI document:  ${base}/openapi.json
-Runbooks:          ${base}/runbooks/
-Health:            ${base}/api/v1/ping
-`);
-  });
+      .send(text),
+  );
 }

@@ -1,6 +1,7 @@
 /** Swagger UI at /swagger/index.html. The page is our own, the other files are the plugin's. */
 import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
+import { toRelativeUrl } from '../http/relative-url.ts';
 
 const page = `<!doctype html>
 <html lang="en">
@@ -34,6 +35,15 @@ export async function serveSwaggerUi(server: FastifyInstance): Promise<void> {
   await server.register(swaggerUi, {
     routePrefix: '/swagger',
     staticCSP: contentSecurityPolicy,
+    // For /swagger/json and /swagger/yaml, which are one level below /openapi.json.
+    transformSpecification: (document) => ({ ...document, servers: [{ url: '..' }] }),
+    uiHooks: {
+      // The plugin's own page and redirect lose the path prefix of a proxy.
+      preHandler: (request, reply, done) => {
+        if (!/^\/swagger(?:\/|\/static\/index\.html)?(?:\?|$)/.test(request.url)) return done();
+        void reply.redirect(toRelativeUrl(request, '/swagger/index.html'));
+      },
+    },
   });
   const hidden = { schema: { hide: true } } as const;
   server.get('/swagger/index.html', hidden, (_request, reply) =>

@@ -15,12 +15,13 @@ const runbooks = readdirSync(join(import.meta.dirname, '../../../../docs/runbook
 
 async function linksIn(url: string): Promise<readonly string[]> {
   const { body } = await server.inject(url);
-  const links = [...body.matchAll(/<a href="([/#][^"]*)"/g)].map(([, link = '']) => link);
-  return links.map((link) => (link.startsWith('#') ? `${url}${link}` : link));
+  const links = [...body.matchAll(/<a href="([./#][^"]*)"/g)].map(([, link = '']) => link);
+  const proxy = 'https://example.com/prefix';
+  return links.map((link) => new URL(link, `${proxy}${url}`).href.replace(proxy, ''));
 }
 
 it('lists every runbook in the index', async () => {
-  expect((await server.inject('/runbooks')).headers.location).toBe('/runbooks/');
+  expect((await server.inject('/runbooks')).headers.location).toBe('./runbooks/');
   expect(await linksIn('/runbooks/')).toEqual(expect.arrayContaining(runbooks));
 });
 
@@ -29,6 +30,7 @@ it('serves every page and section that a runbook links to', async () => {
   const broken: string[] = [];
   for (const link of new Set(links.flat())) {
     const [url = '', anchor] = link.split('#');
+    expect(url).toMatch(/^\//);
     const { statusCode, body } = await server.inject(url);
     const hasSection = anchor === undefined || body.includes(` id="${anchor}"`);
     if (statusCode !== 200 || !hasSection) broken.push(link);
@@ -43,8 +45,8 @@ it('leaves out pictures', () => {
 it.each(['none', 'quota.md', '..%2f..%2fREADME', 'docs/..%2fREADME'])(
   'answers /runbooks/%s with 404 and the index',
   async (name) => {
-    const { statusCode, body } = await server.inject(`/runbooks/${name}`);
-    expect([statusCode, body]).toEqual([404, (await server.inject('/runbooks/')).body]);
+    expect((await server.inject(`/runbooks/${name}`)).statusCode).toBe(404);
+    expect(await linksIn(`/runbooks/${name}`)).toEqual(expect.arrayContaining(runbooks));
   },
 );
 

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
 import { contentSecurityPolicy } from './layout.ts';
 import { indexUrl, urlOf } from './urls.ts';
 
@@ -29,11 +30,13 @@ export function serveRunbooks(server: FastifyInstance): void {
       .code(files.has(url) ? 200 : 404)
       .header('content-security-policy', contentSecurityPolicy)
       .type('text/html; charset=utf-8')
-      .send(page);
+      .send(withRelativeUrls(reply.request, page));
   }
 
   const hidden = { schema: { hide: true } } as const;
-  server.get('/runbooks', hidden, (_request, reply) => reply.redirect(indexUrl));
+  server.get('/runbooks', hidden, (request, reply) =>
+    reply.redirect(toRelativeUrl(request, indexUrl)),
+  );
   server.get<{ Params: { '*': string } }>(`${indexUrl}*`, hidden, (request, reply) =>
     send(reply, `${indexUrl}${request.params['*']}`),
   );

@@ -22,6 +22,8 @@ import { type TestTeam, teamNamespace } from './teams.ts';
 export type Answer = {
   readonly status: number;
   readonly headers: Headers;
+  /** The path that the header Location leads to. */
+  readonly location: string | null;
   /** Parsed JSON, or text; null without a body. */
   // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
   readonly body: any;
@@ -209,6 +211,10 @@ function caller(url: string): TestApi['call'] {
     const text = await response.text();
     const isJson = /json/.test(response.headers.get('content-type') ?? '');
     const parsed: unknown = text === '' ? null : isJson ? JSON.parse(text) : text;
-    return { status: response.status, headers: response.headers, body: parsed };
+    // As a client behind a proxy would resolve it.
+    const proxy = 'https://example.com/prefix';
+    const target = response.headers.get('location');
+    const location = target && new URL(target, `${proxy}${path}`).href.replace(proxy, '');
+    return { status: response.status, headers: response.headers, location, body: parsed };
   };
 }

@@ -3,6 +3,7 @@ import { Anchor, Progress } from '@mantine/core';
 import { formatAge } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { apiUrl } from '../data/api-url.ts';
 import { useTicking } from '../data/now.ts';
 import { clockText, toneOf } from '../data/words.ts';
 
@@ -84,7 +85,7 @@ export function PageLink(props: { readonly to: string | null; readonly children:
 
 export function RunbookLink(props: { readonly path: string; readonly children: ReactNode }) {
   return (
-    <Anchor href={props.path} target="_blank">
+    <Anchor href={`${apiUrl}${props.path}`} target="_blank">
       {props.children}
     </Anchor>
   );

@@ -3,6 +3,7 @@
  * so each load of the page goes to the provider, which usually still knows the user.
  */
 import * as oauth from 'oauth4webapi';
+import { consolePath } from '../data/api-url.ts';
 import type { Provider } from './settings.ts';
 import { keepToken, type Tokens } from './token-keeper.ts';
 
@@ -16,7 +17,7 @@ export type Login = {
 type Attempt = { readonly state: string; readonly verifier: string; readonly page: string };
 
 const attemptKey = 'windlass.sign-in';
-const home = '/console/';
+const home = `${consolePath}/`;
 const redirectUri = `${location.origin}${home}`;
 /** Calls of the API wait for a renewal, so it must not hang. */
 const deadlineMs = 5_000;

@@ -1,4 +1,5 @@
 /** What the API tells the page before anybody has signed in: apps/api/src/console/settings.ts. */
+import { apiUrl } from '../data/api-url.ts';
 
 export type Provider = {
   readonly issuer: string;
@@ -19,7 +20,7 @@ const deadlineMs = 10_000;
 
 export async function readSettings(): Promise<ConsoleSettings> {
   const signal = AbortSignal.timeout(deadlineMs);
-  const response = await fetch('/console/settings.json', { signal });
+  const response = await fetch(`${apiUrl}/console/settings.json`, { signal });
   if (!response.ok) throw new Error(`It answers with the status ${response.status}.`);
   return response.json();
 }

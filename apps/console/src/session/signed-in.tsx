@@ -3,6 +3,7 @@ import { Button, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ApiClientOptions, ApiProblem, createApiClient } from '@windlass/api-client';
 import { type ReactNode, useMemo, useState } from 'react';
+import { apiUrl } from '../data/api-url.ts';
 import { Notice } from './notice.tsx';
 import { SessionContext } from './session.ts';
 import type { ConsoleSettings } from './settings.ts';
@@ -26,7 +27,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
   const [api] = useState(() =>
     createApiClient({
       ...credentials,
-      baseUrl: location.origin,
+      baseUrl: apiUrl,
       deadlineMs: callDeadlineMs,
       fetch: (request) => fetchInSession(request, setEnded),
     }),
@@ -41,7 +42,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
   if (error !== null && error !== problem) setProblem(error);
   const session = useMemo(() => {
     if (me === undefined) return null;
-    const here = regions.find(({ url }) => new URL(url).origin === location.origin);
+    const here = regions.find(({ url }) => url === `${apiUrl}/console/`);
     const otherRegions = regions.filter((each) => each !== here);
     return { api, me, region: here?.name ?? null, otherRegions, signOut };
   }, [api, me, regions, signOut]);
@@ -92,7 +93,7 @@ function NoSession({
   if (problem.status >= 429) {
     return (
       <Notice title="Windlass" problem={`${problem.detail} This page keeps trying.`}>
-        <a href="/runbooks/">Runbooks</a>
+        <a href={`${apiUrl}/runbooks/`}>Runbooks</a>
       </Notice>
     );
   }

@@ -6,7 +6,7 @@ import { Provider } from 'oidc-provider';
 
 const audience = 'https://windlass.example.com';
 
-export async function startProvider(consoleOrigin: string) {
+export async function startProvider(apiUrl: string) {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -16,10 +16,10 @@ export async function startProvider(consoleOrigin: string) {
         client_id: 'console',
         token_endpoint_auth_method: 'none',
         grant_types: ['authorization_code', 'refresh_token'],
-        redirect_uris: [`${consoleOrigin}/console/`],
+        redirect_uris: [`${apiUrl}/console/`],
       },
     ],
-    clientBasedCORS: (_context, origin) => origin === consoleOrigin,
+    clientBasedCORS: (_context, origin) => origin === new URL(apiUrl).origin,
     issueRefreshToken: () => true,
     findAccount: (_context, accountId) => ({ accountId, claims: () => ({ sub: accountId }) }),
     ttl: {

@@ -9,7 +9,7 @@ export const requestHeaders = {
 
 export const acceptedHeaders = {
   ...requestHeaders,
-  Location: responseHeader('The path of the request.'),
+  Location: responseHeader('The URL of the request, relative to the URL that was called.'),
   'Retry-After': responseHeader('Seconds to wait before you check again.'),
 };
 

@@ -4266,7 +4266,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -4491,7 +4491,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -4639,7 +4639,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -4965,7 +4965,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -5127,7 +5127,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -5704,7 +5704,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -5865,7 +5865,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -6026,7 +6026,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -6187,7 +6187,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -6356,7 +6356,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -6515,7 +6515,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -6667,7 +6667,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
@@ -7086,7 +7086,7 @@ export interface operations {
                     ETag?: string;
                     /** @description The ID for safe retries of this request. */
                     "X-Request-ID"?: string;
-                    /** @description The path of the request. */
+                    /** @description The URL of the request, relative to the URL that was called. */
                     Location?: string;
                     /** @description Seconds to wait before you check again. */
                     "Retry-After"?: string;
