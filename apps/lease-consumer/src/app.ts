@@ -19,6 +19,7 @@ import type { KubeClient } from '@windlass/kube';
 import type { Health, Scope } from '@windlass/lifecycle';
 import {
   type Bus,
+  ensureStreams,
   objectBucketName,
   payloadBytesMax,
   recordStreamName,
@@ -35,7 +36,7 @@ import { createMeters } from './meters.ts';
 import { ensureStream } from './new-stream.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
-import { messageBytesMax } from './output/record-stream.ts';
+import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
 
 export type LeaseConsumerDeps = {
@@ -73,6 +74,7 @@ async function startWorker(
 ): Promise<StreamConsumer> {
   const { bus, health, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
+  await ensureStreams(bus, [recordStream(settings)]);
   const meters = createMeters(metrics, log);
   const replicas = await replicasOf(deps);
   const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
@@ -148,6 +150,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
       bucket: objectBucketName(natsSubjectPrefix, applicationName),
       maxAgeMs: settings.outputMaxAgeMs,
       replicas: settings.natsStreamReplicas,
+      bytesMax: settings.outputBytesMax,
     },
   };
   tellLargeRecords(bus, output.largeRecords.bucket, log);

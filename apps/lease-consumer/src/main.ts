@@ -3,10 +3,9 @@ import { loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, ensureStreams, natsOptionsOf } from '@windlass/nats';
+import { connectNats, natsOptionsOf } from '@windlass/nats';
 import { startLeaseConsumer } from './app.ts';
 import { settings as definition, type LeaseConsumerSettings } from './config.ts';
-import { recordStream } from './output/record-stream.ts';
 
 const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
 await bootApp('lease-consumer', settings, start);
@@ -25,8 +24,7 @@ async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> 
     signal: scope.signal,
   });
   scope.onStop('nats', bus.close);
-  health.readiness('nats', bus.ping);
-  await ensureStreams(bus, [recordStream(settings)]);
+  health.readiness('nats', bus.check);
 
   const kube =
     settings.statefulSetNamespace === null

@@ -31,7 +31,7 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
     signal: scope.signal,
   });
   scope.onStop('nats', bus.close);
-  health.readiness('nats', bus.ping);
+  health.readiness('nats', bus.check);
 
   const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
   scope.onStop('kubernetes', kube.close);

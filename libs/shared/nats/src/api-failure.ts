@@ -30,6 +30,10 @@ const kinds: ReadonlyMap<number, ApiFailure['kind']> = new Map([
   [10058, 'stream-exists'],
   [10077, 'full'],
   [10148, 'consumer-exists'],
+  // The server sends these with a code of 500 or more, but only an administrator can fix them.
+  [10039, 'refused'], // JetStream isn't enabled for the account
+  [10047, 'refused'], // not enough storage
+  [10074, 'refused'], // replicas without a cluster
 ]);
 
 const unavailableCodes: ReadonlySet<string> = new Set([
@@ -46,8 +50,16 @@ const noRespondersCode: string = ErrorCode.NoResponders;
 
 export function apiFailure(error: unknown): ApiFailure {
   const message = error instanceof Error ? error.message : String(error);
-  return { kind: kindOf(error), message, error };
+  const fromServer = error instanceof NatsError ? error.api_error?.description : undefined;
+  const reason = fromServer ?? explanations.get(message) ?? message;
+  return { kind: kindOf(error), message: reason, error };
 }
+
+/** For these errors, the client's message is only a code. */
+const explanations: ReadonlyMap<string, string> = new Map([
+  [ErrorCode.NoResponders, 'JetStream is not enabled, or the stream is missing or has no leader'],
+  [ErrorCode.Timeout, 'JetStream did not respond in time'],
+]);
 
 function kindOf(error: unknown): ApiFailure['kind'] {
   if (!(error instanceof NatsError)) return 'refused';

@@ -50,4 +50,5 @@ export {
 export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
 export { ensureStreams } from './streams/ensure.ts';
 export type { StreamOutcome } from './streams/keeper.ts';
+export { listRecordStreams, type Replication, readReplication } from './streams/replication.ts';
 export { purgeAcknowledged, type StreamSpace, streamSpace } from './streams/space.ts';

@@ -92,6 +92,7 @@ export const patterns = {
   databases: (prefix: string) => `${checkedPrefix(prefix)}.databases.wake.*`,
   records: (prefix: string, application: string, kinesisStream: string) =>
     `${recordsOf(prefix, application, kinesisStream)}.*`,
+  allRecords: (prefix: string) => `${checkedPrefix(prefix)}.streams.records.>`,
   workerStatuses: (prefix: string) => `${checkedPrefix(prefix)}.streams.status.*`,
   deadLetters: (prefix: string) => `${checkedPrefix(prefix)}.deadletters.>`,
   /** The server's advisories about messages that reached their maximum number of deliveries. */

@@ -21,18 +21,23 @@ export type BucketOptions = {
   /** Older objects are deleted. */
   readonly maxAgeMs: number;
   readonly replicas: number;
+  /** Only for accounts that require a maximum size, because the server reserves it. */
+  readonly bytesMax: number;
 };
 
 /** Stores an object, and replaces one with the same name. Never throws. */
 export async function putObject(
   bus: Bus,
   { bucket, bytes, name }: StoredObject,
-  { maxAgeMs, replicas }: BucketOptions,
+  { maxAgeMs, replicas, bytesMax }: BucketOptions,
 ): Promise<Result<null, ApiFailure>> {
   try {
     const { jetstream, manager } = attached(bus.internal.link);
     const options = { ttl: nanos(maxAgeMs), storage: StorageType.File };
-    const store = await jetstream.views.os(bucket, options);
+    const store = await jetstream.views.os(bucket, { ...options }).catch((error: unknown) => {
+      if (!/requires .* max bytes/.test(apiFailure(error).message)) throw error;
+      return jetstream.views.os(bucket, { ...options, max_bytes: bytesMax });
+    });
     // Servers from 2.12 on reject the client's own option for this.
     const status = await store.status();
     if (status.replicas < replicas) {

@@ -17,6 +17,7 @@ export { type MovingName, movingName } from './moving-name.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';
+export { queryOnce } from './run/query.ts';
 export { type TestKubernetes, testKubernetes } from './run/test-kubernetes.ts';
 export { type TestNats, testNats } from './run/test-nats.ts';
 export { type TestPostgres, type TestPostgresOptions, testPostgres } from './run/test-postgres.ts';

@@ -44,8 +44,10 @@ export type Bus = {
   readonly connection: NatsConnection;
   /** JetStream on the current connection. Throws `unavailable` if there is none. */
   readonly jetstream: JetStreamClient;
-  /** For readiness: a round trip to the server. Throws `unavailable` after 2 s. */
+  /** A round trip to the server. Throws `unavailable` after 2 s. */
   readonly ping: () => Promise<void>;
+  /** For readiness: like `ping`, but also throws with the reason while work fails (faults.ts). */
+  readonly check: () => Promise<void>;
   /**
    * Sends the remaining messages, waits until the server has them, and disconnects. Takes at most 5
    * s. Stop the consumers first, with their own `stop`.
@@ -92,6 +94,11 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
       return attached(link).jetstream;
     },
     ping: () => ping(link),
+    check: async () => {
+      const fault = link.faults.find();
+      if (fault !== null) throw new WindlassError('unavailable', fault);
+      await ping(link);
+    },
     close: () => link.close(closeDeadlineMs),
     internal: {
       link,

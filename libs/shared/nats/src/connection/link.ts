@@ -20,6 +20,7 @@ import { DebugEvents, Events, type Status } from 'nats';
 import type { ConnectionMeters } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
 import type { Attachment, DialFailure } from './dial.ts';
+import { Faults } from './faults.ts';
 
 /**
  * Short at first, because the server usually just restarts. At most 5 s, so that a server is found
@@ -39,6 +40,7 @@ export type LinkOptions = {
 export type LinkListener = (attachment: Attachment | null) => void;
 
 export class Link {
+  readonly faults = new Faults();
   readonly #options: LinkOptions;
   readonly #listeners = new Set<LinkListener>();
   readonly #closing = new AbortController();
@@ -83,9 +85,8 @@ export class Link {
     clearTimeout(timer);
     if (failure !== null) {
       const addresses = this.#options.addresses.join(', ');
-      throw new WindlassError('unavailable', `no connection to NATS at ${addresses}`, {
-        cause: failure.error,
-      });
+      const detail = `no connection to NATS at ${addresses}: ${failure.error.message}`;
+      throw new WindlassError('unavailable', detail, { cause: failure.error });
     }
   }
 
@@ -162,6 +163,7 @@ export class Link {
       }
       failure = dialled.error;
       meters.event('dial_failed');
+      this.faults.report('connection', `no connection to NATS: ${failure.error.message}`);
       if (failure.error.message !== loggedMessage) {
         loggedMessage = failure.error.message;
         log.warn('nats_connection_failed', { servers: addresses, error: failure.error });
@@ -176,6 +178,7 @@ export class Link {
     const { log, meters } = this.#options;
     const { connection } = attachment;
     this.#attachment = attachment;
+    this.faults.clear('connection');
     meters.connected(true);
     meters.event('connected');
     log.info('nats_connected', {
@@ -231,6 +234,10 @@ export class Link {
       meters.event(event);
       const reason = typeof status.data === 'string' ? status.data : '';
       const detail = status.permissionContext;
+      if (detail !== undefined) {
+        const denied = `the NATS user may not ${verbs[detail.operation] ?? 'use'} ${detail.subject}`;
+        this.faults.report('permission', denied);
+      }
       const key = [event, reason, detail?.operation, detail?.subject].join(' ');
       if (!said.has(key)) {
         said.add(key);
@@ -248,6 +255,11 @@ export class Link {
     for (const listener of this.#listeners) listener(attachment);
   }
 }
+
+const verbs: Readonly<Record<string, string>> = {
+  publish: 'publish to',
+  subscription: 'subscribe to',
+};
 
 type ConnectionEvent = 'server_error' | 'lame_duck' | 'stale';
 

@@ -8,7 +8,16 @@
  * Messages are delivered at least once. A handler may get a message again, and if this process was
  * cut off, another one may handle it at the same time. The result must be the same.
  */
-import { assert, type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windlass/base';
+import {
+  assert,
+  type BackoffPolicy,
+  backoffDelayMs,
+  fail,
+  ok,
+  pause,
+  type Result,
+  systemRandom,
+} from '@windlass/base';
 import { AckPolicy, type ConsumerConfig, DeliverPolicy, nanos, ReplayPolicy } from 'nats';
 import { type ApiFailure, apiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
@@ -26,7 +35,8 @@ const handlerDeadlineMsDefault = 120_000;
 
 /**
  * Maximum number of unacknowledged messages, for all processes together. Messages that wait for a
- * retry count too. So if this many fail, the healthy ones behind them are delayed.
+ * retry count too. So if this many fail, the healthy ones behind them are delayed. If NATS has a
+ * lower limit, that one applies.
  */
 const unacknowledgedMax = 10_000;
 
@@ -110,12 +120,13 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
   const backlog = setInterval(() => void readBacklog(bus, options, meters), backlogIntervalMs);
   const loop = pullForever(
     { bus, options, log, meters, stopping: stopping.signal },
-    (attachment) => {
+    (attachment, batchMax) => {
       session = new PullSession({
         connection: attachment.connection,
         stream,
         consumer,
         heldMax: handlers.heldMax,
+        batchMax,
         room: () => handlers.room,
         onDelivery: (delivery) => handlers.take(delivery),
       });
@@ -149,11 +160,12 @@ type LoopContext = {
 
 async function pullForever(
   context: LoopContext,
-  startSession: (attachment: Attachment) => PullSession,
+  startSession: (attachment: Attachment, batchMax: number) => PullSession,
 ): Promise<void> {
   const { bus, log, meters } = context;
   const { link, streams } = bus.internal;
   const signal = AbortSignal.any([context.stopping, link.closed]);
+  const { stream, consumer } = context.options;
   let failures = 0;
   let logged = '';
   const failed = (reason: string, detail: string) => {
@@ -167,11 +179,13 @@ async function pullForever(
   while (!signal.aborted) {
     const attachment = await link.whenConnected(backlogIntervalMs, signal);
     if (attachment === null) continue;
-    const missing = await ensureConsumer(attachment, context.options);
-    if (missing === null) {
+    const ensured = await ensureConsumer(attachment, context.options, unacknowledgedMax);
+    if (ensured.ok) {
+      const { max_ack_pending, max_batch } = ensured.value;
       const startedMs = performance.now();
-      const session = startSession(attachment);
-      log.info('nats_consumer_started');
+      const session = startSession(attachment, max_batch || Number.POSITIVE_INFINITY);
+      link.faults.clear(consumer);
+      log.info('nats_consumer_started', { max_ack_pending });
       if (signal.aborted) await session.close('stopped');
       const end = await session.ended;
       if (end.reason === 'stopped') return;
@@ -181,18 +195,21 @@ async function pullForever(
       }
       failed(end.reason, end.detail);
     } else {
-      failed(missing.kind, missing.message);
-      if (missing.kind === 'stream-not-found') await streams.restore();
+      const { kind, message } = ensured.error;
+      failed(kind, message);
+      link.faults.report(consumer, `can't consume stream ${stream}: ${message}`);
+      if (kind === 'stream-not-found') await streams.restore();
     }
     await pause(backoffDelayMs(failures, restartBackoff, systemRandom), signal);
   }
 }
 
-/** Creates or updates the consumer. Null if it is up to date. */
+/** Creates or updates the consumer, within the limits of the server, the account and the stream. */
 async function ensureConsumer(
   attachment: Attachment,
   options: ConsumeOptions,
-): Promise<ApiFailure | null> {
+  ackPendingMax: number,
+): Promise<Result<ConsumerConfig, ApiFailure>> {
   const { consumers } = attachment.manager;
   const { stream, consumer } = options;
   const config: ConsumerConfig = {
@@ -202,22 +219,23 @@ async function ensureConsumer(
     ack_policy: AckPolicy.Explicit,
     ack_wait: nanos(options.ackWaitMs),
     max_deliver: options.deliveriesMax,
-    max_ack_pending: unacknowledgedMax,
+    max_ack_pending: ackPendingMax,
     ...(options.filterSubject === undefined ? {} : { filter_subject: options.filterSubject }),
   };
   try {
     // If an identical consumer exists, this isn't an error. Any number of processes can do this.
-    await consumers.add(stream, config);
-    return null;
+    const info = await consumers.add(stream, config).catch((error: unknown) => {
+      if (apiFailure(error).kind !== 'consumer-exists') throw error;
+      return consumers.update(stream, consumer, config);
+    });
+    return ok(info.config);
   } catch (error) {
     const failure = apiFailure(error);
-    if (failure.kind !== 'consumer-exists') return failure;
-  }
-  try {
-    await consumers.update(stream, consumer, config);
-    return null;
-  } catch (error) {
-    return apiFailure(error);
+    // Only this message has the server's limit. No request returns it.
+    const limit = Number(
+      /max ack pending exceeds system limit of (\d+)/.exec(failure.message)?.[1],
+    );
+    return limit < ackPendingMax ? ensureConsumer(attachment, options, limit) : fail(failure);
   }
 }
 

@@ -53,6 +53,7 @@ function startSession(room = 8) {
     consumer: 'c',
     heldMax: 8,
     room: () => room - taken.length,
+    batchMax: 1_000,
     onDelivery: ({ message }) => void taken.push(message.sequence),
   });
   return {

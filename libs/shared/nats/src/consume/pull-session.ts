@@ -45,6 +45,8 @@ export type SessionOptions = {
   readonly room: () => number;
   /** Maximum number of messages held. Determines the minimum size of a request. */
   readonly heldMax: number;
+  /** The server rejects requests for more messages. */
+  readonly batchMax: number;
   readonly onDelivery: (delivery: Delivery) => void;
 };
 
@@ -97,8 +99,9 @@ export class PullSession {
   /** Requests as many messages as there is room for. Called whenever there is more room. */
   refill(): void {
     if (this.#isEnding) return;
-    const { connection, stream, consumer, room, heldMax } = this.#options;
-    const batch = pullBatch({ room: room(), outstanding: this.#outstanding, heldMax });
+    const { connection, stream, consumer, room, heldMax, batchMax } = this.#options;
+    const wanted = pullBatch({ room: room(), outstanding: this.#outstanding, heldMax });
+    const batch = Math.min(wanted, batchMax);
     if (batch === 0 || connection.isClosed()) return;
     if (this.#outstanding === 0) this.#heardAtMs = performance.now();
     this.#outstanding += batch;

@@ -9,7 +9,7 @@ import type { JetStreamManager, StreamConfig } from 'nats';
 import { type ApiFailure, apiFailure } from '../api-failure.ts';
 import type { Link } from '../connection/link.ts';
 import type { StreamDefinition } from './definitions.ts';
-import { planStream, streamConfig, takesBatches } from './plan.ts';
+import { describeNeeds, planStream, streamConfig, takesBatches } from './plan.ts';
 
 /** JetStream starts within seconds. A cluster needs some more to elect a leader. */
 const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
@@ -90,20 +90,36 @@ export class StreamKeeper {
       const attachment = await this.#link.whenConnected(deadlineMs, signal);
       if (attachment === null) break;
       try {
-        return await this.#makeSo(definition, attachment.manager);
+        const outcome = await this.#makeSo(definition, attachment.manager);
+        this.#link.faults.clear(definition.name);
+        return outcome;
       } catch (error) {
-        if (error instanceof WindlassError) throw error;
         last = apiFailure(error);
+        if (error instanceof WindlassError) {
+          this.#link.faults.report(definition.name, error.detail);
+          throw error;
+        }
+        if (definition.duplicateWindowMs > 0 && /duplicates window.*limit/.test(last.message)) {
+          // With 0, the server uses its limit. A later duplicate only causes another wake-up.
+          return this.#ensureOne({ ...definition, duplicateWindowMs: 0 }, deadlineMs, signal);
+        }
+        this.#link.faults.report(definition.name, this.#describe(definition, last));
         if (last.kind === 'refused') break;
       }
       await pause(backoffDelayMs(failures, retryBackoff, systemRandom), signal);
     }
-    const why = last === null ? 'no connection to NATS' : last.message;
     throw new WindlassError(
       last?.kind === 'refused' ? 'conflict' : 'unavailable',
-      `can't create or update stream ${definition.name}: ${why}`,
+      this.#describe(definition, last),
       { cause: last?.error },
     );
+  }
+
+  #describe({ name }: StreamDefinition, failure: ApiFailure | null): string {
+    const why = failure?.message ?? 'no connection to NATS';
+    const isLimit = /maximum number|storage|max bytes|resource|replicas|peers/.test(why);
+    const needs = isLimit ? `. ${describeNeeds([...this.#definitions.values()])}` : '';
+    return `can't create or update stream ${name}: ${why}${needs}`;
   }
 
   async #makeSo(definition: StreamDefinition, manager: JetStreamManager): Promise<StreamOutcome> {

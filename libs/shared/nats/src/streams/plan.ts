@@ -5,6 +5,7 @@
  * messages, and an older version of an app must still be able to start. If a change would lose
  * messages or change the nature of the stream, it is a conflict that people must resolve.
  */
+import { formatCount } from '@windlass/base';
 import { DiscardPolicy, nanos, RetentionPolicy, StorageType, type StreamConfig } from 'nats';
 import type { StreamDefinition } from './definitions.ts';
 
@@ -19,6 +20,15 @@ export type StreamPlan =
       readonly kept: readonly string[];
     }
   | { readonly kind: 'conflict'; readonly problems: readonly string[] };
+
+/** For administrators, if a limit of NATS is too low. */
+export function describeNeeds(definitions: readonly StreamDefinition[]): string {
+  const sizes = definitions.map(({ maxBytes }) => Math.ceil(maxBytes / 2 ** 20));
+  const total = sizes.reduce((sum, size) => sum + size, 0);
+  const replicas = Math.max(...definitions.map((each) => each.replicas));
+  const streams = `${formatCount(sizes.length, 'stream')} of up to ${Math.max(...sizes)} MiB`;
+  return `Windlass needs ${streams}, and ${total} MiB on each of ${formatCount(replicas, 'server')} (NATS_STREAM_REPLICAS)`;
+}
 
 /** Converts a definition to JetStream's format. */
 export function streamConfig(definition: StreamDefinition): Partial<StreamConfig> {

@@ -74,6 +74,7 @@ export async function openBus(
       return bus.jetstream;
     },
     ping: bus.ping,
+    check: bus.check,
     close: bus.close,
     internal: bus.internal,
     lines,

@@ -77,6 +77,7 @@ function configuration(options: NatsOptions, port: number, monitorPort: number):
     'jetstream {',
     `  store_dir: ${JSON.stringify(join(options.dataDir, 'jetstream'))}`,
     `  sync_interval: ${syncInterval(options)}`,
+    `  limits { ${options.jetstreamLimits ?? ''} }`,
     '}',
   ];
   if (options.tls !== undefined) {
@@ -89,7 +90,7 @@ function configuration(options: NatsOptions, port: number, monitorPort: number):
     }
     lines.push('}');
   }
-  return `${lines.join('\n')}\n`;
+  return `${lines.join('\n')}\n${options.config ?? ''}\n`;
 }
 
 async function isHealthy(monitorUrl: string): Promise<boolean> {

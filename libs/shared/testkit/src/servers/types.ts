@@ -92,6 +92,10 @@ export type NatsOptions = ServerOptions & {
    * server's own default is 1 MiB.
    */
   readonly payloadBytesMax?: number;
+  /** More lines for nats.conf, such as accounts or a cluster. They override earlier ones. */
+  readonly config?: string;
+  /** The content of `limits` in its section `jetstream`. */
+  readonly jetstreamLimits?: string;
 };
 
 export type RunningNats = {
