@@ -79,6 +79,8 @@ export type ApiParts = {
 export type RunningApi = Listening & {
   /** Reads the teams now, so that a test needn't wait for the next read. */
   readonly readTeams: () => Promise<void>;
+  /** Resolves when NATS is first reached, and has the streams. */
+  readonly usableBus: Promise<Bus>;
 };
 
 /** Added to the longest wait, so that the server doesn't close connections that still wait. */
@@ -107,7 +109,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     metrics,
   });
   scope.onStop('messaging', messaging.stop);
-  health.optional('nats', messaging.ping);
+  health.optional('nats', messaging.check);
   const housekeeping = startHousekeeping(parts);
   scope.onStop('housekeeping', housekeeping.stop);
   const events = createEventStreams({
@@ -146,7 +148,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     streams,
     events,
     overview: overviewOf(parts, {
-      pingNats: messaging.ping,
+      inspectNats: messaging.inspect,
       locks,
       streams,
     }),
@@ -164,7 +166,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   scope.onStop('http-server', () => closeHttpServer(server, settings.shutdownGraceMs * closeShare));
   scope.onStop('http-connections', () => drainConnections(server));
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
-  return { ...listening, readTeams: teams.read };
+  return { ...listening, readTeams: teams.read, usableBus: messaging.usableBus };
 }
 
 function startStreamMonitor({ settings, scope, log, metrics }: ApiParts): StreamMonitor {
@@ -245,7 +247,7 @@ function dependenciesOfJobs(
 
 function overviewOf(
   { requests, status, databases, journal, kube, log }: ApiParts,
-  running: Pick<OverviewSources, 'locks' | 'streams' | 'pingNats'>,
+  running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats'>,
 ): OverviewReader {
   const { nowMs } = systemClock;
   return createOverviewReader({

@@ -4,6 +4,7 @@
  * The other parts restart on their own. The commands of the reconciler, such as `--leader`, work
  * here too.
  */
+import { once } from 'node:events';
 import { startApi } from '@windlass/app-api';
 import { isCommand, runCommand, startReconciler } from '@windlass/app-reconciler';
 import { startWatcher } from '@windlass/app-watcher';
@@ -20,7 +21,7 @@ import {
   type Scope,
   startPart,
 } from '@windlass/lifecycle';
-import { type Bus, connectNats, ensureStreams, natsOptionsOf, workerStreams } from '@windlass/nats';
+import { type Bus, connectNats, natsOptionsOf } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
@@ -52,13 +53,12 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const stores = createDeploymentStores(postgres);
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
-  const connectBus = sharedBus(context);
   const kube = await connectCluster(context);
 
   health.liveness('api', () => undefined);
   const log = logOf('api');
   const journal = createJournal(postgres);
-  await startApi({
+  const api = await startApi({
     settings,
     scope,
     log,
@@ -69,7 +69,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     journal,
     databases,
     teams,
-    connectBus,
+    connectBus: busConnector(context),
     kube,
   });
   if (kube === null) return;
@@ -79,16 +79,12 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     log: AppContext<SinglePodSettings>['log'],
     start: (scope: Scope, health: Health) => Promise<void>,
   ) => startPart({ name, scope, health, log, start });
-  const connectWithStreams = async () => {
-    const bus = await connectBus();
-    await ensureStreams(
-      bus,
-      workerStreams(settings.natsSubjectPrefix, settings.natsStreamReplicas),
-    );
-    return bus;
-  };
+  // A restart doesn't fix NATS, and would stop the API too. So these parts wait, and don't fail.
+  const stopped = once(scope.signal, 'abort').then(() => null);
+  const usableBus = Promise.race([api.usableBus, stopped]);
   part('workers', logOf('worker'), async (partScope) => {
-    const bus = await connectWithStreams();
+    const bus = await usableBus;
+    if (bus === null) return;
     const log = logOf('worker');
     startWorker({
       ...stores,
@@ -103,7 +99,8 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     });
   });
   part('watcher', logOf('watcher'), async (partScope, partHealth) => {
-    const bus = await connectWithStreams();
+    const bus = await usableBus;
+    if (bus === null) return;
     const log = logOf('watcher');
     // Without the cluster, the API still accepts requests. So it must stay ready.
     const health = { ...partHealth, readiness: partHealth.optional };
@@ -117,7 +114,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
 }
 
 /** One connection for all parts. The API accepts requests before it is established. */
-function sharedBus({
+function busConnector({
   app,
   settings,
   scope,

@@ -92,7 +92,7 @@ function healthFinding(
     const [newest] = status.revisions;
     if (newest?.status !== 'OPEN' || request.type === 'DELETE') return pending;
     const causes = [`it isn't applied yet: ${waitsFor(newest)}`];
-    return { ...pending, causes, next: [runbook('outbox-lag')] };
+    return { ...pending, causes, next: [runbook('changes-not-applied')] };
   }
   const found = lastKnownHealth(deployment, status.revisions, pods, nowMs, age);
   const { unreadSince } = deployment;
@@ -284,7 +284,7 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
     // The health says why a deletion waits. Afterwards, only a worker's next try is missing.
     if (open.operation === 'DELETE' && (deployment?.health ?? 'Deleting') === 'Deleting')
       return null;
-    const page = open.error === null ? 'outbox-lag' : 'dead-letters';
+    const page = open.error === null ? 'changes-not-applied' : 'dead-letters';
     return {
       severity: 'warning',
       state: 'change-waits',

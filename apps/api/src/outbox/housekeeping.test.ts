@@ -10,10 +10,12 @@ it('reports what waits in PostgreSQL, and keeps the values during an outage', as
     if (isDown) throw new Error('down');
     return { oldestMs: 0, unsent: 0 };
   };
+  const stalled = async () => ({ count: 1, oldestMs: 4_000 });
   const { stop } = startHousekeeping({
     journal: { outboxLag, prune: async () => 0 },
     deadLetters: { countOpen: async () => 2 },
-    databases: { countOverdue: async () => 3 },
+    databases: { countOverdue: async () => 3, readStalledOperations: stalled },
+    status: { readStalledRevisions: stalled },
     settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },
     log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },
     metrics,
@@ -25,11 +27,14 @@ it('reports what waits in PostgreSQL, and keeps the values during an outage', as
   const valuesLater = async () => {
     await vi.advanceTimersByTimeAsync(5_000);
     const text = await metrics.text();
-    return ['dead_letters_open', 'database_operations_overdue', 'postgres_readable'].map(
-      (name) => new RegExp(`^windlass_${name}\\S* (.*)`, 'm').exec(text)?.[1],
-    );
+    return [
+      'dead_letters_open',
+      'database_operations_overdue',
+      'changes_stalled_seconds',
+      'postgres_readable',
+    ].map((name) => new RegExp(`^windlass_${name}\\S* (.*)`, 'm').exec(text)?.[1]);
   };
-  expect(await valuesLater()).toEqual(['2', '3', '1']);
+  expect(await valuesLater()).toEqual(['2', '3', '4', '1']);
   isDown = true;
-  expect(await valuesLater()).toEqual(['2', '3', '0']);
+  expect(await valuesLater()).toEqual(['2', '3', '4', '0']);
 });

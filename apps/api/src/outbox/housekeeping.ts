@@ -1,7 +1,7 @@
 /** Periodic tasks: measures what waits in PostgreSQL, and deletes rows after their retention time. */
 import { pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
-import type { DeadLetterStore } from '@windlass/deployment-store';
+import type { DeadLetterStore, StatusStore } from '@windlass/deployment-store';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -15,7 +15,8 @@ const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'outboxLag' | 'prune'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
-  readonly databases: Pick<DatabaseStore, 'countOverdue'>;
+  readonly databases: Pick<DatabaseStore, 'countOverdue' | 'readStalledOperations'>;
+  readonly status: Pick<StatusStore, 'readStalledRevisions'>;
   readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
   readonly log: Log;
   readonly metrics: Metrics;
@@ -65,7 +66,7 @@ export function startHousekeeping(options: HousekeepingOptions): {
 
 /** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
 function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
-  const { journal, deadLetters, databases, metrics } = options;
+  const { journal, deadLetters, databases, status, metrics } = options;
   const oldest = metrics.gauge(
     'outbox_oldest_seconds',
     'Age of the oldest unsent outbox row; 0: none.',
@@ -79,6 +80,11 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
     'database_operations_overdue',
     'Operations that are past their deadline, and still block their database.',
   );
+  const stalled = metrics.gauge(
+    'changes_stalled_seconds',
+    'Longest time that a revision or an operation has waited for a worker; 0: none waits.',
+    ['kind'],
+  );
   const readable = metrics.gauge(
     'postgres_readable',
     '1 if the last periodic read of PostgreSQL worked, else 0.',
@@ -90,6 +96,11 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       unsent.set(lag.unsent);
       open.set(await deadLetters.countOpen());
       overdue.set(await databases.countOverdue());
+      stalled.set({ kind: 'revision' }, (await status.readStalledRevisions()).oldestMs / 1_000);
+      stalled.set(
+        { kind: 'operation' },
+        (await databases.readStalledOperations()).oldestMs / 1_000,
+      );
       readable.set(1);
     } catch (error) {
       readable.set(0);

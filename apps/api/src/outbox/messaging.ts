@@ -10,6 +10,9 @@ import {
   type Bus,
   createActivityPublisher,
   ensureStreams,
+  listRecordStreams,
+  type Replication,
+  readReplication,
   subjects,
   subscribeCore,
   workerStreams,
@@ -26,8 +29,12 @@ const streamsDeadlineMs = 10_000;
 type Messaging = {
   /** Call after each commit: there are new rows in the outbox and the feed. */
   readonly onCommitted: (identifier: string) => void;
-  /** For readiness: rejects if NATS doesn't respond. */
-  readonly ping: () => Promise<void>;
+  /** For readiness: rejects with the reason if NATS doesn't work. */
+  readonly check: () => Promise<void>;
+  /** For the overview: like `check`, but also reads the state of each stream. */
+  readonly inspect: () => Promise<Replication>;
+  /** Resolves when NATS is first reached, and has the streams. */
+  readonly usableBus: Promise<Bus>;
   readonly stop: () => Promise<void>;
 };
 
@@ -49,6 +56,9 @@ export function startMessaging(options: {
   let relay: OutboxRelay | null = null;
   let subscription: { readonly stop: () => void } | null = null;
   let activity: ActivityPublisher | null = null;
+  let connectError: unknown = new WindlassError('unavailable', 'no connection to NATS');
+  const streams = workerStreams(subjectPrefix, options.streamReplicas);
+  const usable = Promise.withResolvers<Bus>();
 
   const finished = superviseLoop('messaging', goOn, {
     signal: controller.signal,
@@ -61,10 +71,13 @@ export function startMessaging(options: {
       relay?.wake();
       activity?.wake(identifier);
     },
-    ping: async () => {
-      if (bus === null) throw new WindlassError('unavailable', 'no connection to NATS');
-      await bus.ping();
+    check: async () => connected().check(),
+    inspect: async () => {
+      await connected().check();
+      const records = await listRecordStreams(connected(), subjectPrefix);
+      return readReplication(connected(), [...streams.map(({ name }) => name), ...records]);
     },
+    usableBus: usable.promise,
     stop: async () => {
       controller.abort();
       await finished;
@@ -73,15 +86,23 @@ export function startMessaging(options: {
     },
   };
 
+  function connected(): Bus {
+    if (bus === null) throw connectError;
+    return bus;
+  }
+
   async function goOn(signal: AbortSignal): Promise<void> {
     if (bus === null) {
-      bus = await options.connectBus();
+      bus = await options.connectBus().catch((error: unknown) => {
+        connectError = error;
+        throw error;
+      });
       options.onConnected(bus);
     }
     activity ??= createActivityPublisher(bus, subjectPrefix);
     if (relay === null) {
-      const streams = workerStreams(subjectPrefix, options.streamReplicas);
       await ensureStreams(bus, streams, streamsDeadlineMs);
+      usable.resolve(bus);
       subscription ??= subscribeCore(bus, {
         subject: subjects.activity(subjectPrefix),
         onMessage: options.onActivity,

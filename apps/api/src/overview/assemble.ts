@@ -10,6 +10,8 @@ export type Readings = {
   readonly parts: ReadonlyMap<Part['name'], Reading<PartReport> | null>;
   readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
   readonly pings: { readonly nats: Failure | null; readonly kubernetes: Failure | null };
+  /** About servers that work. */
+  readonly warnings?: readonly Diagnosis[];
 };
 
 /** Parts keep data for some seconds, such as the messages of stream workers. That is still current. */
@@ -20,6 +22,7 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
   const reports = [...parts.values()].flatMap((reading) => reading?.value ?? []);
   const problems = worstFirst([
     ...outagesOf(readings, nowMs),
+    ...(readings.warnings ?? []),
     ...[...parts.values()]
       .flatMap((reading) => problemsOf(reading, nowMs))
       // Without NATS, the outbox must grow. That isn't a second problem.

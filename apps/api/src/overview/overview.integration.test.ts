@@ -1,5 +1,5 @@
 import { Operator } from '@windlass/database-model';
-import { eventually } from '@windlass/testkit';
+import { eventually, queryOnce } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
@@ -117,7 +117,7 @@ it('without NATS, names it first', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   try {
     const [first] = (await overviewOf('owner', alone)).problems;
-    expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/outbox-lag' }] });
+    expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/nats' }] });
   } finally {
     await alone.stop();
   }
@@ -143,4 +143,27 @@ it('the next steps end the problems', async () => {
   await showDeployment(api, await deploy('refused', 'shop/refused:2'));
   const { problems } = await overviewOf('member');
   expect(namesOf(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
+});
+
+it('names the changes that no worker takes, but not those that wait for a retry', async () => {
+  await api.call('owner', 'PUT', '/api/v1/deployments/fine', {
+    body: { namespace: 'shop', image: 'shop/fine:2' },
+  });
+  const summaryAfter = async (statements: string) => {
+    await queryOnce(api.databaseUrl, statements);
+    const { problems } = await overviewOf('owner');
+    return problems.find(({ state }) => state === 'not-applied')?.summary;
+  };
+  const ago = "now() - interval '90 s'";
+  // The operation is the retry of the last test.
+  expect(
+    await summaryAfter(`
+      UPDATE revisions SET created_at = ${ago}, ended_at = ended_at - interval '1 h';
+      UPDATE database_operations SET next_look_at = ${ago}, ended_at = ended_at - interval '1 h'`),
+  ).toMatch(/^2 changes are not applied, the oldest for /);
+  expect(
+    await summaryAfter(`
+      UPDATE revisions SET not_before = now() + interval '1 h' WHERE status = 'OPEN';
+      UPDATE database_operations SET next_look_at = now() + interval '1 h'`),
+  ).toBeUndefined();
 });

@@ -272,6 +272,7 @@ describe('the overview', () => {
   const windlass = reportWindlass(
     {
       outbox: { oldestMs: 40_000, unsent: 2 },
+      stalled: [{ count: 2, oldestMs: 40_000 }],
       leader: { term: '1', instanceId: null, leasedUntil: ago(3) },
       hasDatabases: true,
       deadLetters: { open: 1, oldestAt: ago(7), newest: { identifier: 'cart', reason: 'refused' } },

@@ -3,13 +3,14 @@ import type { DatabaseStore } from '@windlass/database-store';
 import type { StatusStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
+import type { Replication } from '@windlass/nats';
 import type { Journal, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
 import type { Overview, Part } from './schemas.ts';
 import { type Reading, timedReader } from './timed-reader.ts';
-import { reportWindlass } from './windlass.ts';
+import { replicationProblems, reportWindlass } from './windlass.ts';
 
 export type OverviewSources = {
   readonly deployments: JobReports;
@@ -21,9 +22,9 @@ export type OverviewSources = {
     readonly diagnose: (name: string) => readonly Diagnosis[];
   };
   readonly stores: Pick<Journal, 'outboxLag'> &
-    Pick<StatusStore, 'countDeadLetters'> &
-    Pick<DatabaseStore, 'countDatabases' | 'readLeader'>;
-  readonly pingNats: () => Promise<void>;
+    Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
+    Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
+  readonly inspectNats: () => Promise<Replication>;
   /** Also resolves if the API has no access to a cluster. */
   readonly pingKubernetes: () => Promise<void>;
   readonly nowMs: () => number;
@@ -57,7 +58,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     windlass: timedReader((scope) => readWindlass(sources, scope), sources),
   };
   const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
-  const pingNats = timedReader(sources.pingNats, sources);
+  const inspectNats = timedReader(sources.inspectNats, sources);
   const pingKubernetes = timedReader(sources.pingKubernetes, sources);
   const connectedJobs: OverviewReader['connectedJobs'] = () => [
     'deployments',
@@ -81,23 +82,30 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     const [parts, changes, nats, kubernetes] = await Promise.all([
       Promise.all(names.map(readPart)),
       readChanges(scope),
-      pingNats(everything),
+      inspectNats(everything),
       pingKubernetes(everything),
     ]);
     const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
-    return assembleOverview({ parts: new Map(parts), changes, pings }, nowMs());
+    const replication = nats.failure === null ? nats.value : null;
+    const warnings = replication === null ? [] : replicationProblems(replication);
+    return assembleOverview({ parts: new Map(parts), changes, pings, warnings }, nowMs());
   };
   return { overview, why: (scope, name) => why(sources, overview, scope, name), connectedJobs };
 }
 
 async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
-  const [outbox, leader, databases, deadLetters] = await Promise.all([
+  const [outbox, leader, databases, deadLetters, ...stalled] = await Promise.all([
     stores.outboxLag(),
     stores.readLeader(),
     stores.countDatabases(scope),
     stores.countDeadLetters(scope),
+    stores.readStalledRevisions(),
+    stores.readStalledOperations(),
   ]);
-  return reportWindlass({ outbox, leader, hasDatabases: databases > 0, deadLetters }, nowMs());
+  return reportWindlass(
+    { outbox, leader, hasDatabases: databases > 0, deadLetters, stalled },
+    nowMs(),
+  );
 }
 
 async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {

@@ -2,6 +2,7 @@
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
 import type { Leader } from '@windlass/database-store';
 import type { DeadLetterCounts } from '@windlass/deployment-store';
+import type { Replication } from '@windlass/nats';
 import {
   type Diagnosis,
   diagnosisOf,
@@ -13,6 +14,8 @@ import type { Failure } from './timed-reader.ts';
 
 export type WindlassFacts = {
   readonly outbox: { readonly oldestMs: number; readonly unsent: number };
+  /** Revisions and operations that are due, but that no worker has taken. */
+  readonly stalled: readonly { readonly count: number; readonly oldestMs: number }[];
   readonly leader: Leader;
   readonly hasDatabases: boolean;
   readonly deadLetters: DeadLetterCounts;
@@ -21,6 +24,8 @@ export type WindlassFacts = {
 /** As in the runbooks outbox-lag and no-leader. */
 const outboxAgeMsMax = 30_000;
 const leaderlessMsMax = 10_000;
+/** Longer than it takes another worker to get the messages of one that has crashed. */
+const stalledMsMax = 30_000;
 
 export function reportWindlass(facts: WindlassFacts, nowMs: number): PartReport {
   const { outbox, leader, deadLetters } = facts;
@@ -30,7 +35,7 @@ export function reportWindlass(facts: WindlassFacts, nowMs: number): PartReport 
     formatCount(deadLetters.open, 'dead letter'),
   ];
   const problems = [
-    outboxProblem(outbox, nowMs),
+    outboxProblem(outbox, nowMs) ?? stalledProblem(facts.stalled, nowMs),
     leaderProblem(facts, nowMs),
     deadLetterProblem(deadLetters, nowMs),
   ];
@@ -61,6 +66,39 @@ function outboxProblem({ oldestMs, unsent }: WindlassFacts['outbox'], nowMs: num
     summary: `${formatCount(unsent, 'change')} not published to NATS, the oldest for ${formatAge(oldestMs)}`,
     next: [runbook('outbox-lag')],
   });
+}
+
+function stalledProblem(stalled: WindlassFacts['stalled'], nowMs: number) {
+  const oldestMs = Math.max(0, ...stalled.map((each) => each.oldestMs));
+  if (oldestMs < stalledMsMax) return null;
+  const count = stalled.reduce((sum, each) => sum + each.count, 0);
+  return windlassProblem('workers', changesAreKept, {
+    severity: 'critical',
+    state: 'not-applied',
+    since: new Date(nowMs - oldestMs),
+    summary: `${formatCount(count, 'change is', 'changes are')} not applied, the oldest for ${formatAge(oldestMs)}`,
+    causes: ['no worker runs, or the workers are overloaded or get no messages: check their logs'],
+    next: [runbook('changes-not-applied')],
+  });
+}
+
+export function replicationProblems({ unreplicated, offline }: Replication): readonly Diagnosis[] {
+  const warning = (state: string, summary: string, cause: string) =>
+    windlassProblem('NATS', 'everything works until a server is lost', {
+      severity: 'warning',
+      state,
+      since: null,
+      summary,
+      causes: [cause],
+      next: [runbook('nats')],
+    });
+  const streams = formatCount(unreplicated.length, 'stream has', 'streams have');
+  const single = `${streams} only one replica on this cluster: set NATS_STREAM_REPLICAS=3`;
+  const down = `${formatCount(offline.length, 'server is', 'servers are')} down`;
+  return [
+    ...(unreplicated.length > 0 ? [warning('one-replica', single, unreplicated.join(', '))] : []),
+    ...(offline.length > 0 ? [warning('server-down', down, offline.join(', '))] : []),
+  ];
 }
 
 function leaderProblem({ leader, hasDatabases }: WindlassFacts, nowMs: number) {
@@ -110,7 +148,7 @@ export function clusterUnread(sinceMs: number, nowMs: number): Diagnosis {
 
 /** What it means if a server doesn't answer the API. */
 const outages = {
-  NATS: { stillWorks: `${changesAreKept}, and their health is shown late`, page: 'outbox-lag' },
+  NATS: { stillWorks: `${changesAreKept}, and their health is shown late`, page: 'nats' },
   Kubernetes: {
     stillWorks: `${changesAreKept}; the health shown here may be out of date`,
     page: 'watcher-stale',

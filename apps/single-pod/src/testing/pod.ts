@@ -22,7 +22,7 @@ export type Pod = {
 
 type Servers = {
   readonly database: TestPostgres;
-  readonly nats: TestNats;
+  readonly nats: Pick<TestNats, 'url' | 'prefix'>;
   readonly cluster: TestKubernetes;
 };
 

@@ -397,6 +397,8 @@ export type DatabaseStore = {
   readonly cancelOperation: (scope: Scope, id: string, actor: Actor) => Promise<CancelOutcome>;
   /** Operations of all users that are past their deadline, and aren't settled. */
   readonly countOverdue: () => Promise<number>;
+  /** Operations of all users whose next step is due, but that no worker has taken. */
+  readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
   /**
    * Owners of the databases with these resources. Resources without a database are left out.
    * @param transaction of another store, if the caller is inside one

@@ -20,6 +20,7 @@ import {
   listOperations,
 } from './read-databases.ts';
 import { createOwnersOfResources } from './read-owners.ts';
+import { readStalledOperations } from './read-stalled.ts';
 import {
   countDatabases,
   listRecentOperations,
@@ -47,6 +48,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     readLeader: bound(readLeader),
     cancelOperation: bound(cancelOperation),
     countOverdue: bound(countOverdue),
+    readStalledOperations: bound(readStalledOperations),
     ownersOfResources: createOwnersOfResources(postgres),
     leaseDatabase: bound(leaseDatabase),
     renewLease: bound(renewLease),

@@ -42,6 +42,7 @@ import { renewClaim } from './revisions/renew-claim.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
 import { findTroubled } from './status/find-troubled.ts';
+import { readStalledRevisions } from './status/read-stalled.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 import type { StatusStore } from './status/status.ts';
 
@@ -112,6 +113,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       readStatuses: bound(readStatuses),
       listRecentRevisions: bound(listRecentRevisions),
       countDeadLetters: bound(countDeadLetters),
+      readStalledRevisions: bound(readStalledRevisions),
     },
   };
 }

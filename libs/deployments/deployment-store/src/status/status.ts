@@ -23,6 +23,8 @@ export type StatusStore = {
     limit: number,
   ) => Promise<readonly ListedRevision[]>;
   readonly countDeadLetters: (scope: Scope) => Promise<DeadLetterCounts>;
+  /** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
+  readonly readStalledRevisions: () => Promise<{ count: number; oldestMs: number }>;
 };
 
 export type DeploymentCounts = {

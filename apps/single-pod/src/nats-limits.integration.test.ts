@@ -1,0 +1,45 @@
+import { eventually, ownServer, startNats, testKubernetes, testPostgres } from '@windlass/testkit';
+import { expect, it, onTestFinished } from 'vitest';
+import { startPod } from './testing/pod.ts';
+
+const account = (limits: string) =>
+  `accounts { ACME { users: [{ user: windlass }], jetstream { ${limits} } } }
+   no_auth_user: windlass`;
+
+it('says why a NATS account is too small, and works as soon as it is enough', async () => {
+  const options = { config: account('max_streams: 2') };
+  const [database, cluster, server] = await Promise.all([
+    testPostgres(),
+    testKubernetes(),
+    ownServer(startNats, options),
+  ]);
+  const nats = { url: server.current().url, prefix: 'acme' };
+  const pod = startPod('limited', { database, nats, cluster });
+  onTestFinished(async () => {
+    pod.signal('SIGTERM');
+    await pod.ended;
+    await Promise.all([server.drop(), cluster.drop(), database.drop()]);
+  });
+  const url = await pod.url();
+  const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
+  const get = async (path: string) =>
+    JSON.parse(await (await fetch(url + path, { headers })).text());
+  const body = JSON.stringify({ image: 'nginx:1' });
+  await fetch(`${url}/api/v1/deployments/web`, { method: 'PUT', headers, body });
+
+  await eventually(async () =>
+    expect((await get('/api/v1/overview')).problems).toMatchObject([
+      { name: 'NATS', severity: 'critical', causes: [expect.stringContaining('needs 5 streams')] },
+    ]),
+  );
+  expect((await get('/ready')).dependencies.nats).toBe('unavailable');
+  // Otherwise, Kubernetes would restart the API too, and nobody could see the reason.
+  expect((await get('/health')).status).toBe('healthy');
+
+  options.config = account('max_streams: 5, max_ack_pending: 100');
+  await server.restart();
+  await eventually(async () =>
+    expect((await get('/api/v1/deployments/web')).health).toBe('Healthy'),
+  );
+  await eventually(async () => expect((await get('/api/v1/overview')).problems).toEqual([]));
+});
