@@ -266,4 +266,20 @@ spec:
             severity: critical
           annotations:
             summary: No process of {{ $labels.job }} is connected to NATS.
-            runbook_url: https://windlass.example.com/runbooks/outbox-lag
+            runbook_url: https://windlass.example.com/runbooks/nats
+        - alert: WindlassChangesNotApplied
+          expr: max by (cluster, region, namespace, job) (windlass_changes_stalled_seconds) > 60
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: An accepted change has waited for a worker for {{ $value | humanizeDuration }}.
+            runbook_url: https://windlass.example.com/runbooks/changes-not-applied
+        - alert: WindlassServerErrors
+          expr: sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*",status=~"5.."}[2m])) / sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*"}[2m])) > 0.05
+          for: 3m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $value | humanizePercentage }} of {{ $labels.method }} requests get a 5xx response."
+            runbook_url: https://windlass.example.com/runbooks/server-errors

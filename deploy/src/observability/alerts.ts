@@ -288,6 +288,10 @@ const streams: readonly Alert[] = [
 
 const running = (expr: string) => `group by (${release}, app) (${expr})`;
 
+/** Without the probes, which return 503 while a process starts. */
+const requests = (matchers: string) =>
+  `sum by (${release}, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*"${matchers}}[2m]))`;
+
 const windlass: readonly Alert[] = [
   // A process that is down has no metrics, so no other alert fires for it. The first of these two
   // remembers for a day what has been running. If nothing is left, the second one takes over.
@@ -321,7 +325,27 @@ const windlass: readonly Alert[] = [
     expr: `${max('windlass_nats_connected')} == 0`,
     for: '2m',
     summary: 'No process of {{ $labels.job }} is connected to NATS.',
-    runbook: 'outbox-lag',
+    runbook: 'nats',
+  },
+  {
+    name: 'WindlassChangesNotApplied',
+    severity: 'critical',
+    // The API reads this from PostgreSQL, so it needs neither a worker nor NATS.
+    expr: `${max('windlass_changes_stalled_seconds')} > 60`,
+    for: '2m',
+    summary: `An accepted change has waited for a worker for ${duration}.`,
+    runbook: 'changes-not-applied',
+  },
+  {
+    name: 'WindlassServerErrors',
+    severity: 'critical',
+    // By method, so that many reads don't hide that all writes fail.
+    expr: `${requests(',status=~"5.."')} / ${requests('')} > 0.05`,
+    // A single error counts for 2 minutes, so it never fires the alert.
+    for: '3m',
+    summary:
+      '{{ $value | humanizePercentage }} of {{ $labels.method }} requests get a 5xx response.',
+    runbook: 'server-errors',
   },
 ];
 

@@ -1,5 +1,5 @@
 /** What goes wrong in the region `east`, and which alerts must fire. time-series.ts has the rest. */
-import { counting, type Faults, lasting, slower } from './time-series.ts';
+import { counting, type Faults, lasting, responses, slower } from './time-series.ts';
 
 export type Incident = {
   readonly what: string;
@@ -90,6 +90,7 @@ const mayBeLost = (region: string) =>
   `lockmgr-0 windlass_lockmgr_regions_may_be_lost{region="${region}"}`;
 const lag = 'consumer-0 windlass_stream_lag_seconds{shard="1"}';
 const handedOver = 'consumer-0 windlass_stream_lease_moves_total{kind="handed-over"}';
+const stalled = (kind: string) => `api windlass_changes_stalled_seconds{kind="${kind}"}`;
 const retention = 'consumer windlass_stream_retention_seconds';
 
 export const incidents: readonly Incident[] = [
@@ -222,4 +223,20 @@ export const incidents: readonly Incident[] = [
   ),
   ...allZero('WindlassPostgresDown', 60, 'api', 'windlass_postgres_readable'),
   ...allZero('WindlassNatsDown', 120, 'api', 'windlass_nats_connected'),
+  ...above('WindlassChangesNotApplied', 120, stalled('revision'), 60),
+  {
+    what: 'no worker takes the next step of an operation',
+    faults: { [stalled('operation')]: 61 },
+    fires: { WindlassChangesNotApplied: 120 },
+  },
+  ...about(
+    'WindlassServerErrors',
+    210,
+    { [`api ${responses('PUT', 500)}`]: counting },
+    {
+      once: { [`api ${responses('PUT', 500)}`]: (seconds) => Math.min(seconds, 1) },
+      rarely: { [`api ${responses('PUT', 500)}`]: (seconds) => seconds / 1_000 },
+      'only a probe': { [`api ${responses('GET', 503, '/ready')}`]: (seconds) => 100 * seconds },
+    },
+  ),
 ];

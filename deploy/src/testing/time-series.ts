@@ -28,6 +28,10 @@ function histogram(name: string, bounds: readonly string[]): Record<string, Valu
   return Object.fromEntries(bounds.map((le) => [`${name}_bucket{le="${le}"}`, steadily(10)]));
 }
 
+export function responses(method: string, status: number, route = '/api/v1/deployments/:id') {
+  return `windlass_http_request_duration_seconds_count{method="${method}",route="${route}",status="${status}"}`;
+}
+
 /** Each job has two instances. A pair has a value for each of them. */
 const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly [Value, Value]>>>> =
   {
@@ -38,6 +42,12 @@ const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly 
       windlass_database_operations_overdue: 0,
       windlass_postgres_readable: 1,
       windlass_nats_connected: 1,
+      'windlass_changes_stalled_seconds{kind="revision"}': 0,
+      'windlass_changes_stalled_seconds{kind="operation"}': 0,
+      [responses('GET', 200)]: steadily(100),
+      [responses('PUT', 202)]: steadily(0.1),
+      [responses('PUT', 500)]: 0,
+      [responses('GET', 503, '/ready')]: 0,
     },
     worker: histogram('windlass_sync_seconds', ['1', '2.5', '+Inf']),
     watcher: {
