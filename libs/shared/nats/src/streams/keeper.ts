@@ -116,7 +116,7 @@ export class StreamKeeper {
   }
 
   #describe({ name }: StreamDefinition, failure: ApiFailure | null): string {
-    const why = failure?.message ?? 'no connection to NATS';
+    const why = failure?.message ?? 'no connection to NATS, or no response in time';
     const isLimit = /maximum number|storage|max bytes|resource|replicas|peers/.test(why);
     const needs = isLimit ? `. ${describeNeeds([...this.#definitions.values()])}` : '';
     return `can't create or update stream ${name}: ${why}${needs}`;

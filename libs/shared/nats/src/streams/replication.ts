@@ -1,8 +1,12 @@
 /** Finds the streams that wouldn't survive the loss of another server of a NATS cluster. */
 import { WindlassError } from '@windlass/errors';
+import { millis, type PeerInfo } from 'nats';
 import { apiFailure } from '../api-failure.ts';
 import { attached, type Bus } from '../connection/bus.ts';
 import { patterns } from '../names.ts';
+
+/** A leader hears from its replicas every second. */
+const silenceMaxMs = 5_000;
 
 /** Both lists are sorted, and empty without a cluster. */
 export type Replication = {
@@ -32,11 +36,16 @@ export async function readReplication(bus: Bus, streams: readonly string[]): Pro
   );
   const infos = found.flat();
   const single = infos.filter(({ config }) => config.num_replicas === 1);
-  const down = infos.flatMap(({ cluster }) => cluster?.replicas ?? []).filter((it) => it.offline);
+  const down = infos.flatMap(({ cluster }) => cluster?.replicas ?? []).filter(isDown);
   return {
     unreplicated: single.map(({ config }) => config.name).sort(),
     offline: [...new Set(down.map(({ name }) => name))].sort(),
   };
+}
+
+/** `offline` takes minutes after a crash. `active` is 0 if this leader has never heard from it. */
+function isDown({ offline, current, active }: PeerInfo): boolean {
+  return offline || (!current && (active === 0 || millis(active) > silenceMaxMs));
 }
 
 /** The streams of all lease consumers. Empty if NATS doesn't list them. */
