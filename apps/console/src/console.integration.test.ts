@@ -305,7 +305,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
     await sees(page, /Behind\s+kds-consumer-1\s+shard 17/);
     const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
-    expect((await fetch(`${stack.api.url}${runbook}`)).status).toBe(200);
+    expect((await fetch(runbook ?? '')).status).toBe(200);
     await page.goBack();
     await sees(page.locator('a:focus'), /^kds-consumer$/);
   });

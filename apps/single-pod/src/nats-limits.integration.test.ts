@@ -13,12 +13,12 @@ it('says why a NATS account is too small, and works as soon as it is enough', as
     testKubernetes(),
     ownServer(startNats, options),
   ]);
-  const nats = { url: server.current().url, prefix: 'acme' };
+  const nats = { url: server.current().url, prefix: 'acme', drop: server.drop };
   const pod = startPod('limited', { database, nats, cluster });
   onTestFinished(async () => {
     pod.signal('SIGTERM');
     await pod.ended;
-    await Promise.all([server.drop(), cluster.drop(), database.drop()]);
+    await Promise.all([nats.drop(), cluster.drop(), database.drop()]);
   });
   const url = await pod.url();
   const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };

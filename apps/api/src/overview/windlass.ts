@@ -82,22 +82,22 @@ function stalledProblem(stalled: WindlassFacts['stalled'], nowMs: number) {
   });
 }
 
+function natsWarning(state: string, summary: string, names: readonly string[]): Diagnosis[] {
+  if (names.length === 0) return [];
+  const finding = { severity: 'warning', state, since: null, summary } as const;
+  const details = { causes: [names.join(', ')], next: [runbook('nats')] };
+  return [
+    windlassProblem('NATS', 'everything works until a server is lost', { ...finding, ...details }),
+  ];
+}
+
 export function replicationProblems({ unreplicated, offline }: Replication): readonly Diagnosis[] {
-  const warning = (state: string, summary: string, cause: string) =>
-    windlassProblem('NATS', 'everything works until a server is lost', {
-      severity: 'warning',
-      state,
-      since: null,
-      summary,
-      causes: [cause],
-      next: [runbook('nats')],
-    });
   const streams = formatCount(unreplicated.length, 'stream has', 'streams have');
   const single = `${streams} only one replica on this cluster: set NATS_STREAM_REPLICAS=3`;
   const down = `${formatCount(offline.length, 'server is', 'servers are')} down`;
   return [
-    ...(unreplicated.length > 0 ? [warning('one-replica', single, unreplicated.join(', '))] : []),
-    ...(offline.length > 0 ? [warning('server-down', down, offline.join(', '))] : []),
+    ...natsWarning('one-replica', single, unreplicated),
+    ...natsWarning('server-down', down, offline),
   ];
 }
 

@@ -11,7 +11,8 @@ export async function startProxy(apiPort: number) {
     const { url = '', method, headers } = incoming;
     if (!url.startsWith(`${prefix}/`)) {
       if (url !== '/favicon.ico') outside.push(url);
-      return void outgoing.writeHead(404).end();
+      outgoing.writeHead(404).end();
+      return;
     }
     const target = { host: '127.0.0.1', port: apiPort, path: url.slice(prefix.length) };
     const forwarded = request({ ...target, method, headers }, (response) =>

@@ -22,7 +22,7 @@ export type Pod = {
 
 type Servers = {
   readonly database: TestPostgres;
-  readonly nats: Pick<TestNats, 'url' | 'prefix'>;
+  readonly nats: TestNats;
   readonly cluster: TestKubernetes;
 };
 

@@ -42,7 +42,8 @@ it('follows a rotated file, and keeps the last good value', () => {
   rotate('first');
   const env = { TOKEN_FILE: join(folder, '..data/token') };
   const settings = loadSettings(definition, { argv: [], env });
-  const log = { info: vi.fn(), error: vi.fn() };
+  type Write = (event: string, fields: Readonly<Record<string, unknown>>) => void;
+  const log = { info: vi.fn<Write>(), error: vi.fn<Write>() };
   const stop = followSecretFiles(settings, log);
 
   rotate('second\n');

@@ -19,8 +19,6 @@ export type Replication = {
 /** @throws WindlassError `unavailable` if a stream doesn't work, for example without a quorum */
 export async function readReplication(bus: Bus, streams: readonly string[]): Promise<Replication> {
   const { connection, manager } = attached(bus.internal.link);
-  const unavailable = (name: string, reason: string) =>
-    new WindlassError('unavailable', `stream ${name} is unavailable: ${reason}`);
   const found = await Promise.all(
     streams.map(async (name) => {
       const info = await manager.streams.info(name).catch((error: unknown) => {
@@ -43,7 +41,11 @@ export async function readReplication(bus: Bus, streams: readonly string[]): Pro
   };
 }
 
-/** `offline` takes minutes after a crash. `active` is 0 if this leader has never heard from it. */
+function unavailable(name: string, reason: string): WindlassError {
+  return new WindlassError('unavailable', `stream ${name} is unavailable: ${reason}`);
+}
+
+/** `offline` isn't set at once after a crash. `active` is 0 if this leader has never heard from it. */
 function isDown({ offline, current, active }: PeerInfo): boolean {
   return offline || (!current && (active === 0 || millis(active) > silenceMaxMs));
 }
