@@ -127,16 +127,30 @@ describe('setting.url', () => {
     expect(read(database, text)).toBe(text);
   });
 
-  it.each([
-    'hunter2',
-    'https://u:hunter2@host/',
-    'postgres:hunter2',
-    'postgres://u:hunter2@ho st/',
-  ])('refuses %s without repeating it', (text) =>
-    expect(read(database, text)).toBe(
-      'X must be a URL that starts with postgres:// or postgresql://',
-    ),
+  it.each(['hunter2', 'https://u:hunter2@host/', 'postgres:hunter2'])(
+    'refuses %s without repeating it',
+    (text) =>
+      expect(read(database, text)).toBe(
+        'X must be a URL that starts with postgres:// or postgresql://',
+      ),
   );
+
+  it.each([
+    ['postgres://u:hunter2@a:5432,b:5432/db', 'only one host'],
+    ['postgres://u:hunter2@a,b/db', 'only one host'],
+    ['postgres:///db?host=a,b', 'only one host'],
+    ['postgres://u:hunter2@ho st/', 'a valid host'],
+    ['postgres://u:hunter2#@host/db', '# as %23'],
+    ['postgres://u:12/hunter2@host/db', '/ as %2F'],
+  ])('says what is wrong with %s', (text, reason) => {
+    expect(read(database, text)).toContain(reason);
+    expect(read(database, text)).not.toContain('hunter2');
+  });
+
+  it.each([
+    'postgresql://u:a,b@c@[::1]:5432/db?options=-c%20search_path=a,b',
+    'postgres://host:5432/db?user=me@example.com',
+  ])('accepts %s', (text) => expect(read(database, text)).toBe(text));
 
   it('accepts several if this is allowed, and checks each one', () => {
     const nats = setting.url({ ...about, protocols: ['nats:', 'tls:'], several: true });

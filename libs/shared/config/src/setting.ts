@@ -164,6 +164,8 @@ function url<const Options extends UrlOptions>(options: Options): Setting<Valued
   return build<string, Options>(options, 'text', `${type} (${schemes})`, isSecret, show, (text) => {
     const parts = options.several === true ? splitList(text) : [text];
     const good = parts.every((part) => isUrl(part, options.protocols));
+    const mistake = options.several === true ? null : findUrlMistake(text, options.protocols);
+    if (mistake !== null) return fail(mistake);
     return good && parts.length > 0
       ? ok(text)
       : fail(`must be ${options.several === true ? type : 'a URL'} that starts with ${schemes}`);
@@ -272,6 +274,21 @@ function isUrl(text: string, protocols: readonly string[]): boolean {
   return (
     parsed !== null && protocols.includes(parsed.protocol) && /^[a-z][a-z0-9+.-]*:\/\//i.test(text)
   );
+}
+
+/** For forms that other clients accept, such as psql. The message never quotes the URL. */
+function findUrlMistake(text: string, protocols: readonly string[]): string | null {
+  if (!protocols.some((protocol) => text.startsWith(`${protocol}//`))) return null;
+  const parsed = URL.parse(text);
+  const hosts = /^[^/]*\/\/(?:[^/]*@)?([^/?#]*)/.exec(text)?.[1] ?? '';
+  if (`${hosts}${parsed?.searchParams.get('host') ?? ''}`.includes(',')) {
+    return 'must have only one host. For failover, use an address that leads to the active server';
+  }
+  // A password with one of these ends the host too early, and the rest may still be a valid URL.
+  const isCutOff = /^[^/]*\/\/[^/?#@]*:[^/?#@]*[/?#][^=]*@/.test(text);
+  return parsed === null || isCutOff
+    ? 'must have a valid host and port. In a password, write / as %2F, ? as %3F and # as %23'
+    : null;
 }
 
 function withoutUserinfo(text: string): string {
