@@ -3,7 +3,7 @@
  * don't need them, and run while they develop. The last test kills the servers.
  */
 import { bodyOf } from '@windlass/api-client';
-import { findChromium, freePorts } from '@windlass/testkit';
+import { findChromium, freePorts, isMissing } from '@windlass/testkit';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import {
@@ -62,7 +62,7 @@ const button = (where: Page | Locator, name: string | RegExp) =>
 const problem = (page: Page, name: string) =>
   page.getByRole('listitem').filter({ has: link(page, name) });
 
-describe.skipIf(executablePath === '')('the console (needs Chromium)', { timeout: 300_000 }, () => {
+describe.skipIf(isMissing('chromium'))('the console (needs Chromium)', { timeout: 300_000 }, () => {
   beforeAll(async () => {
     [stack, browser] = await Promise.all([startStack(), chromium.launch({ executablePath })]);
     failures = Promise.all([

@@ -4,7 +4,7 @@
  * Tests: run/. Launchers: servers/. Scripts: scripts/. Lease consumers and their records: streams/,
  * a separate export.
  */
-export { findChromium } from './chromium.ts';
+
 export { type CommandOptions, type CommandOutcome, run, succeed } from './command.ts';
 export {
   documentedArguments,
@@ -13,13 +13,19 @@ export {
   shellExamples,
 } from './documentation.ts';
 export { type EventuallyOptions, eventually } from './eventually.ts';
+export { findChromium, isMissing } from './installed-programs.ts';
 export { type MovingName, movingName } from './moving-name.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';
 export { type TestKubernetes, testKubernetes } from './run/test-kubernetes.ts';
 export { type TestNats, testNats } from './run/test-nats.ts';
-export { type TestPostgres, type TestPostgresOptions, testPostgres } from './run/test-postgres.ts';
+export {
+  isPooled,
+  type TestPostgres,
+  type TestPostgresOptions,
+  testPostgres,
+} from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { type Handler, runScripts } from './scripts/run-scripts.ts';
 export { locateServers, type ServerBinaries, ServersMissingError } from './servers/binaries.ts';
@@ -41,6 +47,7 @@ export {
   startLockmgr,
 } from './servers/lockmgr.ts';
 export { startNats } from './servers/nats.ts';
+export { startPgBouncer } from './servers/pgbouncer.ts';
 export * from './servers/pins.ts';
 export { freePorts, isFree } from './servers/ports.ts';
 export { startPostgres } from './servers/postgres.ts';

@@ -15,9 +15,11 @@ import { startKubeDbStandIn } from '../servers/kubedb.ts';
 import { startKubernetes } from '../servers/kubernetes/kubernetes.ts';
 import { lockmgrMainModule } from '../servers/lockmgr.ts';
 import { startNats } from '../servers/nats.ts';
+import { startPgBouncer } from '../servers/pgbouncer.ts';
 import { startPostgres } from '../servers/postgres.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
+import { queryOnce } from './query.ts';
 import type { BrokerAnswers, BrokerQuestion } from './questions.ts';
 import { makeTemplate } from './template.ts';
 
@@ -90,6 +92,11 @@ function answersOf(
   ) => Promise<Server>,
 ): ReadonlyMap<string, () => Promise<unknown>> {
   const postgres = once(async () => ({ url: (await start('postgres', startPostgres)).url }));
+  const debian = once(async () => {
+    const { url } = await start('debian', (options) => startPostgres({ ...options, debian: true }));
+    await queryOnce(url, 'CREATE EXTENSION pg_stat_statements');
+    return makeTemplate(url);
+  });
   const kubernetes = once(async () => {
     const { kubeconfigPath } = await start('kubernetes', startKubernetes);
     return { kubeconfigPath };
@@ -97,6 +104,13 @@ function answersOf(
   const answers: { [Question in BrokerQuestion]: () => Promise<BrokerAnswers[Question]> } = {
     postgres,
     template: once(async () => makeTemplate((await postgres()).url)),
+    debian,
+    pgbouncer: once(async () => {
+      const { url: serverUrl } = await debian();
+      const launch = (options: ReturnType<typeof optionsOf>) =>
+        startPgBouncer({ ...options, serverUrl, poolMode: 'transaction' });
+      return { url: (await start('pgbouncer', launch)).url };
+    }),
     nats: once(async () => ({ url: (await start('nats', startNats)).url })),
     kubernetes,
     kubedb: once(async () => {

@@ -5,6 +5,10 @@ export type BrokerAnswers = {
   readonly postgres: { readonly url: string };
   /** The name of the migrated database. Tests get clones of it. */
   readonly template: { readonly url: string; readonly template: string };
+  /** The same on Debian's PostgreSQL 15. */
+  readonly debian: { readonly url: string; readonly template: string };
+  /** In front of Debian's server, in transaction mode. */
+  readonly pgbouncer: { readonly url: string };
   readonly nats: { readonly url: string };
   readonly kubernetes: { readonly kubeconfigPath: string };
   /** The cluster of the run, with the stand-in for KubeDB. */

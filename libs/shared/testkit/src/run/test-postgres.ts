@@ -1,4 +1,4 @@
-/** A database for each test, on the run's shared PostgreSQL server. */
+/** A database for each test, on the run's shared PostgreSQL server. WINDLASS_TEST_POSTGRES chooses it. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askBroker } from './ask.ts';
@@ -11,8 +11,8 @@ export type TestPostgres = {
   /**
    * Deletes the database.
    *
-   * @throws Error if there are still open sessions, because the test forgot to close something. The
-   *   database is deleted anyway.
+   * @throws Error if there are still open sessions, because the test forgot to close something, or
+   *   if a statement was JIT-compiled. The database is deleted anyway.
    */
   readonly drop: () => Promise<void>;
 };
@@ -30,29 +30,56 @@ export type TestPostgresOptions = {
 const sessionsEndMs = 8_000;
 const pollMs = 20;
 
+const { WINDLASS_TEST_POSTGRES: server } = process.env;
+/** True if `testPostgres` is behind PgBouncer, in transaction mode. */
+export const isPooled = server === 'pgbouncer';
+const isDebian = server === 'debian' || isPooled;
+
 export async function testPostgres({
   migrated = true,
 }: TestPostgresOptions = {}): Promise<TestPostgres> {
-  const { url, template } = migrated
-    ? await askBroker('template')
-    : { ...(await askBroker('postgres')), template: 'template0' };
+  const { url, template } =
+    isDebian || migrated
+      ? await askBroker(isDebian ? 'debian' : 'template')
+      : { ...(await askBroker('postgres')), template: null };
   const name = `test_${randomBytes(8).toString('hex')}`;
-  await queryOnce(url, `CREATE DATABASE ${name} TEMPLATE ${template}`);
-  return { url: withDatabaseName(url, name), drop: () => drop(url, name) };
+  await queryOnce(url, `CREATE DATABASE ${name} TEMPLATE ${migrated ? template : 'template0'}`);
+  const entrance = isPooled ? (await askBroker('pgbouncer')).url : url;
+  const drop = async () => {
+    // PgBouncer keeps its sessions open.
+    const sessions = isPooled ? [] : await findOpenSessions(url, name);
+    const compiled = isDebian ? await findCompiled(url, name) : [];
+    await queryOnce(url, `DROP DATABASE ${name} WITH (FORCE)`);
+    if (sessions.length > 0) {
+      const shown = sessions.map(
+        (each) => `${each.application_name} (${each.state}): ${each.query}`,
+      );
+      throw new Error(`${sessions.length} sessions were left open\n${shown.join('\n')}`);
+    }
+    if (compiled.length > 0)
+      throw new Error(`JIT compiled these statements\n${compiled.join('\n')}`);
+  };
+  return { url: withDatabaseName(entrance, name), drop };
 }
 
-async function drop(url: string, name: string): Promise<void> {
+async function findOpenSessions(url: string, name: string): Promise<readonly Session[]> {
   const deadline = performance.now() + sessionsEndMs;
   let sessions = await sessionsOf(url, name);
   while (sessions.length > 0 && performance.now() < deadline) {
     await sleep(pollMs);
     sessions = await sessionsOf(url, name);
   }
-  await queryOnce(url, `DROP DATABASE ${name} WITH (FORCE)`);
-  if (sessions.length > 0) {
-    const shown = sessions.map((each) => `${each.application_name} (${each.state}): ${each.query}`);
-    throw new Error(`${sessions.length} sessions were left open\n${shown.join('\n')}`);
-  }
+  return sessions;
+}
+
+async function findCompiled(url: string, name: string): Promise<readonly string[]> {
+  const rows = await queryOnce<{ readonly query: string }>(
+    url,
+    `SELECT left(query, 200) AS query FROM pg_stat_statements s JOIN pg_database d ON d.oid = s.dbid
+      WHERE d.datname = $1 AND s.jit_functions > 0`,
+    [name],
+  );
+  return rows.map(({ query }) => query);
 }
 
 type Session = {

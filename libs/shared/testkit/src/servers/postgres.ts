@@ -19,6 +19,9 @@ import {
 } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { required } from '@windlass/base';
+import type { Client } from 'pg';
+import { findDebianPostgres } from '../installed-programs.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { portOrFree } from './ports.ts';
 import { giveTo, type PostgresUser, postgresUser } from './postgres-user.ts';
@@ -47,7 +50,7 @@ export function startPostgres(options: PostgresOptions): Promise<RunningPostgres
 
 async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
   mkdirSync(options.dataDir, { recursive: true });
-  const programs = findPrograms();
+  const programs = options.debian === true ? findDebianPrograms() : findPrograms();
   const user = postgresUser([options.dataDir, programs.postgres]);
   const dataDir = join(options.dataDir, 'data');
   const passwordFile = join(options.dataDir, 'password');
@@ -60,6 +63,7 @@ async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
   const settings = {
     ...baseSettings(port, options.walLevel),
     ...(options.durable === false ? volatileSettings : {}),
+    ...(options.debian === true ? { shared_preload_libraries: 'pg_stat_statements' } : {}),
     ...(options.tls === undefined ? {} : tlsSettings(options.tls, options.dataDir, user)),
   };
   const server = await launch('postgres', programs.postgres, options, user, [
@@ -149,9 +153,9 @@ async function initialise(parts: Initialisation): Promise<void> {
     '--auth=scram-sha-256',
     '--encoding=UTF8',
     // The same sort order on all machines.
-    '--locale-provider=builtin',
-    '--builtin-locale=C.UTF-8',
-    '--locale=C',
+    ...(options.debian === true
+      ? ['--locale=C.UTF-8']
+      : ['--locale-provider=builtin', '--builtin-locale=C.UTF-8', '--locale=C']),
     ...(options.durable === false ? ['--no-sync'] : []),
   ]);
   const exit = await initdb.exited;
@@ -159,12 +163,13 @@ async function initialise(parts: Initialisation): Promise<void> {
   renameSync(newDir, dataDir);
 }
 
-function launch(
+export function launch(
   name: string,
   program: string,
   options: PostgresOptions,
   user: PostgresUser | null,
   args: readonly string[],
+  stopSignal: 'SIGINT' | 'SIGTERM' = 'SIGINT',
 ): Promise<ServerProcess> {
   const [command = program, ...rest] = [...(user?.prefix ?? []), program, ...args];
   const plainUser = user !== null && user.prefix.length === 0;
@@ -177,7 +182,7 @@ function launch(
     logFile: options.logFile,
     pidFile: join(options.dataDir, 'postgres.pid'),
     ...(plainUser ? { user: { uid: user.uid, gid: user.gid } } : {}),
-    stopSignal: 'SIGINT',
+    stopSignal,
     stopDeadlineMs,
   });
 }
@@ -189,17 +194,24 @@ function launch(
 const notYet: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ECONNRESET', '57P03']);
 const duplicateDatabase = '42P04';
 
-/** True if the server answers and the database exists. */
-async function ensureDatabase(url: string): Promise<boolean> {
-  const { Client } = await import('pg');
-  const client = new Client({ connectionString: url, connectionTimeoutMillis: 5_000 });
+/** Null while the server starts. */
+export async function tryConnect(url: string): Promise<Client | null> {
+  const pg = await import('pg');
+  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 5_000 });
   try {
     await client.connect();
+    return client;
   } catch (error) {
     const code = errorCode(error);
     if (code !== null && !notYet.has(code)) throw error;
-    return false;
+    return null;
   }
+}
+
+/** True if the server answers and the database exists. */
+async function ensureDatabase(url: string): Promise<boolean> {
+  const client = await tryConnect(url);
+  if (client === null) return false;
   try {
     await client.query(`CREATE DATABASE ${postgresDatabaseName}`);
   } catch (error) {
@@ -211,6 +223,11 @@ async function ensureDatabase(url: string): Promise<boolean> {
 }
 
 type Programs = { readonly postgres: string; readonly initdb: string };
+
+function findDebianPrograms(): Programs {
+  const folder = required(findDebianPostgres(), "Debian's PostgreSQL 15");
+  return { postgres: join(folder, 'postgres'), initdb: join(folder, 'initdb') };
+}
 
 /** The programs are in an optional dependency of the package, one for each platform. */
 function findPrograms(): Programs {

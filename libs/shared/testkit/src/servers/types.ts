@@ -72,7 +72,15 @@ export type ServerTls = {
 export type PostgresOptions = ServerOptions & {
   /** With `replica`, its files can be copied while it runs. Default: `minimal`. */
   readonly walLevel?: 'minimal' | 'replica';
+  /** True: Debian's PostgreSQL 15 with pg_stat_statements, instead of npm's newer version. */
+  readonly debian?: boolean;
   readonly tls?: ServerTls;
+};
+
+export type PgBouncerOptions = ServerOptions & {
+  /** Its user can log in through PgBouncer, to all databases of this server. */
+  readonly serverUrl: string;
+  readonly poolMode: 'session' | 'transaction' | 'statement';
 };
 
 export type RunningPostgres = {

@@ -1,0 +1,47 @@
+/** Finds the programs that some tests need from the machine. Nothing is downloaded. */
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+/** The program in `CHROMIUM`, or else Chromium on the PATH. Null if there is none. */
+export function findChromium(): string | null {
+  const { CHROMIUM: given = '' } = process.env;
+  // If it is wrong, the start fails, instead of the tests being skipped.
+  return given === '' ? (findProgram('chromium') ?? findProgram('chromium-browser')) : given;
+}
+
+/** The folder with the programs of the oldest version that we support. Unlike npm's, it has JIT. */
+export function findDebianPostgres(): string | null {
+  const folder = '/usr/lib/postgresql/15/bin';
+  return existsSync(join(folder, 'postgres')) ? folder : null;
+}
+
+export function findPgBouncer(): string | null {
+  return findProgram('pgbouncer');
+}
+
+/** Debian puts servers into /usr/sbin, which is only on root's PATH. */
+function findProgram(name: string): string | null {
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
+  return folders.map((folder) => join(folder, name)).find((file) => existsSync(file)) ?? null;
+}
+
+/** By the name of Debian's package. `.ci/run` installs them. */
+const finders = {
+  chromium: findChromium,
+  'postgresql-15': findDebianPostgres,
+  pgbouncer: findPgBouncer,
+};
+
+/**
+ * For `describe.skipIf`. Prints the reason.
+ *
+ * @throws Error instead, if WINDLASS_TEST_NO_SKIP is set
+ */
+export function isMissing(...packages: readonly (keyof typeof finders)[]): boolean {
+  const missing = packages.filter((name) => finders[name]() === null).join(' ');
+  if (missing === '') return false;
+  const reason = `Some tests need programs that aren't installed: apt-get install ${missing}`;
+  if ((process.env['WINDLASS_TEST_NO_SKIP'] ?? '') !== '') throw new Error(reason);
+  process.stderr.write(`Skipped. ${reason}\n`);
+  return true;
+}
