@@ -18,6 +18,13 @@ const itemsMax = 128;
 /** A few seconds of work. Further callers get an error and should retry later. */
 const queueMax = 8_192;
 
+/**
+ * SQL to put after the query that reads the items from the JSON array in $1. It removes no row. The
+ * planner would expect 100 items, and scan a table of 10,000 rows for a single one. With a limit
+ * that it doesn't know, it expects 10.
+ */
+export const fewItems = 'LIMIT (SELECT jsonb_array_length($1::jsonb))';
+
 type Settled<Out> =
   | { readonly ok: true; readonly value: Out }
   | { readonly ok: false; readonly error: unknown };

@@ -1,5 +1,5 @@
 /** What the stores of deployments and databases are built with. Apps don't need it. */
-export { createStatementBatcher } from './batches.ts';
+export { createStatementBatcher, fewItems } from './batches.ts';
 export { binding, convertingErrors } from './bind.ts';
 export {
   deploymentsPart,

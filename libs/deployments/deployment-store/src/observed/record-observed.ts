@@ -5,7 +5,13 @@
 import { assert } from '@windlass/base';
 import { isCrashLoop } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { createStatementBatcher, ownJson, query, type Statement } from '@windlass/postgres/sql';
+import {
+  createStatementBatcher,
+  fewItems,
+  ownJson,
+  query,
+  type Statement,
+} from '@windlass/postgres/sql';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
@@ -105,6 +111,7 @@ WITH input AS MATERIALIZED (
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
     outside_changes jsonb, running jsonb, pod_hash text, settled boolean, crash_loop boolean,
     created_at timestamptz)
+  ${fewItems}
 ), written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT ${readingColumns.map((column) => `i.${column}`).join(', ')},

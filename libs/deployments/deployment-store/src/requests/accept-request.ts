@@ -13,6 +13,7 @@ import type { Postgres } from '@windlass/postgres';
 import {
   callersJson,
   createStatementBatcher,
+  fewItems,
   inTransaction,
   lockUsers,
   type Queryable,
@@ -177,6 +178,7 @@ WITH input AS MATERIALIZED (
     id uuid, key text, user_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, outbox_id uuid,
     operation text, adopted jsonb, traceparent text, ${quotaColumns})
+  ${fewItems}
 ), free AS MATERIALIZED (
   SELECT i.* FROM input i
    WHERE (SELECT k.revision FROM idempotency_keys k

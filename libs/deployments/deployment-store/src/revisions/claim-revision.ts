@@ -5,7 +5,7 @@
 import { required, unreachable } from '@windlass/base';
 import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { createStatementBatcher, query, type Statement } from '@windlass/postgres/sql';
+import { createStatementBatcher, fewItems, query, type Statement } from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
 import { failure } from '../requests/records.ts';
 import type { ClaimedRevision, ClaimInput, ClaimOutcome } from './revisions.ts';
@@ -145,6 +145,7 @@ WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     identifier text, worker_id text, lease_ms double precision, attempts_max integer,
     given_up_after_ms double precision)
+  ${fewItems}
 ), oldest AS MATERIALIZED (
   SELECT i.*, o.revision, o.claims,
          o.attempts >= i.attempts_max
@@ -168,7 +169,8 @@ WITH input AS MATERIALIZED (
          not_before = NULL
     FROM oldest o
    WHERE r.identifier = o.identifier AND r.revision = o.revision
-     AND r.status = 'OPEN' AND r.claims = o.claims AND coalesce(o.delay_ms, 0) <= 0
+     -- Without coalesce, the planner reads all open revisions: in its statistics, there are none.
+     AND coalesce(r.status) = 'OPEN' AND r.claims = o.claims AND coalesce(o.delay_ms, 0) <= 0
      AND coalesce(r.claimed_until <= now(), true) AND coalesce(r.not_before <= now(), true)
   RETURNING r.*
 )

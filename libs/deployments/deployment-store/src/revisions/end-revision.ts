@@ -13,6 +13,7 @@ import type { Postgres } from '@windlass/postgres';
 import {
   boundedMessage,
   createStatementBatcher,
+  fewItems,
   inTransaction,
   ownJson,
   type Queryable,
@@ -112,12 +113,14 @@ WITH input AS MATERIALIZED (
     error_code text, error_message text, letter_id uuid, deduplication_id text, stream text,
     subject text, payload text, reason text, attempts integer)
   ORDER BY identifier
+  ${fewItems}
 ), ended AS (
   UPDATE revisions r
      SET status = i.status, ended_at = now(), claimed_by = NULL, claimed_until = NULL,
          not_before = NULL, error_code = i.error_code, error_message = i.error_message
     FROM input i
-   WHERE r.identifier = i.identifier AND r.revision = i.revision AND r.status = 'OPEN'
+   -- Without coalesce, the planner reads all open revisions: in its statistics, there are none.
+   WHERE r.identifier = i.identifier AND r.revision = i.revision AND coalesce(r.status) = 'OPEN'
      AND r.claims = i.claims AND r.claimed_by IS NOT NULL
   RETURNING i.*, r.request_id, r.operation
 ), finished AS (

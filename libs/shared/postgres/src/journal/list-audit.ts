@@ -52,13 +52,14 @@ const unorderedEntriesMax = 10_000;
 
 /**
  * The lowest ID since a time. Without this bound, the last page would read all older entries. `at`
- * is the start of a transaction, so concurrent entries can have their IDs in another order.
+ * is the start of a transaction, so concurrent entries can have their IDs in another order. The
+ * limit is hidden from the planner, which would scan a table that isn't much larger.
  */
 const firstIdStatement: Statement = {
   name: 'first_audit_id',
   text: `
 SELECT min(id) AS id
-  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT ${unorderedEntriesMax}) earliest`,
+  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT (SELECT ${unorderedEntriesMax})) earliest`,
 };
 
 type AuditRow = Omit<AuditRecord, 'role' | 'revision'> & {

@@ -103,10 +103,11 @@ SELECT b."end", b.pruned, b.future, a.*
       FROM activity a
      WHERE (a.txid, a.id) > ($4::xid8, $5::bigint)
        AND a.txid < b."end"
-       AND ${inScope('a')}
-       AND ($6::text IS NULL OR a.request_id::text = $6)
-       AND ($7::text IS NULL OR a.kind = $7)
-       AND ($8::text IS NULL OR a.identifier = $8)
+       -- Without coalesce, the planner expects almost no rows to pass, and sorts all newer ones.
+       AND coalesce(${inScope('a')}
+             AND ($6::text IS NULL OR a.request_id::text = $6)
+             AND ($7::text IS NULL OR a.kind = $7)
+             AND ($8::text IS NULL OR a.identifier = $8), false)
      ORDER BY a.txid, a.id
      LIMIT $9
   ) a ON true
