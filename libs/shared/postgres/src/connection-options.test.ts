@@ -30,8 +30,8 @@ describe('postgresTls', () => {
 });
 
 describe('connectionOptions', () => {
-  it('uses the TLS options of the URL if none are set', async () => {
-    const url = 'postgres://u:p@host/db?sslmode=verify-full';
+  it('keeps a URL that turns verification off, if no CA is set', async () => {
+    const url = 'postgres://u:p@host/db?sslmode=no-verify';
     expect(await connectionOptions(url, null, 'app')).toEqual({
       connectionString: url,
       connectionTimeoutMillis: 5_000,
@@ -42,6 +42,8 @@ describe('connectionOptions', () => {
 
   it('fails if a file does not exist', async () => {
     const tls = { caFile: '/nowhere/ca.crt', certFile: null, keyFile: null };
-    await expect(connectionOptions('postgres://host/db', tls, 'app')).rejects.toThrow(/ENOENT/);
+    await expect(connectionOptions('postgres://host/db', tls, 'app')).rejects.toThrow(
+      /DATABASE_TLS_CA_FILE.*nowhere/,
+    );
   });
 });

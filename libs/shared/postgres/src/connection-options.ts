@@ -61,11 +61,13 @@ export type ConnectionOptions = {
   readonly ssl?: TlsOptions;
 };
 
+const tlsParameters = ['ssl', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];
+
 /**
  * Options for `pg`. With `tls`, the ssl parameters in the URL are ignored. Otherwise `pg` would
  * prefer them, and `sslmode=no-verify` would turn off the check of the certificate.
  *
- * @throws if a file of `tls` can't be read
+ * @throws WindlassError if a certificate or key can't be read
  */
 export async function connectionOptions(
   url: string,
@@ -77,25 +79,40 @@ export async function connectionOptions(
     keepAlive: true,
     application_name: applicationName,
   } as const;
-  if (tls === null) return { connectionString: url, ...common };
   const target = new URL(url);
-  for (const name of ['ssl', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey']) {
-    target.searchParams.delete(name);
-  }
+  const parameters = target.searchParams;
+  if (tls === null && !requestsVerifiedTls(parameters)) return { connectionString: url, ...common };
+  const read = (field: keyof PostgresTls, setting: string, parameter: string) =>
+    tls === null
+      ? readPem(parameters.get(parameter), `${parameter} in DATABASE_URL`)
+      : readPem(tls[field], setting);
+  // As for psql, this means the public CAs.
+  parameters.delete('sslrootcert', 'system');
   const [ca, cert, key] = await Promise.all([
-    readFile(tls.caFile, 'utf8'),
-    tls.certFile === null ? null : readFile(tls.certFile, 'utf8'),
-    tls.keyFile === null ? null : readFile(tls.keyFile, 'utf8'),
+    read('caFile', 'DATABASE_TLS_CA_FILE', 'sslrootcert'),
+    read('certFile', 'DATABASE_TLS_CERT_FILE', 'sslcert'),
+    read('keyFile', 'DATABASE_TLS_KEY_FILE', 'sslkey'),
   ]);
-  return {
-    connectionString: target.href,
-    ...common,
-    ssl: {
-      ca,
-      ...(cert === null || key === null ? {} : { cert, key }),
-      rejectUnauthorized: true,
-      // `pg` only sets the server name if the URL has one. An IP address is checked by this.
-      host: target.hostname.replace(/^\[|\]$/g, ''),
-    },
-  };
+  for (const name of tlsParameters) parameters.delete(name);
+  // `pg` only sets the server name if the URL has one. An IP address is checked by this.
+  const host = parameters.get('host') ?? target.hostname.replace(/^\[|\]$/g, '');
+  const ssl = { ca, cert, key, host, rejectUnauthorized: true };
+  return { connectionString: target.href, ...common, ssl };
+}
+
+/** Also with `require`, which psql doesn't verify. `no-verify` and `uselibpqcompat` are `pg`'s own. */
+function requestsVerifiedTls(parameters: URLSearchParams): boolean {
+  const mode = parameters.get('sslmode');
+  if (mode === null) return parameters.has('sslrootcert');
+  return !['disable', 'no-verify'].includes(mode) && !parameters.has('uselibpqcompat');
+}
+
+async function readPem(file: string | null, setting: string): Promise<string | undefined> {
+  if (file === null) return undefined;
+  try {
+    return await readFile(file, 'utf8');
+  } catch (cause) {
+    const detail = `${setting} names a file that can't be read: ${file}`;
+    throw new WindlassError('validation-failed', detail, { cause });
+  }
 }
