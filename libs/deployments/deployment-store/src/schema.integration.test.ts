@@ -8,7 +8,7 @@ import {
   RevisionStatus,
 } from '@windlass/deployment-model';
 import { createJournal } from '@windlass/postgres';
-import { connectForTest } from '@windlass/postgres/testing';
+import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   accept,
@@ -38,52 +38,41 @@ describe('checks', () => {
 });
 
 describe('statements of the hot paths', () => {
-  it('use an index, even on tables that PostgreSQL considers small', async () => {
-    // One connection, because PostgreSQL only shows the prepared statements of the current one.
-    const single = await connectForTest(db.url, 1);
-    const client = await db.postgres.pool.connect();
-    try {
-      const store = allStores(single);
-      const journal = createJournal(single);
-      await accept(store, 'plans');
+  it('read few rows after a burst, although they were planned for empty tables', async () => {
+    // One connection, because each one has its own plans.
+    const single = await db.connectAgain(1);
+    const store = allStores(single);
+    const journal = createJournal(single);
+    const observe = (name: string) =>
+      store.recordObserved(observing(name, 1, { health: 'Healthy', readyReplicas: 1 }));
+    const countRowsRead = async () => {
+      await single.pool.query('SELECT pg_stat_force_next_flush()');
+      const { rows } = await single.pool.query<{ readonly read: number }>(
+        'SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0))::int AS read FROM pg_stat_user_tables',
+      );
+      return rows[0]?.read ?? 0;
+    };
+    const deploy = async () => {
+      const name = `plans-${newUuid()}`;
+      await accept(store, name);
       const spec = { image: 'nginx:1.27', replicas: 1, ingress: { host: 'plans' } };
       await store.checkAddress({ userId: null }, newUuid(), spec);
-      await finish(store, 'plans');
-      await store.recordObserved(observing('plans', 1));
-      await store.recordAbsent('default', 'plans', '2');
+      await finish(store, name);
+      await observe(name);
+      await store.recordAbsent('default', name, '2');
       await journal.relayOutbox(10, async (rows) => rows.map(({ id }) => id));
       await journal.readActivity({ userId: 'alice' }, {}, '1-0', 10);
-      const { rows: prepared } = await single.pool.query<{
-        readonly name: string;
-        readonly statement: string;
-        readonly parameters: string;
-      }>(`SELECT name, statement, array_length(parameter_types, 1) AS parameters
-            FROM pg_prepared_statements WHERE name <> ''`);
-      expect(prepared.map(({ name }) => name)).toEqual(
-        expect.arrayContaining([
-          'accept_requests',
-          'claim_revisions',
-          'end_revisions',
-          'record_observed',
-          'record_absent',
-          'unsent_outbox',
-          'read_activity',
-        ]),
-      );
-      for (const { name, statement } of prepared) {
-        const plan = await client.query({
-          text: `EXPLAIN (GENERIC_PLAN, COSTS off) ${statement}`,
-          rowMode: 'array',
-        });
-        const scans = plan.rows
-          .flat()
-          .map(String)
-          .filter((line) => line.includes('Seq Scan') && !line.includes('activity_horizon'));
-        expect({ name, scans }).toEqual({ name, scans: [] });
-      }
-    } finally {
-      client.release();
-      await single.close();
-    }
+    };
+    await db.rows('VACUUM ANALYZE');
+    // From the sixth call on, PostgreSQL keeps a plan.
+    for (let call = 0; call < 7; call += 1) await deploy();
+    const burst = Array.from({ length: 5_000 }, (_, index) => `burst-${index}`);
+    await Promise.all(burst.map((name) => accept(store, name)));
+    await Promise.all(burst.map(observe));
+    await eventually(async () => {
+      const before = await countRowsRead();
+      await deploy();
+      expect((await countRowsRead()) - before).toBeLessThan(500);
+    });
   });
 });

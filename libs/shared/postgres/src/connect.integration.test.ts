@@ -96,7 +96,7 @@ describe('TLS', () => {
     folder.remove();
   });
 
-  const connect = async (tls: PostgresTls, host = '127.0.0.1', more = '') => {
+  const connect = async (tls: PostgresTls | null, host = '127.0.0.1', more = '') => {
     const url = `${server.current().url.replace('127.0.0.1', host)}${more}`;
     const log = createLog({
       app: 'test',
@@ -140,8 +140,23 @@ describe('TLS', () => {
     const foreign = { ...trusted, caFile: join(folder.path, 'other', 'ca.crt') };
     for (const more of ['', '?sslmode=no-verify', '?sslmode=disable']) {
       const connected = await connect(foreign, '127.0.0.1', more);
-      await expect(connected.ping()).rejects.toThrow(/certificate|issuer/i);
+      await expect(connected.ping()).rejects.toThrow(/DATABASE_TLS_CA_FILE/);
     }
+  });
+
+  it('also verifies with sslmode=require, and names the setting for a private CA', async () => {
+    const connected = await connect(null, '127.0.0.1', '?sslmode=require');
+    await expect(connected.ping()).rejects.toThrow(/DATABASE_TLS_CA_FILE/);
+    const databaseUrl = `${server.current().url}?sslmode=require&sslrootcert=system`;
+    await expect(migrate({ databaseUrl, log: quietLog })).rejects.toThrow(/DATABASE_TLS_CA_FILE/);
+  });
+
+  it('uses sslrootcert, and checks the host with it', async () => {
+    const more = `?sslmode=verify-ca&sslrootcert=${file('ca.crt')}`;
+    await (await connect(null, '127.0.0.1', more)).pool.query('SELECT 1');
+    // The same address, under a name that the certificate doesn't list.
+    const other = await connect(null, '[::ffff:127.0.0.1]', more);
+    await expect(other.ping()).rejects.toThrow(/isn't valid for the host/);
   });
 
   it('migrates over TLS too', async () => {

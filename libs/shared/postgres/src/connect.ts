@@ -8,9 +8,12 @@ import { PrismaPg } from '@prisma/adapter-pg';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
+import { checkUsable } from './check-usable.ts';
 import { connectionOptions, type PostgresTls } from './connection-options.ts';
 import { passingError } from './errors.ts';
 import { PrismaClient } from './generated/client.ts';
+import { problems } from './problems.ts';
+import { setUpSession } from './session.ts';
 
 export type ConnectOptions = {
   readonly url: string;
@@ -26,7 +29,7 @@ export type Postgres = {
   readonly prisma: PrismaClient;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Resolves when the server answers a query. Throws `unavailable` if it doesn't within 2 s. */
+  /** Resolves if changes can be saved. Throws `unavailable` with the reason, or `deadline` after 2 s. */
   readonly ping: () => Promise<void>;
   /** Waits for the calls in flight, then closes all connections. Safe to call twice. */
   readonly close: () => Promise<void>;
@@ -34,42 +37,36 @@ export type Postgres = {
 
 /** Shorter than the timeout of a health probe, so that the probe can report the reason. */
 const pingDeadlineMs = 2_000;
-/** Our statements take milliseconds. A slower one has hit a bug or a lock. */
-const statementDeadlineMs = 10_000;
 /** If the server doesn't respond at all. Longer than its own timeout, whose error says more. */
 const answerDeadlineMs = 12_000;
-/** The longest pause inside a transaction is the relay's wait for NATS. */
-const idleInTransactionDeadlineMs = 60_000;
 /** Idle connections are closed after this time, for example after a burst. */
 const idleMs = 30_000;
 /** Maximum wait for the calls in flight at shutdown. Then the process exits anyway. */
 const closeDeadlineMs = 10_000;
 
 /**
- * The planner's session settings. Every statement here looks up a limited number of rows by an
- * index. For a small table, the planner would choose a full scan, and prepared statements would
- * keep that plan until the next ANALYZE. In a burst on a new database, that is too late.
+ * Also resolves during an outage, and connects later.
+ *
+ * @throws if a TLS file can't be read, or if a pooler allows no transactions
  */
-const plannerOptions =
-  '-c enable_seqscan=off -c enable_hashjoin=off -c enable_mergejoin=off -c jit=off';
-
-/** Connects on demand, so it also resolves during an outage. @throws if a TLS file can't be read */
 export async function connectPostgres(options: ConnectOptions): Promise<Postgres> {
   const { log, metrics } = options;
   const app = metrics.build.app;
-  const pool = new Pool({
+  const pool: Pool = new Pool({
     ...(await connectionOptions(options.url, options.tls, `windlass-${app}`)),
     max: options.poolMax,
     idleTimeoutMillis: idleMs,
-    statement_timeout: statementDeadlineMs,
     query_timeout: answerDeadlineMs,
-    idle_in_transaction_session_timeout: idleInTransactionDeadlineMs,
-    options: plannerOptions,
+    // oxlint-disable-next-line typescript/no-misused-promises -- the pool awaits it, despite its type
+    onConnect: (client) => setUpSession(pool, client),
   });
   // An idle connection failed. The pool has already dropped it.
   pool.on('error', (error) => log.warn('postgres_connection_lost', { error }));
   // A connection in use failed: its query reports it. Without a listener, the process would exit.
   pool.on('connect', (client) => client.on('error', () => undefined));
+  await ping(pool).catch((error: unknown) => {
+    if (error instanceof Error && error.message === problems.statementMode) throw error;
+  });
   watchPool(pool, options.poolMax, metrics);
   const prisma = new PrismaClient({
     adapter: new PrismaPg(pool, { statementNameGenerator: ({ sql }) => statementName(sql) }),
@@ -87,7 +84,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
 
 async function ping(pool: Pool): Promise<void> {
   try {
-    await withDeadline(pool.query('SELECT 1'), pingDeadlineMs, 'the ping of PostgreSQL');
+    await withDeadline(checkUsable(pool), pingDeadlineMs, 'the ping of PostgreSQL');
   } catch (error) {
     throw passingError(error);
   }

@@ -38,13 +38,10 @@ describe('passingError', () => {
     expect(isPassing(sorted)).toBe(true);
   });
 
-  it.each(['23505', '23514', '42P01', '42601', '28P01', '22003', '55000'])(
-    'lets SQLSTATE %s through',
-    (code) => {
-      const error = answer(code);
-      expect(passingError(error)).toBe(error);
-    },
-  );
+  it.each(['23505', '23514', '42601', '22003', '55000'])('lets SQLSTATE %s through', (code) => {
+    const error = answer(code);
+    expect(passingError(error)).toBe(error);
+  });
 
   it.each([
     'timeout exceeded when trying to connect',

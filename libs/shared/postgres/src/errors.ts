@@ -1,8 +1,10 @@
 /**
  * Decides which errors of PostgreSQL, `pg` and Prisma are passing, which means temporary. These
- * become `unavailable`, with the original error as the cause. All others stay as they are.
+ * become `unavailable`, with the original error as the cause. So do the problems that an admin must
+ * fix (problems.ts): they are outages too. All others stay as they are.
  */
 import { isPassing, WindlassError } from '@windlass/errors';
+import { findProblem } from './problems.ts';
 
 /** SQLSTATEs (PostgreSQL, appendix A) of temporary errors. Two letters stand for a whole class. */
 const passingStates: ReadonlySet<string> = new Set([
@@ -75,11 +77,13 @@ export function passingError(error: unknown): unknown {
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
   const state = sqlStateOf(error);
   if (state !== null && unstorableStates.has(state)) return unstorableText(error);
-  if (!isPassingError(error, state)) return error;
-  return new WindlassError('unavailable', 'PostgreSQL is unreachable or busy', {
-    cause: error,
-    retryAfterMs: retryAfterMs,
-  });
+  const problem = findProblem(error);
+  if (problem === null && !isPassingError(error, state)) return error;
+  return toUnavailable(problem ?? 'PostgreSQL is unreachable or busy', error);
+}
+
+export function toUnavailable(detail: string, cause?: unknown): WindlassError {
+  return new WindlassError('unavailable', detail, { cause, retryAfterMs });
 }
 
 /** A restart of PostgreSQL takes about this long. */

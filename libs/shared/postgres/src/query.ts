@@ -5,20 +5,26 @@
 import { assert } from '@windlass/base';
 import type pg from 'pg';
 import { passingError, sqlStateOf } from './errors.ts';
+import { discardOldPlans, getBegin, isDirect } from './session.ts';
 
-/** Prepared once per connection. The name must be unique among all statements. */
+/** Prepared once per direct connection. The name must be unique among all statements. */
 export type Statement = { readonly name: string; readonly text: string };
 
 /** A pool, or a connection in a transaction. */
-export type Queryable = Pick<pg.Pool, 'query'>;
+export type Queryable = pg.Pool | pg.PoolClient;
 
-/** Runs a prepared statement and returns its rows. */
+/** Runs a statement and returns its rows. */
 export async function query<Row extends pg.QueryResultRow>(
   target: Queryable,
-  { name, text }: Statement,
+  statement: Statement,
   values: readonly unknown[],
 ): Promise<readonly Row[]> {
-  const { rows } = await target.query<Row>({ name, text, values: [...values] });
+  const isPool = !('release' in target);
+  if (isPool) {
+    return withConnection(target, 'statement', (client) => query<Row>(client, statement, values));
+  }
+  const name = isDirect(target) ? statement.name : '';
+  const { rows } = await target.query<Row>({ name, text: statement.text, values: [...values] });
   return rows;
 }
 
@@ -33,44 +39,49 @@ export async function queryOne<Row extends pg.QueryResultRow>(
   return rows[0] ?? null;
 }
 
-/**
- * Runs the work in one transaction (READ COMMITTED), and commits unless it throws. Then returns the
- * connection to the pool, or closes it if it isn't reliable any more.
- */
-export async function inTransaction<Value>(
+type Work<Value> = (client: pg.PoolClient) => Promise<Value>;
+
+/** Runs the work in one transaction (READ COMMITTED), and commits unless it throws. */
+export function inTransaction<Value>(pool: pg.Pool, work: Work<Value>): Promise<Value> {
+  return withConnection(pool, 'transaction', work);
+}
+
+/** Afterwards, returns the connection to the pool, or closes it if it may not be reliable any more. */
+async function withConnection<Value>(
   pool: pg.Pool,
-  work: (client: pg.PoolClient) => Promise<Value>,
+  unit: 'statement' | 'transaction',
+  work: Work<Value>,
 ): Promise<Value> {
   const client = await pool.connect();
-  let broken: Error | undefined;
+  // Behind a pooler, only a transaction has our timeouts.
+  const isTransaction = unit === 'transaction' || !isDirect(client);
+  let isReliable = true;
   try {
-    await client.query('BEGIN');
+    await discardOldPlans(client);
+    if (isTransaction) await client.query(getBegin(client));
     const value = await work(client);
-    await client.query('COMMIT');
+    if (isTransaction) await client.query('COMMIT');
     return value;
   } catch (error) {
-    broken = await rollBack(client, error);
+    isReliable = isTransaction && (await rollBack(client, error));
     throw error;
   } finally {
-    client.release(broken);
+    client.release(!isReliable);
   }
 }
 
 /** read_only_sql_transaction: this server is a standby now. A new connection finds the primary. */
 const readOnlyState = '25006';
 
-/** Rolls the transaction back. Returns the reason if the connection can't be used any more. */
-async function rollBack(client: pg.PoolClient, reason: unknown): Promise<Error | undefined> {
+/** Rolls the transaction back. Returns false if the connection can't be used any more. */
+async function rollBack(client: pg.PoolClient, reason: unknown): Promise<boolean> {
   // There was no answer, so another query would wait behind the one that hangs.
   const unanswered = passingError(reason) !== reason && sqlStateOf(reason) === null;
-  const isStandby = sqlStateOf(reason) === readOnlyState;
-  if ((unanswered || isStandby) && reason instanceof Error) return reason;
-  try {
-    await client.query('ROLLBACK');
-    return undefined;
-  } catch (error) {
-    return error instanceof Error ? error : new Error(String(error));
-  }
+  if (unanswered || sqlStateOf(reason) === readOnlyState) return false;
+  return client.query('ROLLBACK').then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Errors caused by another transaction. PostgreSQL has rolled back ours. */

@@ -89,6 +89,8 @@ export type AuditFilter = {
 };
 
 export type Journal = {
+  /** Resolves if changes can be saved. Otherwise, its error says why not. */
+  readonly ping: () => Promise<void>;
   readonly listAudit: (
     scope: Scope,
     filter: AuditFilter,

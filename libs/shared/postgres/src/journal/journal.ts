@@ -13,6 +13,7 @@ import { relayOutbox } from './relay-outbox.ts';
 export function createJournal(postgres: Postgres): Journal {
   const bound = binding(postgres);
   return {
+    ping: postgres.ping,
     listAudit: bound(listAudit),
     audit: bound(audit),
     readActivity: bound(readActivity),

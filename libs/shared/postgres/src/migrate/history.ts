@@ -9,12 +9,12 @@ export type AppliedMigration = {
 };
 
 /** Sorted by name. Empty if the database doesn't have the table. */
-export async function readHistory(client: pg.Client): Promise<readonly AppliedMigration[]> {
-  const { rows: tables } = await client.query<{ readonly present: boolean }>(
+export async function readHistory(pool: pg.Pool): Promise<readonly AppliedMigration[]> {
+  const { rows: tables } = await pool.query<{ readonly present: boolean }>(
     `SELECT to_regclass('_prisma_migrations') IS NOT NULL AS present`,
   );
   if (tables[0]?.present !== true) return [];
-  const { rows } = await client.query<AppliedMigration>(
+  const { rows } = await pool.query<AppliedMigration>(
     `SELECT migration_name AS name, checksum, finished_at IS NOT NULL AS finished
        FROM _prisma_migrations
       WHERE rolled_back_at IS NULL

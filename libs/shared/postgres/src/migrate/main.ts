@@ -11,7 +11,7 @@ import {
   setting,
   telemetrySettings,
 } from '@windlass/config';
-import { exitCodeOf } from '@windlass/errors';
+import { ExitCode, exitCodeOf } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { migrate, postgresTls } from './index.ts';
 
@@ -57,7 +57,9 @@ try {
   log.info('database_migrated', { applied: applied.length, known: known.length });
 } catch (error) {
   log.error('migration_failed', { error });
-  process.exitCode = exitCodeOf(error);
+  // Wrong settings have one code, whether we or the server noticed them. The Job doesn't retry it.
+  const exitCode = exitCodeOf(error);
+  process.exitCode = exitCode === ExitCode.Usage ? ExitCode.Failure : exitCode;
 }
 log.flush();
 // The engine leaves a timer of its own lock behind, which would keep the process running for 10 s.

@@ -186,7 +186,7 @@ $$;
   it('waits for another migration up to its deadline', async () => {
     const other = new Client({ connectionString: database.url });
     await other.connect();
-    await other.query('SELECT pg_advisory_lock(7300217401)');
+    await other.query('BEGIN; SELECT pg_advisory_xact_lock(7300217401)');
     await expect(run({ lockDeadlineMs: 300 })).rejects.toMatchObject({ code: 'deadline' });
     const waiting = run();
     await other.end();

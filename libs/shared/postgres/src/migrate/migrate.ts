@@ -4,15 +4,14 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
-import { Client } from 'pg';
-import {
-  type ConnectionOptions,
-  connectionOptions,
-  type PostgresTls,
-} from '../connection-options.ts';
-import { passingError } from '../errors.ts';
+import { Client, Pool } from 'pg';
+import { connectionOptions, type PostgresTls } from '../connection-options.ts';
+import { passingError, toUnavailable } from '../errors.ts';
+import { findProblem, type Problem, problems } from '../problems.ts';
+import { beginReadCommitted } from '../session.ts';
 import { readHistory } from './history.ts';
 import { type MigrationFile, readMigrations } from './migration-files.ts';
 import { planMigrations } from './plan.ts';
@@ -41,8 +40,6 @@ export type MigrateResult = {
 const lockDeadlineMsDefault = 300_000;
 /** Interval between tries. Waiting inside PostgreSQL would hold a snapshot that others wait for. */
 const lockPollMs = 200;
-/** Maximum wait for a table's lock, because all other queries of the table queue up behind it. */
-const tableLockDeadlineMs = 30_000;
 /** Arbitrary, but Windlass must not use the same advisory lock for anything else. */
 const migrationLockKey = 7_300_217_401;
 
@@ -50,7 +47,8 @@ const ownDirectory = fileURLToPath(new URL('../../prisma/migrations', import.met
 
 /**
  * @throws WindlassError `conflict` with all reasons if it refuses or a migration fails;
- *   `unavailable` or `deadline` if the server is unreachable or the lock isn't free
+ *   `unavailable` or `deadline` if the server is unreachable or the lock isn't free;
+ *   `validation-failed` if the settings don't fit the server
  */
 export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
   const connection = await connectionOptions(
@@ -59,50 +57,81 @@ export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
     'windlass-migrate',
   );
   const files = await readMigrations(options.directory ?? ownDirectory);
-  const session = new Client(connection);
-  // The session only holds the lock. If it fails, its next query reports the error.
-  session.on('error', () => undefined);
+  // The holder only holds the lock, in an open transaction. The pool does the work.
+  const holder = new Client(connection);
+  const pool = new Pool({ ...connection, max: 1 });
+  // If a connection fails, its next query reports the error.
+  holder.on('error', () => undefined);
+  pool.on('error', () => undefined);
   try {
-    await session.connect();
-    await lock(session, options);
-    return await migrateLocked(session, connection, files, options);
+    await holder.connect();
+    await lock(holder, options);
+    return await migrateLocked(pool, files, options);
   } catch (error) {
-    throw passingError(error);
+    const problem = findProblem(error);
+    if (problem === null || transientProblems.includes(problem)) throw passingError(error);
+    throw new WindlassError('validation-failed', problem, { cause: error });
   } finally {
-    // Also releases the lock, even if the session has failed.
-    await session.end();
+    await pool.end();
+    // Ends the transaction, and so releases the lock.
+    await holder.end();
   }
 }
 
+/** The others need a change of the settings, so a retry wouldn't help. */
+const transientProblems: readonly Problem[] = [
+  problems.readOnly,
+  problems.tooManyConnections,
+  problems.diskFull,
+];
+
 async function migrateLocked(
-  session: Client,
-  connection: ConnectionOptions,
+  pool: Pool,
   files: readonly MigrationFile[],
   { log, directory = ownDirectory, allowDestructive = false }: MigrateOptions,
 ): Promise<MigrateResult> {
-  const plan = planMigrations(files, await readHistory(session), allowDestructive);
+  const plan = planMigrations(files, await readHistory(pool), allowDestructive);
   if (!plan.ok) throw new WindlassError('conflict', plan.error.join('; '));
   if (plan.value.unknown.length > 0) {
     log.warn('database_is_newer', { migrations: plan.value.unknown.join(', ') });
   }
   const known = files.map(({ name }) => name);
   if (plan.value.pending.length === 0) return { applied: [], known };
-  const guarded = { ...connection, lock_timeout: tableLockDeadlineMs };
-  const applied = await applyMigrations(guarded, directory, files);
-  await verify(session, known);
+  const applied = await applyMigrations(pool, await findWritableSchema(pool), directory, files);
+  await verify(pool, known);
   for (const name of applied) log.info('migration_applied', { name });
   return { applied, known };
 }
 
-async function lock(session: Client, options: MigrateOptions): Promise<void> {
+/** The first schema of the search path. The engine's own errors wouldn't say what is wrong. */
+async function findWritableSchema(pool: Pool): Promise<string> {
+  type Row = { readonly isReadOnly: boolean; readonly schema: string | null };
+  const { rows } = await pool.query<Row>(`
+    SELECT current_setting('transaction_read_only')::bool AS "isReadOnly",
+           CASE WHEN has_schema_privilege(current_schema(), 'CREATE') THEN current_schema() END AS schema`);
+  const { isReadOnly, schema } = required(rows[0], 'the state of the session');
+  if (isReadOnly) throw toUnavailable(problems.readOnly);
+  if (schema !== null) return schema;
+  throw new WindlassError(
+    'validation-failed',
+    "The user in DATABASE_URL can't create tables. Make it the owner of the database, or of the schema in its search_path. That schema must exist.",
+  );
+}
+
+/**
+ * The lock belongs to a transaction. One that belongs to the session would stay behind in a pooler,
+ * which keeps sessions open.
+ */
+async function lock(holder: Client, options: MigrateOptions): Promise<void> {
   const deadlineMs = options.lockDeadlineMs ?? lockDeadlineMsDefault;
   const startedMs = performance.now();
   for (let tries = 0; ; tries += 1) {
-    const { rows } = await session.query<{ readonly held: boolean }>(
-      'SELECT pg_try_advisory_lock($1) AS held',
-      [migrationLockKey],
+    await holder.query(`${beginReadCommitted}; SET LOCAL idle_in_transaction_session_timeout = 0`);
+    const { rows } = await holder.query<{ readonly held: boolean }>(
+      `SELECT pg_try_advisory_xact_lock(${migrationLockKey}) AS held`,
     );
     if (rows[0]?.held === true) return;
+    await holder.query('ROLLBACK');
     if (tries === 0) options.log.info('migration_lock_awaited', { deadline_ms: deadlineMs });
     if (performance.now() - startedMs >= deadlineMs) {
       throw new WindlassError(
@@ -115,8 +144,8 @@ async function lock(session: Client, options: MigrateOptions): Promise<void> {
 }
 
 /** Doesn't trust the engine's result: each migration must be recorded as finished. */
-async function verify(session: Client, known: readonly string[]): Promise<void> {
-  const history = await readHistory(session);
+async function verify(pool: Pool, known: readonly string[]): Promise<void> {
+  const history = await readHistory(pool);
   const finished = new Set(history.filter((entry) => entry.finished).map(({ name }) => name));
   const missing = known.filter((name) => !finished.has(name));
   if (missing.length > 0) {

@@ -8,13 +8,17 @@ import {
   bindMigrationAwareSqlAdapterFactory,
   type SqlDriverAdapter,
   type SqlMigrationAwareDriverAdapterFactory,
+  type SqlQuery,
 } from '@prisma/driver-adapter-utils';
 import { SchemaEngine } from '@prisma/schema-engine-wasm';
 import { WindlassError } from '@windlass/errors';
-import { Pool } from 'pg';
-import type { ConnectionOptions } from '../connection-options.ts';
+import type { Pool } from 'pg';
 import { passingError } from '../errors.ts';
+import { findProblem, problems } from '../problems.ts';
 import type { MigrationFile } from './migration-files.ts';
+
+/** Maximum wait for a table's lock, because all other queries of the table queue up behind it. */
+const tableLockDeadlineMs = 30_000;
 
 /** All tables in the database belong to Windlass. */
 const filters = { externalTables: [], externalEnums: [] };
@@ -26,11 +30,11 @@ const filters = { externalTables: [], externalEnums: [] };
  * @throws WindlassError if a migration fails; the ones before it stay applied
  */
 export async function applyMigrations(
-  options: ConnectionOptions,
+  pool: Pool,
+  schema: string,
   directory: string,
   migrations: readonly MigrationFile[],
 ): Promise<readonly string[]> {
-  const pool = new Pool({ ...options, max: 1 });
   let reason: unknown = null;
   const noteReason = (noted: unknown): void => {
     reason = noted;
@@ -40,7 +44,7 @@ export async function applyMigrations(
     const engine = await SchemaEngine.new(
       { datamodels: undefined },
       () => undefined,
-      bindMigrationAwareSqlAdapterFactory(adapterFactory(pool, noteReason)),
+      bindMigrationAwareSqlAdapterFactory(adapterFactory(pool, schema, noteReason)),
     );
     const { appliedMigrationNames } = await engine.applyMigrations({
       migrationsList: {
@@ -58,10 +62,9 @@ export async function applyMigrations(
   } catch (error) {
     const cause = reason ?? error;
     const passing = passingError(cause);
-    if (passing !== cause) throw passing;
+    // In a script, a missing table is a mistake of the script.
+    if (passing !== cause && findProblem(cause) !== problems.notMigrated) throw passing;
     throw new WindlassError('conflict', `a migration failed: ${textOf(cause)}`, { cause });
-  } finally {
-    await pool.end();
   }
 }
 
@@ -71,15 +74,20 @@ export async function applyMigrations(
  */
 function adapterFactory(
   pool: Pool,
+  schema: string,
   noteReason: (reason: unknown) => void,
 ): SqlMigrationAwareDriverAdapterFactory {
-  const factory = new PrismaPg(pool);
+  const factory = new PrismaPg(pool, { schema });
   const connect = async (): Promise<SqlDriverAdapter> => {
     const adapter = await factory.connect();
+    const executeRaw = adapter.executeRaw.bind(adapter);
     return Object.assign(adapter, {
+      // We hold a lock already. The engine never releases its own, so a pooler would keep it.
+      executeRaw: async (query: SqlQuery): Promise<number> =>
+        query.sql.startsWith('SELECT pg_advisory_lock(') ? 0 : executeRaw(query),
       executeScript: async (script: string): Promise<void> => {
         try {
-          await pool.query(script);
+          await pool.query(`SET LOCAL lock_timeout = ${tableLockDeadlineMs}; ${script}`);
         } catch (error) {
           // The engine would only report that something outside of it failed.
           noteReason(error);

@@ -1,0 +1,89 @@
+import { eventually, isMissing, ownServer, startPgBouncer, testPostgres } from '@windlass/testkit';
+import type { Pool } from 'pg';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { migrate } from './migrate/index.ts';
+import { inTransaction, queryOne } from './query.ts';
+import { connectForTest, quietLog } from './testing/test-database.ts';
+
+type PoolMode = Parameters<typeof startPgBouncer>[0]['poolMode'];
+
+/** An empty database, with defaults that don't suit us. */
+async function createDatabase(): Promise<string> {
+  const { url, drop } = await testPostgres({ migrated: false });
+  onTestFinished(drop);
+  const { pool, close } = await connectForTest(url);
+  const alter = `ALTER DATABASE ${new URL(url).pathname.slice(1)} SET`;
+  await pool.query(`${alter} default_transaction_isolation = serializable`);
+  await pool.query(`${alter} DateStyle = German`);
+  await close();
+  return url;
+}
+
+async function addPooler(serverUrl: string, poolMode: PoolMode): Promise<string> {
+  const pooler = await ownServer(startPgBouncer, { serverUrl, poolMode });
+  onTestFinished(pooler.drop);
+  return pooler.current().url;
+}
+
+async function connect(url: string): Promise<Pool> {
+  const { pool, close } = await connectForTest(url);
+  onTestFinished(close);
+  return pool;
+}
+
+async function expectOurSettings(pool: Pool): Promise<void> {
+  const text = `
+SELECT current_setting('statement_timeout') AS statement, current_setting('jit') AS jit,
+       current_setting('idle_in_transaction_session_timeout') AS idle,
+       current_setting('transaction_isolation') AS isolation, to_timestamp(0) AS time`;
+  const statement = { name: 'settings', text };
+  const ours = { statement: '10s', jit: 'off', idle: '1min', isolation: 'read committed' };
+  const expected = { ...ours, time: new Date(0) };
+  expect(await queryOne(pool, statement, [])).toEqual(expected);
+  expect(await inTransaction(pool, (client) => queryOne(client, statement, []))).toEqual(expected);
+}
+
+it('a direct connection has our settings, and keeps prepared statements', async () => {
+  const pool = await connect(await createDatabase());
+  await expectOurSettings(pool);
+  const { rows } = await pool.query('SELECT name FROM pg_prepared_statements');
+  expect(rows).toContainEqual({ name: 'settings' });
+});
+
+describe.skipIf(isMissing('pgbouncer'))('behind PgBouncer', () => {
+  it.each(['session', 'transaction'] as const)(
+    'in %s mode, statements have our settings, and leave nothing in the session',
+    async (poolMode) => {
+      const url = await addPooler(await createDatabase(), poolMode);
+      await migrate({ databaseUrl: url, log: quietLog });
+      const pool = await connect(url);
+      await expectOurSettings(pool);
+      const leftovers = `
+SELECT name FROM pg_prepared_statements
+UNION ALL SELECT name FROM pg_settings WHERE name = 'statement_timeout' AND source = 'session'
+UNION ALL SELECT locktype FROM pg_locks JOIN pg_database d ON d.oid = database
+           WHERE locktype = 'advisory' AND datname = current_database()`;
+      await eventually(async () => expect((await pool.query(leftovers)).rows).toEqual([]));
+    },
+  );
+
+  it('in session mode, two processes that took all 20 sessions make room for a third', async () => {
+    const url = await addPooler(await createDatabase(), 'session');
+    for (const pool of [await connect(url), await connect(url)]) {
+      const clients = await Promise.all(Array.from({ length: 10 }, () => pool.connect()));
+      for (const client of clients) client.release();
+    }
+    expect((await (await connect(url)).query('SELECT 1')).rowCount).toBe(1);
+  });
+
+  it('in statement mode, apps and migrations fail at the start', async () => {
+    const url = await addPooler(await createDatabase(), 'statement');
+    await expect(connectForTest(url)).rejects.toThrow(/pool_mode/);
+    await expect(migrate({ databaseUrl: url, log: quietLog })).rejects.toThrow(/pool_mode/);
+  });
+
+  it('says that it rejects options in the URL', async () => {
+    const url = `${await addPooler(await createDatabase(), 'session')}?options=-c%20geqo%3Doff`;
+    await expect(migrate({ databaseUrl: url, log: quietLog })).rejects.toThrow(/ALTER ROLE/);
+  });
+});

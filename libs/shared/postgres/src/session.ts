@@ -1,0 +1,73 @@
+/**
+ * Prepares connections for our statements. Read next: query.ts, and ADR 0051 for the reasons.
+ *
+ * A direct connection has a session on the server, which keeps our settings and prepared
+ * statements. Behind a pooler such as PgBouncer, each transaction may get another session, which
+ * other programs use too. So we leave nothing in it, whatever the pooler's mode is.
+ */
+import type { ClientBase, Pool, PoolClient } from 'pg';
+
+/** PgBouncer rejects these as startup parameters, so they are set with SQL. */
+const settings = [
+  // Our statements take milliseconds. A slower one has hit a bug or a lock.
+  `statement_timeout = '10s'`,
+  // The longest pause inside a transaction is the relay's wait for NATS.
+  `idle_in_transaction_session_timeout = '60s'`,
+  // JIT compiles on every call if the estimated cost is high, as it is for a page of a large table.
+  'jit = off',
+  // `pg` can't parse other formats.
+  'DateStyle = ISO',
+];
+
+/** Our locking relies on this level, and the server may have another default. */
+export const beginReadCommitted = 'BEGIN ISOLATION LEVEL READ COMMITTED';
+const beginPooled = [beginReadCommitted, ...settings.map((each) => `SET LOCAL ${each}`)].join(';');
+const setUpDirect = [...settings, `default_transaction_isolation = 'read committed'`]
+  .map((each) => `SET ${each}`)
+  .join(';');
+
+/**
+ * A prepared statement keeps its plan until the next ANALYZE, which can take a minute. A sequential
+ * scan is right for an empty table, but not after the first seconds of a burst.
+ */
+const planAgeMsMax = 1_000;
+
+/** Of connections that we shouldn't hold on to. Well below the time that a caller waits for one. */
+const shortLifetimeSeconds = 2;
+
+/** Direct connections, and when their plans were last discarded. */
+const plannedAtMs = new WeakMap<ClientBase, number>();
+
+export function isDirect(client: ClientBase): boolean {
+  return plannedAtMs.has(client);
+}
+
+export function getBegin(client: ClientBase): string {
+  return isDirect(client) ? 'BEGIN' : beginPooled;
+}
+
+/** For each new connection, before the pool hands it out. */
+export async function setUpSession(pool: Pool, client: ClientBase): Promise<void> {
+  const { rows } = await client.query<{ readonly pid: number; readonly isReadOnly: boolean }>(
+    `SELECT pg_backend_pid() AS pid, current_setting('transaction_read_only')::bool AS "isReadOnly"`,
+  );
+  // At the login, the server sends its process ID, for cancel requests. A pooler makes one up.
+  if ('processID' in client && client.processID === rows[0]?.pid) {
+    await client.query(setUpDirect);
+    plannedAtMs.set(client, performance.now());
+  }
+  // In session mode, all our processes share the pooler's 20 sessions, so they must take turns.
+  const isExtra = !isDirect(client) && pool.totalCount > 1;
+  // Only a new connection finds the primary, once the address leads to one again.
+  const isShortLived = isExtra || rows[0]?.isReadOnly === true;
+  // The pool reads this option next, for this connection.
+  pool.options.maxLifetimeSeconds = isShortLived ? shortLifetimeSeconds : 0;
+}
+
+/** Makes the server plan each statement again at its next use, for the current size of the tables. */
+export async function discardOldPlans(client: PoolClient): Promise<void> {
+  const nowMs = performance.now();
+  if (nowMs - (plannedAtMs.get(client) ?? nowMs) < planAgeMsMax) return;
+  plannedAtMs.set(client, nowMs);
+  await client.query('DISCARD PLANS');
+}
