@@ -250,7 +250,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The API cannot read PostgreSQL, so it accepts no requests.
+          summary: The API cannot use PostgreSQL, so it accepts no requests.
           runbook_url: https://windlass.example.com/runbooks/postgres-down
       - alert: WindlassNatsDown
         expr: max by (cluster, region, namespace, job) (windlass_nats_connected) == 0

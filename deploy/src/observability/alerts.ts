@@ -312,7 +312,7 @@ const windlass: readonly Alert[] = [
     severity: 'critical',
     expr: `${max('windlass_postgres_readable')} == 0`,
     for: '1m',
-    summary: 'The API cannot read PostgreSQL, so it accepts no requests.',
+    summary: 'The API cannot use PostgreSQL, so it accepts no requests.',
     runbook: 'postgres-down',
   },
   {

@@ -11,7 +11,7 @@ it('reports what waits in PostgreSQL, and keeps the values during an outage', as
     return { oldestMs: 0, unsent: 0 };
   };
   const { stop } = startHousekeeping({
-    journal: { outboxLag, prune: async () => 0 },
+    journal: { ping: async () => undefined, outboxLag, prune: async () => 0 },
     deadLetters: { countOpen: async () => 2 },
     databases: { countOverdue: async () => 3 },
     settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },

@@ -13,7 +13,7 @@ const pruneMs = 60_000;
 const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
 type HousekeepingOptions = {
-  readonly journal: Pick<Journal, 'outboxLag' | 'prune'>;
+  readonly journal: Pick<Journal, 'ping' | 'outboxLag' | 'prune'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<DatabaseStore, 'countOverdue'>;
   readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
@@ -81,7 +81,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
   );
   const readable = metrics.gauge(
     'postgres_readable',
-    '1 if the last periodic read of PostgreSQL worked, else 0.',
+    '1 if PostgreSQL could be read and written at the last periodic check, else 0.',
   );
   return async () => {
     try {
@@ -90,6 +90,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       unsent.set(lag.unsent);
       open.set(await deadLetters.countOpen());
       overdue.set(await databases.countOverdue());
+      await journal.ping();
       readable.set(1);
     } catch (error) {
       readable.set(0);

@@ -1,5 +1,5 @@
 import { Operator } from '@windlass/database-model';
-import { eventually } from '@windlass/testkit';
+import { eventually, isPooled } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
@@ -51,7 +51,9 @@ async function failOperation(name: string): Promise<void> {
 function overviewOf(user: string, from = api): Promise<Overview> {
   return eventually(async () => {
     const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview')).body;
-    expect(overview.problems.filter(({ state }) => state === 'slow')).toEqual([]);
+    expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain(
+      'no answer within 500 ms',
+    );
     expect(overview.changes.state).toBe('current');
     return overview;
   });
@@ -120,6 +122,27 @@ it('without NATS, names it first', async () => {
     expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/outbox-lag' }] });
   } finally {
     await alone.stop();
+  }
+});
+
+// PgBouncer would reject the option.
+it.skipIf(isPooled)('names a PostgreSQL that can be read but not written', async () => {
+  const databaseUrl = `${api.databaseUrl}?options=-c%20default_transaction_read_only%3Don`;
+  const standby = await startTestApi({ databaseUrl, nats: null });
+  try {
+    const { problems } = await overviewOf('root', standby);
+    expect(problems.find(({ name }) => name === 'PostgreSQL')).toMatchObject({
+      severity: 'critical',
+      causes: [expect.stringContaining('read-only')],
+    });
+    expect((await fetch(`${standby.url}/ready`)).status).toBe(503);
+    const body = { namespace: 'shop', image: 'shop/new:1' };
+    expect(await standby.call('owner', 'PUT', '/api/v1/deployments/new', { body })).toMatchObject({
+      status: 503,
+      body: { detail: expect.stringContaining('read-only') },
+    });
+  } finally {
+    await standby.stop();
   }
 });
 

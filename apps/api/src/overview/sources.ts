@@ -20,7 +20,7 @@ export type OverviewSources = {
     readonly report: () => PartReport;
     readonly diagnose: (name: string) => readonly Diagnosis[];
   };
-  readonly stores: Pick<Journal, 'outboxLag'> &
+  readonly stores: Pick<Journal, 'ping' | 'outboxLag'> &
     Pick<StatusStore, 'countDeadLetters'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader'>;
   readonly pingNats: () => Promise<void>;
@@ -91,6 +91,8 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
 }
 
 async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
+  // The reads below also work on a server that can't save changes.
+  await stores.ping();
   const [outbox, leader, databases, deadLetters] = await Promise.all([
     stores.outboxLag(),
     stores.readLeader(),
