@@ -4,6 +4,7 @@
  * `vitest run <path>` runs what lies under a path, of any.
  */
 import { defineConfig } from 'vitest/config';
+import { isMissing } from './libs/shared/testkit/src/installed-programs.ts';
 
 const excluded = [
   '**/node_modules/**',
@@ -44,8 +45,17 @@ const computing = {
 /** For a task of Nx, which keeps the report with the result; `make test` adds the reports up. */
 const { NX_TASK_TARGET_PROJECT: nxProject, NX_TASK_TARGET_TARGET: nxTarget } = process.env;
 
+/** The server of `testPostgres`: see the README of testkit. Without it, no test is run. */
+const { WINDLASS_TEST_POSTGRES: postgres } = process.env;
+/** These set up their own servers, users or poolers, so they run only once. */
+const ownPostgresTests = '**/{outages,connect,problems,session,follow-credentials}.integration.*';
+const lacksServer =
+  (postgres === 'debian' && isMissing('postgresql-15')) ||
+  (postgres === 'pgbouncer' && isMissing('postgresql-15', 'pgbouncer'));
+
 export default defineConfig({
   test: {
+    ...(lacksServer ? { testNamePattern: /(?!)/ } : {}),
     reporters:
       nxProject === undefined
         ? ['default']
@@ -67,6 +77,7 @@ export default defineConfig({
           ...common,
           name: 'integration',
           include: [integrationTests],
+          exclude: [...excluded, ...(postgres === undefined ? [] : [ownPostgresTests])],
           // As above: a file takes a second of computing less.
           isolate: false,
           sequence: { groupOrder: 1 },
