@@ -12,7 +12,7 @@ it('reports what waits in PostgreSQL, and keeps the values during an outage', as
   };
   const stalled = async () => ({ count: 1, oldestMs: 4_000 });
   const { stop } = startHousekeeping({
-    journal: { outboxLag, prune: async () => 0 },
+    journal: { ping: async () => undefined, outboxLag, prune: async () => 0 },
     deadLetters: { countOpen: async () => 2 },
     databases: { countOverdue: async () => 3, readStalledOperations: stalled },
     status: { readStalledRevisions: stalled },

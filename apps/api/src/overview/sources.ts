@@ -21,7 +21,7 @@ export type OverviewSources = {
     readonly report: () => PartReport;
     readonly diagnose: (name: string) => readonly Diagnosis[];
   };
-  readonly stores: Pick<Journal, 'outboxLag'> &
+  readonly stores: Pick<Journal, 'ping' | 'outboxLag'> &
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
   readonly inspectNats: () => Promise<Replication>;
@@ -94,6 +94,8 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
 }
 
 async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
+  // The reads below also work on a server that can't save changes.
+  await stores.ping();
   const [outbox, leader, databases, deadLetters, ...stalled] = await Promise.all([
     stores.outboxLag(),
     stores.readLeader(),
