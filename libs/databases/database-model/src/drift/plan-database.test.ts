@@ -56,9 +56,14 @@ describe('planDatabase', () => {
     expect(nextFix(small)).toEqual({ type: 'grow', change: { storage: '10Gi' } });
   });
 
-  it("reports a newer version, because databases can't be downgraded", () => {
-    const plan = planDatabase(wanted, { ...wanted, version: '18.1' }, {}, []);
-    expect(plan).toMatchObject([{ field: 'version', action: 'report' }]);
+  it.each([
+    ['17.2', '18.1', 'report'],
+    ['percona-8.0.40', 'percona-8.4.3', 'report'],
+    ['registry:5000/postgresql:17.2', '18-standard', 'report'],
+    ['18-standard', 'registry:5000/postgresql:18.7', 'fix'],
+  ])('never undoes an edit with a downgrade: %s, edited to %s', (version, edited, action) => {
+    const plan = planDatabase({ ...wanted, version }, { ...wanted, version: edited }, {}, []);
+    expect(plan).toMatchObject([{ field: 'version', action }]);
   });
 
   it('adopts the change of the newest request, unless it was ours', () => {

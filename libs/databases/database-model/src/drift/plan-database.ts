@@ -8,11 +8,12 @@ import {
   comparedFields,
   type DatabaseSpec,
   isLarger,
+  isOlder,
   isSameValue,
   type OperationType,
   operationFor,
+  parseVersion,
   type SpecChange,
-  versionOrder,
 } from '../spec/index.ts';
 
 /** What to do if a field was edited. */
@@ -88,7 +89,10 @@ function wayBackProblem(
   found: Pick<DatabaseSpec, ComparedField>,
 ): string | null {
   if (field === 'storage' && isLarger(found.storage, wanted.storage)) return "volumes can't shrink";
-  return field === 'version' && versionOrder(found.version ?? '', wanted.version ?? '') > 0
+  if (field !== 'version' || wanted.version === null || found.version === null) return null;
+  // Of a variant such as `percona-8.0.40`, all numbers in the name are compared.
+  const from = parseVersion(found.version) ?? found.version;
+  return isOlder(parseVersion(wanted.version) ?? wanted.version, from)
     ? "databases can't be downgraded"
     : null;
 }

@@ -4,7 +4,7 @@
  * still describe the state before the change, so the pods and volumes are checked too.
  */
 import { AssertionError } from '@windlass/base';
-import type { Offer } from '../spec/choose-version.ts';
+import { type Offer, parseVersion } from '../spec/choose-version.ts';
 import { databaseLabels } from '../spec/names.ts';
 import { isAppliedTo, isLarger, isSameValue, OperationType } from '../spec/operations.ts';
 import {
@@ -124,8 +124,10 @@ function offers(
     const images = field(spec, 'images');
     if (!Array.isArray(images)) return [];
     return images.map((each: unknown) => {
-      const version = textOf(field(each, 'major'));
-      return { name: `${version}-${name}`, version, flavour: name };
+      const major = textOf(field(each, 'major'));
+      const tagged = parseVersion(textOf(field(each, 'image')));
+      const version = tagged?.startsWith(`${major}.`) ? tagged : major;
+      return { name: `${major}-${name}`, version, flavour: name };
     });
   });
 }

@@ -14,6 +14,20 @@ function onDay(day: number): Date {
   return new Date(Date.UTC(2026, 0, day));
 }
 
+it.each([
+  ['postgresql:18.7-system-trixie', '18', false],
+  ['18-standard', '18.2', false],
+  ['postgresql:18.7', '18.7-2', false],
+  ['registry:5000/postgresql', '17', false],
+  ['postgresql@sha256:99', '17', false],
+  ['postgresql:18.7', '17', true],
+  ['registry:5000/postgresql:18.10@sha256:99', '18.9', true],
+  ['postgresql:18beta1', '17.6', true],
+])('an update from %s to %s is a downgrade: %s', (current, version, isDowngrade) => {
+  const offer = { name: 'offered', version, flavour: '' };
+  expect(versionProblem([offer], offer.name, current) !== null).toBe(isDowngrade);
+});
+
 describe('the version of a restored backup', () => {
   const updates = [update('17.2', 20), update('17.2', 15, 'failed'), update('16.4', 10)];
 

@@ -49,13 +49,25 @@ function startsWith(version: string | null, start: string): boolean {
   return version !== null && `${version}.`.startsWith(`${start}.`);
 }
 
-/**
- * The engine's own version. Outside the catalogue, it is the start of the name or of the image's tag,
- * as in `17.2-bookworm` and `postgresql:17.2`. Null if it isn't known.
- */
+/** The engine's own version; null if it isn't known. */
 function numberOf(offers: readonly Offer[], name: string): string | null {
-  const offer = offers.find((each) => each.name === name);
-  return offer?.version ?? /(?:^|:)(\d+(?:\.\d+)*)(?:$|[-@])/.exec(name)?.[1] ?? null;
+  return parseVersion(offers.find((each) => each.name === name)?.version ?? name);
+}
+
+/**
+ * The version at the start of a name or of an image's tag, as in `17.2-bookworm`, `18beta1` and
+ * `registry:5000/postgresql:17.2@sha256:…`. Null if there is none.
+ */
+export function parseVersion(name: string): string | null {
+  const [image = ''] = name.split('@');
+  const tag = /(?:^|:)([^:/]*)$/.exec(image)?.[1] ?? '';
+  return /^v?(\d+(?:\.\d+)*)/.exec(tag)?.[1] ?? null;
+}
+
+/** `18` stands for any 18.x, so it is neither older nor newer than 18.7. */
+export function isOlder(version: string, other: string): boolean {
+  if (startsWith(version, other) || startsWith(other, version)) return false;
+  return versionOrder(version, other) < 0;
 }
 
 /**
@@ -80,7 +92,7 @@ export function versionProblem(
   // The catalogue drops old versions, which databases may still have.
   const least = oldest === null ? null : numberOf(offers ?? [], oldest);
   const number = numberOf(offers ?? [], wanted);
-  if (least !== null && number !== null && versionOrder(number, least) < 0) {
+  if (least !== null && number !== null && isOlder(number, least)) {
     return `must not be older than ${oldest}: databases can't be downgraded`;
   }
   const from = find(current);
@@ -119,7 +131,7 @@ function compareOffers(left: Offer, right: Offer): number {
 }
 
 /** Compares number by number, so 9.6 is older than 17.2. Negative if the left version is older. */
-export function versionOrder(left: string, right: string): number {
+function versionOrder(left: string, right: string): number {
   const [ours, theirs] = [numbers(left), numbers(right)];
   for (let index = 0; index < Math.max(ours.length, theirs.length); index += 1) {
     const difference = (ours[index] ?? 0) - (theirs[index] ?? 0);

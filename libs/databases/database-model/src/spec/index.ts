@@ -6,7 +6,8 @@ export {
   type Offer,
   resolveVersion,
   versionAt,
-  versionOrder,
+  isOlder,
+  parseVersion,
   versionProblem,
 } from './choose-version.ts';
 export { missedBackups, missedBackupsMax } from './missed-backups.ts';
