@@ -57,7 +57,7 @@ async function readLastBackups(
       }
     });
   } catch (error) {
-    // A cluster without this kind has no backups. `serves` would also be false without permission.
+    // A cluster without this kind has no backups.
     if (error instanceof KubeError && error.status === 404) return [];
     throw error;
   }

@@ -5,7 +5,7 @@
  */
 import { labelNames, managerName, newUuid, pause, systemRandom } from '@windlass/base';
 import { drivers, type ObjectKind, resourceNameIn } from '@windlass/database-model';
-import { listAndWatch } from '@windlass/kube';
+import { isDenied, listAndWatch } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
@@ -65,16 +65,23 @@ export function watchDatabases(deps: WatcherDeps): void {
     scope.onStop(`watch of ${kind.kind}`, () => watching.stopped);
     watching.stopped.catch(scope.fail);
   };
+  const denied = new Set<ObjectKind>();
+  const watchIfServed = async (kind: ObjectKind, signal: AbortSignal): Promise<void> => {
+    try {
+      if (await kube.serves(kind, { namespace, signal })) watch(kind);
+    } catch (error) {
+      if (!isDenied(error)) throw error;
+      // Only once, because an installation without databases doesn't need this permission.
+      if (!denied.has(kind)) log.warn('database_kind_denied', { reason: error.message });
+      denied.add(kind);
+    }
+  };
   const search = superviseLoop(
     'database-kinds',
     async (signal) => {
       while (!signal.aborted) {
         const missing = [...kinds].filter((kind) => !watched.has(kind));
-        const looks = await Promise.allSettled(
-          missing.map(async (kind) => {
-            if (await kube.serves(kind, { namespace, signal })) watch(kind);
-          }),
-        );
+        const looks = await Promise.allSettled(missing.map((kind) => watchIfServed(kind, signal)));
         // The API service of one kind can be down while the others work.
         const failed = looks.find((look) => look.status === 'rejected');
         if (failed !== undefined) throw failed.reason;

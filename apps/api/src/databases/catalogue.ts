@@ -1,7 +1,8 @@
 /** The database engines and versions that the cluster's operators offer. */
 import { type Driver, drivers, type Offer } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
-import { type KubeClient, KubeError } from '@windlass/kube';
+import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
+import { clusterFailure } from '../cluster/connection.ts';
 
 /** A client waits for the response, and a database can be accepted without the catalogue. */
 const catalogueDeadlineMs = 2_000;
@@ -12,14 +13,15 @@ export type EngineOffer = { readonly driver: Driver; readonly offers: readonly O
  * The engines that the cluster has an operator for, in order of preference. One operator whose API
  * service is down doesn't hide the others.
  *
- * @throws KubeError if none was found, and the cluster may have some
+ * @throws KubeError if a permission is missing, or if none was found and the cluster may have some
  */
 export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOffer[]> {
   const read = await Promise.allSettled(drivers.map((driver) => readOffers(kube, driver)));
   const found = read.flatMap((each) => (each.status === 'fulfilled' ? (each.value ?? []) : []));
   for (const each of read) {
     if (each.status === 'fulfilled') continue;
-    if (found.length === 0 || !(each.reason instanceof KubeError)) throw each.reason;
+    const isOutage = each.reason instanceof KubeError && !isDenied(each.reason);
+    if (found.length === 0 || !isOutage) throw each.reason;
   }
   return found;
 }
@@ -29,6 +31,7 @@ export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOf
  * respond.
  *
  * @param operator null: any
+ * @throws WindlassError if a permission is missing: unlike an outage, that doesn't end by itself
  */
 export async function findOffer(
   kube: KubeClient | null,
@@ -43,8 +46,8 @@ export async function findOffer(
     }
     return null;
   } catch (error) {
-    if (error instanceof KubeError) return null;
-    throw error;
+    if (error instanceof KubeError && !isDenied(error)) return null;
+    throw clusterFailure(error);
   }
 }
 

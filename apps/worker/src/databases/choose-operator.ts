@@ -11,13 +11,24 @@ import {
   newestVersion,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
+import { isDenied } from '@windlass/kube';
 import type { Cluster } from './observe.ts';
 
+type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, string>;
+
 /** Returns the driver of the operator, and the spec with the chosen version. */
-export async function chooseOperator(
+export function chooseOperator(cluster: Cluster, database: DatabaseRecord): Promise<Choice> {
+  // Not thrown, so that the user can still cancel while the operation waits for the permission.
+  return choose(cluster, database).catch((error: unknown) => {
+    if (isDenied(error)) return fail(error.message);
+    throw error;
+  });
+}
+
+async function choose(
   { kube, signal }: Cluster,
   { engine, operator, spec }: DatabaseRecord,
-): Promise<Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, string>> {
+): Promise<Choice> {
   if (operator !== null && spec.version !== null) {
     return ok({ driver: driverFor(engine, operator), spec });
   }

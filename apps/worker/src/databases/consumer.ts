@@ -8,7 +8,7 @@
 import { labelNames, managerName, newUuid, pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
-import { type KubeClient, KubeError } from '@windlass/kube';
+import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import {
   type Bus,
@@ -115,6 +115,7 @@ async function findChanged(
 ): Promise<readonly string[]> {
   const versions = new Map<string, string>();
   const unknown = new Set<string>();
+  const denied = new Map<string, KubeError>();
   const labelSelector = `${labelNames.managedBy}=${managerName}`;
   const validMs = readingValidMs(settings);
   // At the same time, so that one kind that doesn't answer doesn't delay the others.
@@ -132,7 +133,8 @@ async function findChanged(
       // One API service that is down must not hide the changes of other databases.
       if (signal.aborted || !(error instanceof KubeError)) throw error;
       unknown.add(kind);
-      log.warn('databases_unseen', { kind, error });
+      if (isDenied(error)) denied.set(kind, error);
+      else log.warn('databases_unseen', { kind, error });
     }
   });
   await Promise.all(readings);
@@ -140,6 +142,12 @@ async function findChanged(
   let page: readonly KnownResource[] = [];
   do {
     page = await store.listKnownResources(page.at(-1)?.resourceName ?? null, syncPageMax);
+    // An installation without databases doesn't need the permission.
+    for (const [kind, error] of denied) {
+      if (!page.some(({ engine, operator }) => `${engine} ${operator}` === kind)) continue;
+      log.warn('databases_unseen', { kind, error });
+      denied.delete(kind);
+    }
     const differing = page.filter(
       ({ resourceName, resourceVersion, engine, operator }) =>
         !unknown.has(`${engine} ${operator}`) &&

@@ -18,7 +18,7 @@ export {
   type KubeClient,
   type KubeClientOptions,
 } from './kube-client.ts';
-export { KubeError, type KubeErrorCause, NoAnswer } from './kube-error.ts';
+export { isDenied, KubeError, type KubeErrorCause, NoAnswer } from './kube-error.ts';
 export { selectorOf, selectorText } from './label-selector.ts';
 export { logBytesMax, logLinesMax } from './limits.ts';
 export { type ListAndWatch, type ListAndWatchOptions, listAndWatch } from './list-and-watch.ts';

@@ -119,8 +119,8 @@ export type KubeClient = {
     options: ObjectKey & FollowLogOptions & CallOptions & { readonly signal: AbortSignal },
   ) => Promise<AsyncIterable<string>>;
   /**
-   * Whether the cluster has this kind, and we may list it: in this namespace, or in all. Custom
-   * resources may be missing, and be installed later.
+   * Whether the cluster has this kind. Custom resources may be missing, and be installed later.
+   * Throws if the kind exists, but we may not list it: in this namespace, or in all.
    */
   readonly serves: (
     resource: Resource,
@@ -222,8 +222,7 @@ function reads(
         await readPage(transport, resource, selection, limitsOf(options), onePageOfOne);
         return true;
       } catch (error) {
-        if (error instanceof KubeError && (error.status === 404 || error.status === 403))
-          return false;
+        if (error instanceof KubeError && error.status === 404) return false;
         throw error;
       }
     },

@@ -117,7 +117,7 @@ export function errorFromStatus(
     operation: describeCall(subject),
     status: status?.code ?? httpStatus,
     reason: status?.reason ?? '',
-    message: status?.message ?? (text === '' ? `HTTP status ${httpStatus}` : text),
+    message: withAdvice(status?.message ?? (text === '' ? `HTTP status ${httpStatus}` : text)),
     causes: (details?.causes ?? []).map((cause) => ({
       field: cause.field ?? '',
       reason: cause.reason ?? '',
@@ -128,6 +128,20 @@ export function errorFromStatus(
       fallback.retryAfterMs ??
       (typeof retryAfterSeconds === 'number' ? retryAfterSeconds * 1_000 : null),
   });
+}
+
+/** How Kubernetes denies a request. The message names the account and the permission. */
+const denial = / is forbidden: User "[^"]*" cannot /;
+
+/** A missing permission, unlike the 403 of a quota or an admission policy. */
+export function isDenied(error: unknown): error is KubeError & { readonly status: 403 } {
+  return error instanceof KubeError && error.status === 403 && denial.test(error.message);
+}
+
+function withAdvice(message: string): string {
+  return denial.test(message)
+    ? `${message}. An admin must grant Windlass this permission: check rbac.databases and rbac.namespaces in its charts.`
+    : message;
 }
 
 /** The error if there was no usable response. */
