@@ -72,7 +72,7 @@ rules:
     verbs: [get, list, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [list, delete]
+    verbs: [list, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

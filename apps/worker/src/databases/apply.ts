@@ -70,6 +70,7 @@ export async function applyStep(
     // With these two, an earlier attempt has made the write, but couldn't record it.
     if (kind !== 'already-exists' && kind !== 'not-found') throw error;
   }
+  if (step.failure !== undefined) return failed(step.failure);
   return { kind: step.kind === 'make-request' ? 'pending' : 'progressing' };
 }
 
@@ -91,13 +92,15 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   },
   'resume-resource': (deps, context) =>
     changeResource(deps, context, { type: OperationType.Resume, change: { halted: false } }),
+  'restore-config': (deps, context) =>
+    changeResource(deps, context, { type: OperationType.Reconfigure, change: {} }),
   'delete-resource': (deps, { driver, resource, operation }) => {
     const keepsData = !operation.removesData;
     return deleteResource(deps, driver, required(resource, 'the resource'), { keepsData });
   },
-  'remove-data': async ({ kube, signal }, { database }) => {
-    for (const { kind, name } of await findData({ kube, signal }, database)) {
-      await kube.delete(kind, { namespace: database.namespace, name }, { signal });
+  'remove-data': async ({ kube, signal }, context) => {
+    for (const { kind, name } of await findData({ kube, signal }, context)) {
+      await kube.delete(kind, { namespace: context.database.namespace, name }, { signal });
     }
   },
 };
@@ -148,7 +151,7 @@ async function changeResource(
   { type, change }: Pick<ChangeInput, 'type' | 'change'>,
 ): Promise<void> {
   const { namespace, resourceName: name } = database;
-  const input = { type, change, spec, acceptedAt: operation.createdAt };
+  const input = { type, change, spec, acceptedAt: operation.createdAt, now: new Date() };
   const made = driver.changes.make(input, required(resource, 'the resource'));
   if (made.kind === 'patch') {
     const options = { fieldManager, signal };

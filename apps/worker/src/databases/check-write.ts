@@ -13,6 +13,13 @@ import {
   versionProblem,
   type Write,
 } from '@windlass/database-model';
+import {
+  classifyKubeError,
+  fieldManager,
+  isDenied,
+  KubeError,
+  persistentVolumeClaims,
+} from '@windlass/kube';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = Cluster & { readonly backupSecret: SecretReference | null };
@@ -29,6 +36,7 @@ export async function checkWrite(
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??
+    (await checkExpansion(deps, context)) ??
     (await checkRestore(deps, context)) ??
     (await checkVolumes(deps, context, write)) ??
     (await checkBackups(deps, context))
@@ -68,6 +76,37 @@ function checkStorage({ operation, driver, resource }: OperationContext): string
   return isLarger(storage, operation.change.storage)
     ? `The resource already has ${storage}, and volumes can't shrink.`
     : null;
+}
+
+/**
+ * Tries the expansion as a dry run. If Kubernetes rejects it later, CloudNativePG retries forever,
+ * does nothing else for the database, and doesn't accept the old size any more.
+ */
+async function checkExpansion(
+  { kube, signal }: Cluster,
+  { database: { namespace, resourceName }, operation, driver }: OperationContext,
+): Promise<string | null> {
+  const labelSelector = driver.changes.labelSelectors?.(resourceName).claims;
+  if (operation.type !== OperationType.Grow || labelSelector === undefined) return null;
+  const claims = await kube.listMetadata(persistentVolumeClaims, {
+    namespace,
+    labelSelector,
+    signal,
+  });
+  const patch = { spec: { resources: { requests: { storage: operation.change.storage } } } };
+  const options = { fieldManager, dryRun: true, signal };
+  try {
+    for (const {
+      metadata: { name = '' },
+    } of claims) {
+      await kube.mergePatch(persistentVolumeClaims, { namespace, name }, patch, options);
+    }
+    return null;
+  } catch (error) {
+    if (!(error instanceof KubeError) || isDenied(error) || classifyKubeError(error) !== 'final')
+      throw error;
+    return `The volumes can't be expanded: ${error.message}`;
+  }
 }
 
 /** An earlier attempt may already have created the database that a backup is restored into. */

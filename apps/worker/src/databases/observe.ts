@@ -4,6 +4,7 @@
  */
 import {
   type BackupObjectReading,
+  type ChangeInput,
   type DatabaseSpec,
   DriftAction,
   type Driver,
@@ -19,12 +20,18 @@ import {
 import type { DatabaseLease, DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import {
   findObject,
+  isDenied,
   type KubeClient,
+  KubeError,
   type KubeObject,
+  logBytesMax,
   persistentVolumeClaims,
   pods,
   secrets,
 } from '@windlass/kube';
+
+/** A node that doesn't respond must not use up the lease of the database. */
+const logDeadlineMs = 5_000;
 
 export type Cluster = { readonly kube: KubeClient; readonly signal: AbortSignal };
 
@@ -119,7 +126,7 @@ async function observeProgress(
   cluster: Cluster,
   context: OperationContext,
 ): Promise<Pick<Observation, 'method' | 'isReached'>> {
-  const { database, operation, driver, spec, resource, request, backupObjects } = context;
+  const { operation, driver, spec, resource, request, backupObjects } = context;
   const { type, change, removesData, createdAt: acceptedAt } = operation;
   const kind = driver.methodOf(type);
   switch (kind) {
@@ -129,17 +136,19 @@ async function observeProgress(
       return { method: { kind, request: reading }, isReached };
     }
     case 'change': {
-      const live = resource === null ? null : await readLiveState(cluster, context, resource);
-      const input = { type, change, spec, acceptedAt };
+      const input = { type, change, spec, acceptedAt, now: new Date() };
+      const live = resource && (await readLiveState(cluster, { ...context, resource }, input));
       const progress = live === null ? 'unwritten' : driver.changes.progress(input, live);
       const readings = backupObjects.map(({ reading }) => reading);
       const isWritten = progress !== 'unwritten' && !readings.includes(null);
       const failure = readings.find((each) => each?.state === 'failed')?.message ?? null;
       const isReached = progress === 'reached' && readings.every((each) => each?.state === 'ready');
-      return { method: { kind, creates: isCreation(type), isWritten, failure }, isReached };
+      const rejection = typeof progress === 'object' ? progress.rejection : null;
+      const method = { kind, creates: isCreation(type), isWritten, failure, rejection };
+      return { method, isReached };
     }
     case 'deletion': {
-      const data = removesData && resource === null ? await findData(cluster, database) : [];
+      const data = removesData && resource === null ? await findData(cluster, context) : [];
       return { method: { kind, hasDataLeft: data.length > 0 }, isReached: false };
     }
     default:
@@ -149,14 +158,14 @@ async function observeProgress(
 
 async function readLiveState(
   { kube, signal }: Cluster,
-  { database, operation, driver }: OperationContext,
-  resource: KubeObject,
+  { database, operation, driver, resource }: OperationContext & { readonly resource: KubeObject },
+  input: ChangeInput,
 ): Promise<LiveState> {
   const state = { resource, wasSubmitted: wasSubmitted(operation) };
   const { namespace, resourceName } = database;
   const selectors = driver.changes.labelSelectors?.(resourceName);
   if (selectors === undefined) {
-    return { ...state, pods: [], claims: [], catalogue: [], secretVersion: null };
+    return { ...state, pods: [], logs: [], claims: [], catalogue: [], secret: null };
   }
   const ofClaims = { namespace, labelSelector: selectors.claims, signal };
   const isUpdate = operation.type === OperationType.Update;
@@ -168,13 +177,32 @@ async function readLiveState(
   ]);
   const { secret } = driver.connection(database);
   const found = secretList.find(({ metadata }) => metadata.name === secret.name);
+  const source = driver.changes.findLogs(input, resource);
+  const logs = source && podList.items.map((pod) => readLog({ kube, signal }, pod, source));
   return {
     ...state,
     pods: podList.items,
+    logs: await Promise.all(logs ?? []),
     claims: claimList.items,
     catalogue: catalogue.items,
-    secretVersion: found?.metadata.resourceVersion ?? null,
+    secret: found?.metadata ?? null,
   };
+}
+
+async function readLog(
+  { kube, signal }: Cluster,
+  { metadata: { name = '', namespace = '' } }: KubeObject,
+  { container, since }: { readonly container: string; readonly since: Date },
+): Promise<string> {
+  const sinceSeconds = Math.max(1, Math.ceil((Date.now() - since.getTime()) / 1_000)) + 1;
+  const limits = { sinceSeconds, limitBytes: logBytesMax, deadlineMs: logDeadlineMs };
+  try {
+    return await kube.podLogs({ namespace, name, container, ...limits, signal });
+  } catch (error) {
+    // The pod is starting or gone, or its node is unreachable. An empty log confirms nothing.
+    if (error instanceof KubeError && !isDenied(error)) return '';
+    throw error;
+  }
 }
 
 /**
@@ -185,21 +213,19 @@ export async function hasVolumes(
   { kube, signal }: Cluster,
   { database: { namespace, resourceName }, driver, resource }: OperationContext,
 ): Promise<boolean> {
-  const labelSelector =
-    driver.changes.labelSelectors?.(resourceName).claims ?? instanceSelector(resourceName);
-  const options = { namespace, labelSelector, signal };
+  const options = { namespace, labelSelector: dataSelector(driver, resourceName), signal };
   return (await kube.listMetadata(persistentVolumeClaims, options)).some(
     ({ metadata: { deletionTimestamp, ownerReferences = [] } }) =>
       deletionTimestamp === undefined && (resource !== null || ownerReferences.length === 0),
   );
 }
 
-/** The volumes and credentials that the operator leaves behind when the resource is deleted. */
+/** The volumes and credentials that outlast the resource. A volume stays until its pod has ended. */
 export async function findData(
   { kube, signal }: Cluster,
-  { namespace, resourceName }: DatabaseRecord,
+  { database: { namespace, resourceName }, driver }: OperationContext,
 ): Promise<readonly { readonly kind: ObjectKind; readonly name: string }[]> {
-  const labelSelector = instanceSelector(resourceName);
+  const labelSelector = dataSelector(driver, resourceName);
   const found = [];
   for (const kind of [persistentVolumeClaims, secrets] as const) {
     const items = await kube.listMetadata(kind, { namespace, labelSelector, signal });
@@ -208,6 +234,8 @@ export async function findData(
   return found;
 }
 
-function instanceSelector(resourceName: string): string {
-  return `app.kubernetes.io/instance=${resourceName}`;
+function dataSelector({ changes }: Driver, resourceName: string): string {
+  return (
+    changes.labelSelectors?.(resourceName).claims ?? `app.kubernetes.io/instance=${resourceName}`
+  );
 }

@@ -53,7 +53,7 @@ rules:
     verbs: [get, list, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [list, delete]
+    verbs: [list, patch, delete]
   {{- end }}
 {{- include "windlass.bindings" . }}
 {{- include "windlass.lists" . }}

@@ -40,10 +40,18 @@ rules:
   - apiGroups: [core.kubestash.com]
     resources: [backupsessions]
     verbs: [get, create, delete]
+  # With CloudNativePG, only the log shows whether PostgreSQL has accepted new parameters.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
   # To delete the data of a database, if its user asks for it.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, secrets]
     verbs: [list, delete]
+  # For a dry run of `grow`.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [patch]
   {{- end }}
 {{- include "windlass.bindings" . }}
 {{- include "windlass.lists" . }}

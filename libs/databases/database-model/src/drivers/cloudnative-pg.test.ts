@@ -33,6 +33,7 @@ const pod = (change: DatabaseSpec, annotations = {}): ClusterObject => {
   return {
     metadata: { annotations },
     spec: { containers: [{ name: 'postgres', image: change.version, resources: { requests } }] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
   };
 };
 const imageOf = (major: number) => `images.example.com/postgresql:${major}`;
@@ -45,7 +46,10 @@ const claim = (storage: string) => ({ metadata: {}, status: { capacity: { storag
 /** The cluster after the change was written to the resource, but before the operator reacts. */
 function liveStateWith(type: OperationType, change: SpecChange): LiveState {
   const resource = structuredClone(driver.toResource(identity, spec));
-  const written = driver.changes.make({ type, change, spec, acceptedAt }, resource);
+  const written = driver.changes.make(
+    { type, change, spec, acceptedAt, now: acceptedAt },
+    resource,
+  );
   if (written.kind === 'patch') {
     for (const operation of written.operations) {
       setAt(resource, operation.path, operation.op === 'add' ? operation.value : undefined);
@@ -56,7 +60,8 @@ function liveStateWith(type: OperationType, change: SpecChange): LiveState {
     pods: [pod(spec), pod(spec)],
     claims: [claim('10Gi'), claim('10Gi')],
     catalogue: [catalogue],
-    secretVersion: written.kind === 'patch' ? '7' : null,
+    logs: [],
+    secret: written.kind === 'patch' ? { resourceVersion: '7' } : null,
     wasSubmitted: true,
   };
 }
@@ -71,8 +76,14 @@ function setAt(target: object, path: string, value: unknown): void {
   Reflect.set(parent, last, value);
 }
 
-function progressOf(type: OperationType, change: SpecChange, live: LiveState): ChangeProgress {
-  return driver.changes.progress({ type, change, spec, acceptedAt }, live);
+function progressOf(
+  type: OperationType,
+  change: SpecChange,
+  live: LiveState,
+  seconds = 10,
+): ChangeProgress {
+  const now = new Date(acceptedAt.getTime() + seconds * 1_000);
+  return driver.changes.progress({ type, change, spec, acceptedAt, now }, live);
 }
 
 describe('a change of the resource', () => {
@@ -107,7 +118,10 @@ describe('a change of the resource', () => {
     [
       'rotate-credentials',
       {},
-      { secretVersion: '9', secretsResourceVersion: { applicationSecretVersion: '9' } },
+      {
+        secret: { resourceVersion: '9', creationTimestamp: acceptedAt.toISOString() },
+        secretsResourceVersion: { applicationSecretVersion: '9' },
+      },
     ],
     [
       'halt',
@@ -126,7 +140,7 @@ describe('a change of the resource', () => {
       ...live,
       pods,
       claims,
-      secretVersion: 'secretVersion' in later ? later.secretVersion : live.secretVersion,
+      secret: 'secret' in later ? later.secret : live.secret,
       resource: { ...live.resource, status: { ...status, ...others } },
     };
     expect(progressOf(type, change, after)).toBe('reached');
@@ -145,10 +159,43 @@ describe('a change of the resource', () => {
   });
 });
 
+describe('the logs of two servers', () => {
+  const line = (
+    message: string,
+    code = '00000',
+    type = 'postmaster',
+    ts = '2026-12-20T12:00:01Z',
+  ) => `${JSON.stringify({ ts, record: { message, sql_state_code: code, backend_type: type } })}\n`;
+  const reloaded = line(
+    `parameter "windlass.reconfigured" changed to "${acceptedAt.toISOString()}/${acceptedAt.toISOString()}"`,
+  );
+  const pending = line('parameter "max_connections" cannot be changed without restarting', '55P02');
+  const started = line('database system is ready to accept connections');
+  const rejection = { rejection: 'PostgreSQL rejected the parameters: invalid.' };
+
+  it.each([
+    ['nothing yet', '', 10, 'written'],
+    ['nothing for a minute', '', 60, 'reached'],
+    ['a reload', `${reloaded}{"cut off`, 10, 'reached'],
+    ['another reload', line('parameter "windlass.reconfigured" changed to "x"'), 10, 'written'],
+    ['a pending restart', pending + reloaded, 10, 'written'],
+    ['a restart', pending + reloaded + started, 10, 'reached'],
+    ['a rejection', line('invalid', '22023') + reloaded, 60, rejection],
+    ["a session's error", line('invalid', '22023', 'client backend') + reloaded, 10, 'reached'],
+    ['an older rejection', line('x', '22023', 'postmaster', '2026-12-20T11:59:59Z'), 10, 'written'],
+  ])('show the progress of new parameters: %s', (_case, log, seconds, progress) => {
+    const change = { config: { max_connections: '150' } };
+    const live = { ...liveStateWith('reconfigure', change), logs: [reloaded, log] };
+    expect(progressOf('reconfigure', change, live, seconds)).toEqual(progress);
+  });
+});
+
 it('replaces the image that the operator chose by a version from a catalogue', () => {
   const resource = driver.toResource(identity, { ...spec, version: image });
   const change = { version: '18-postgresql-standard' };
-  expect(driver.changes.make({ type: 'update', change, spec, acceptedAt }, resource)).toEqual({
+  expect(
+    driver.changes.make({ type: 'update', change, spec, acceptedAt, now: acceptedAt }, resource),
+  ).toEqual({
     kind: 'patch',
     operations: [
       { op: 'remove', path: '/spec/imageName' },

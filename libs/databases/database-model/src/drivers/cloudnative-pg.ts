@@ -1,7 +1,7 @@
 /**
  * CloudNativePG (postgresql.cnpg.io/v1), based on its definitions and its controller's source code. It has no
  * request objects: Windlass changes the resource itself, and the controller applies the change. The status may
- * still describe the state before the change, so the pods and volumes are checked too.
+ * still describe the state before the change, so the pods, their logs and the volumes are checked too.
  */
 import { AssertionError } from '@windlass/base';
 import { type Offer, parseVersion } from '../spec/choose-version.ts';
@@ -27,12 +27,23 @@ import type {
 import { field, itemNamed, textOf } from './fields.ts';
 import { postgresOwnParameters } from './own-parameters.ts';
 import { resources } from './resources.ts';
+import { type Marker, readServerLog } from './server-log.ts';
 
 const group = 'postgresql.cnpg.io';
 const container = 'postgres';
 const healthyPhase = 'Cluster in healthy state';
 const hibernationName = 'cnpg.io/hibernation';
 const restartName = 'kubectl.kubernetes.io/restartedAt';
+/**
+ * A parameter that `reconfigure` adds: `<accepted>/<written>`, two times. PostgreSQL logs its new
+ * value, so a late reload for an earlier operation isn't mistaken for this one.
+ */
+const markerName = 'windlass.reconfigured';
+
+/** A log can be rotated, too long, or turned off. After this time, the operator's status is enough. */
+const logWaitMsMax = 60_000;
+/** Nothing shows when PostgreSQL gets a new password. On an overloaded node, it took about 5 s. */
+const passwordDelayMs = 10_000;
 
 export const cloudNativePgDriver: Driver = {
   engine: Engine.Postgres,
@@ -47,7 +58,7 @@ export const cloudNativePgDriver: Driver = {
   },
   choosesVersion: true,
   keepData: null,
-  ownParameters: postgresOwnParameters,
+  ownParameters: [...postgresOwnParameters, markerName],
   replicasProblem: () => null,
   toResource,
   read,
@@ -61,6 +72,10 @@ export const cloudNativePgDriver: Driver = {
       pods: `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
       claims: `cnpg.io/cluster=${name}`,
     }),
+    findLogs: (input, resource) => {
+      const marker = findMarker(input, resource);
+      return marker && { container, since: marker.writtenAt };
+    },
   },
   backups: null,
   connection: ({ resourceName, namespace }) => ({
@@ -173,7 +188,10 @@ function condition(status: unknown, type: string): unknown {
     : undefined;
 }
 
-function make({ type, change, spec, acceptedAt }: ChangeInput, resource: ClusterObject): Change {
+function make(
+  { type, change, spec, acceptedAt, now }: ChangeInput,
+  resource: ClusterObject,
+): Change {
   const wanted = { ...spec, ...change };
   switch (type) {
     case OperationType.Scale:
@@ -185,7 +203,10 @@ function make({ type, change, spec, acceptedAt }: ChangeInput, resource: Cluster
     case OperationType.Update:
       return { kind: 'patch', operations: imageOperations(resource, wanted.version) };
     case OperationType.Reconfigure:
-      return patch('/spec/postgresql/parameters', wanted.config);
+      return patch('/spec/postgresql/parameters', {
+        ...wanted.config,
+        [markerName]: `${acceptedAt.toISOString()}/${now.toISOString()}`,
+      });
     case OperationType.Restart:
       return annotate(resource, restartName, acceptedAt.toISOString());
     case OperationType.Halt:
@@ -224,8 +245,19 @@ function annotate({ metadata }: ClusterObject, name: string, value: string): Cha
     : patch(`/metadata/annotations/${name.replaceAll('/', '~1')}`, value);
 }
 
+/** Null if this operation hasn't written new parameters. */
+function findMarker({ acceptedAt }: ChangeInput, { spec }: ClusterObject): Marker | null {
+  const value = textOf(field(spec, 'postgresql', 'parameters', markerName));
+  const [accepted, written = ''] = value.split('/');
+  const writtenAt = new Date(written);
+  const isOurs = accepted === acceptedAt.toISOString() && !Number.isNaN(writtenAt.getTime());
+  return isOurs ? { value, writtenAt } : null;
+}
+
 function progress(input: ChangeInput, live: LiveState): ChangeProgress {
   if (!isWritten(input, live)) return 'unwritten';
+  const logged = progressInLogs(input, live);
+  if (logged !== 'reached') return logged;
   const { halted } = { ...input.spec, ...input.change };
   const isReached = halted
     ? read(live.resource).health === DatabaseHealth.Halted
@@ -233,10 +265,22 @@ function progress(input: ChangeInput, live: LiveState): ChangeProgress {
   return isReached ? 'reached' : 'written';
 }
 
-function isWritten(
-  { type, change, spec, acceptedAt }: ChangeInput,
-  { resource, wasSubmitted, secretVersion }: LiveState,
-): boolean {
+/** For new parameters, PostgreSQL reloads or restarts inside its pod. Only its log shows this. */
+function progressInLogs(input: ChangeInput, { resource, logs }: LiveState): ChangeProgress {
+  const marker = findMarker(input, resource);
+  if (marker === null) return 'reached';
+  const states = logs.map((log) => readServerLog(log, marker));
+  const rejected = states.find((state) => state.kind === 'rejected');
+  if (rejected !== undefined) {
+    return { rejection: `PostgreSQL rejected the parameters: ${rejected.message}.` };
+  }
+  const isLogged = states.every(({ kind }) => kind === 'applied');
+  const waitedMs = input.now.getTime() - marker.writtenAt.getTime();
+  return isLogged || waitedMs >= logWaitMsMax ? 'reached' : 'written';
+}
+
+function isWritten(input: ChangeInput, { resource, wasSubmitted, secret }: LiveState): boolean {
+  const { type, change, spec, acceptedAt } = input;
   switch (type) {
     case OperationType.Create:
     case OperationType.Recreate:
@@ -247,14 +291,16 @@ function isWritten(
       // The controller adds its own parameters, so only compare those of the spec.
       const found = field(resource.spec, 'postgresql', 'parameters');
       const wanted = change.config ?? {};
-      return Object.keys({ ...spec.config, ...wanted }).every((name) =>
+      // It also adds a removed one again, and its default may be the old value.
+      const removed = findMarker(input, resource) === null ? spec.config : {};
+      return Object.keys({ ...removed, ...wanted }).every((name) =>
         name in wanted
           ? field(found, name) === wanted[name]
           : field(found, name) !== spec.config[name],
       );
     }
     case OperationType.RotateCredentials:
-      return wasSubmitted || secretVersion === null;
+      return wasSubmitted || secret === null;
     default:
       return isAppliedTo(change, read(resource).spec);
   }
@@ -267,14 +313,18 @@ function isSettled({ resource: { spec, status }, pods }: LiveState): boolean {
     field(status, 'phase') === healthyPhase &&
     field(status, 'readyInstances') === replicas &&
     pods.length === replicas &&
-    pods.every(({ metadata }) => metadata.deletionTimestamp === undefined)
+    pods.every(
+      (pod) =>
+        pod.metadata.deletionTimestamp === undefined &&
+        field(condition(pod.status, 'Ready'), 'status') === 'True',
+    )
   );
 }
 
 /** Whether the database runs with the change. The phase doesn't show this, because it may be out of date. */
 function runsWith(
-  { type, change, acceptedAt }: ChangeInput,
-  { resource: { spec, status }, pods, claims, catalogue, secretVersion }: LiveState,
+  { type, change, acceptedAt, now }: ChangeInput,
+  { resource: { spec, status }, pods, claims, catalogue, secret }: LiveState,
 ): boolean {
   switch (type) {
     case OperationType.Resize:
@@ -309,8 +359,10 @@ function runsWith(
       );
     case OperationType.RotateCredentials:
       return (
-        secretVersion !== null &&
-        field(status, 'secretsResourceVersion', 'applicationSecretVersion') === secretVersion
+        secret !== null &&
+        field(status, 'secretsResourceVersion', 'applicationSecretVersion') ===
+          secret.resourceVersion &&
+        now.getTime() - Date.parse(secret.creationTimestamp ?? '') >= passwordDelayMs
       );
     default:
       return true;

@@ -67,6 +67,11 @@ type ChangeDriver = {
   readonly labelSelectors:
     | ((resourceName: string) => { readonly pods: string; readonly claims: string })
     | null;
+  /** Which logs of these pods show the progress; null if none do. */
+  readonly findLogs: (
+    input: ChangeInput,
+    resource: ClusterObject,
+  ) => { readonly container: string; readonly since: Date } | null;
 };
 
 /** How to make backups, restore them, and list them. */
@@ -121,6 +126,7 @@ export type ChangeInput = {
   readonly spec: DatabaseSpec;
   /** Identifies the operation: it never changes, and no other operation has the same value. */
   readonly acceptedAt: Date;
+  readonly now: Date;
 };
 
 export type Change =
@@ -137,17 +143,27 @@ export type PatchOperation =
 export type LiveState = {
   readonly resource: ClusterObject;
   readonly pods: readonly ClusterObject[];
+  /** One for each pod, if `findLogs` names any. Empty if the kubelet doesn't return it. */
+  readonly logs: readonly string[];
   readonly claims: readonly ClusterObject[];
   /** The operator's versions. Only read for an update. */
   readonly catalogue: readonly (ClusterObject & NamedObject)[];
-  /** Resource version of the Secret with the credentials; null if it doesn't exist. */
-  readonly secretVersion: string | null;
+  /** Metadata of the Secret with the credentials; null if it doesn't exist. */
+  readonly secret: {
+    readonly resourceVersion?: string;
+    readonly creationTimestamp?: string;
+  } | null;
   /** The change has already been written to the cluster. */
   readonly wasSubmitted: boolean;
 };
 
 /** written: the resource contains the change. reached: the database runs with it. */
-export type ChangeProgress = 'unwritten' | 'written' | 'reached';
+export type ChangeProgress =
+  | 'unwritten'
+  | 'written'
+  | 'reached'
+  /** The database has rejected the new parameters, for this reason. */
+  | { readonly rejection: string };
 
 type NamedObject = { readonly metadata: { readonly name?: string } };
 

@@ -6,14 +6,21 @@ const driver = driverFor('postgres', 'kubedb');
 const spec = { ...usualSpec, version: '17.2' };
 
 it('counts a database as created even if somebody has halted it in the meantime', () => {
-  const input = { type: 'create', change: {}, spec, acceptedAt: new Date(0) } as const;
+  const input = {
+    type: 'create',
+    change: {},
+    spec,
+    acceptedAt: new Date(0),
+    now: new Date(0),
+  } as const;
   const resource = { metadata: {}, spec: { halted: true }, status: { phase: 'Halted' } };
   const live = {
     resource,
     pods: [],
     claims: [],
     catalogue: [],
-    secretVersion: null,
+    logs: [],
+    secret: null,
     wasSubmitted: true,
   };
   expect(driver.changes.progress(input, live)).toBe('reached');

@@ -106,6 +106,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
       }),
       progress: (input, live) => changeProgress(input, read(engine, live.resource), live),
       labelSelectors: null,
+      findLogs: () => null,
     },
     backups: kubeStashBackups(resource, engine.container),
     connection: ({ resourceName, namespace }) => ({

@@ -30,6 +30,7 @@ const change = (creates: boolean, isWritten: boolean): Method => ({
   creates,
   isWritten,
   failure: null,
+  rejection: null,
 });
 
 describe('a request to the operator', () => {
@@ -194,7 +195,13 @@ function simulate(seed: number): { readonly hasEnded: boolean; readonly steps: r
         ? { kind: 'request', request: phase === null ? null : { phase, message: '' } }
         : kind === 'deletion'
           ? { kind: 'deletion', hasDataLeft }
-          : { kind: 'change', creates: kind === 'create', isWritten, failure: null };
+          : {
+              kind: 'change',
+              creates: kind === 'create',
+              isWritten,
+              rejection: null,
+              failure: null,
+            };
     const isPastDeadline = time >= deadline;
     const isCancelled = time > 5 && seed % 3 === 0;
     const state = {

@@ -6,7 +6,7 @@
  * The steps depend on the operation's method:
  *
  *     request:   make-request ──▶ wait (pending ⇄ progressing) ──▶ end
- *     change:    change-resource ──▶ wait ──▶ end
+ *     change:    change-resource ──▶ wait ──▶ end, or restore-config
  *     deletion:  delete-resource ──▶ wait ──▶ remove-data ──▶ end
  *
  * Until the operator has started, a cancellation or the deadline ends the operation. A pending request is
@@ -45,6 +45,8 @@ export type Method =
       readonly isWritten: boolean;
       /** Why the operator gave up; null if it hasn't. */
       readonly failure: string | null;
+      /** Why the database rejected new parameters; null if it hasn't. */
+      readonly rejection: string | null;
     }
   /** hasDataLeft: there are still volumes or credentials to delete. */
   | { readonly kind: 'deletion'; readonly hasDataLeft: boolean };
@@ -75,11 +77,14 @@ export type Write =
   | 'change-resource'
   /** Resumes the database after somebody else has halted it. */
   | 'resume-resource'
+  /** Undoes rejected parameters, with which the database wouldn't start again. */
+  | 'restore-config'
   | 'delete-resource'
   | 'remove-data';
 
 export type Step =
-  | { readonly kind: Write }
+  /** With `failure`, the operation fails after the write, for this reason. */
+  | { readonly kind: Write; readonly failure?: string }
   /** Nothing to do until something changes. While `isPending`, the operation can still be cancelled. */
   | { readonly kind: 'wait'; readonly isPending: boolean }
   /** Nothing is written yet, because the resource is being deleted. */
@@ -138,7 +143,7 @@ function nextOfRequest(observation: Observation, request: RequestReading | null)
 
 function nextOfChange(
   observation: Observation,
-  { creates, isWritten, failure }: Extract<Method, { readonly kind: 'change' }>,
+  { creates, isWritten, failure, rejection }: Extract<Method, { readonly kind: 'change' }>,
 ): Step {
   // Checked first, because a creation would take the old resource for its own.
   if (observation.resource === 'terminating' && !observation.wasSubmitted) {
@@ -146,6 +151,9 @@ function nextOfChange(
   }
   if (observation.isReached) return done;
   if (failure !== null) return end(EndStatus.Failed, `The operator failed: ${failure}`);
+  if (rejection !== null) {
+    return { kind: 'restore-config', failure: `${rejection} The previous ones were restored.` };
+  }
   if (isWritten) return reportDeadline(observation) ?? wait;
   if (observation.wasSubmitted) {
     return creates ? missing : undone('undid its change of the resource');

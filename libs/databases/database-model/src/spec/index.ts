@@ -2,12 +2,12 @@
 export { describeSchedule, nextRun } from './backup-schedule.ts';
 export {
   hasVersion,
+  isOlder,
   newestVersion,
   type Offer,
+  parseVersion,
   resolveVersion,
   versionAt,
-  isOlder,
-  parseVersion,
   versionProblem,
 } from './choose-version.ts';
 export { missedBackups, missedBackupsMax } from './missed-backups.ts';
