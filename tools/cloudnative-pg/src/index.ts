@@ -1,4 +1,6 @@
 /** The real CloudNativePG operator, for a cluster without containers. Read next: start.ts. */
+
+export { clusters, Phase } from './cluster.ts';
 export {
   type CloudNativePg,
   type CloudNativePgOptions,

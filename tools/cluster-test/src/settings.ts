@@ -31,4 +31,7 @@ export const images = {
   nats: env.NATS_IMAGE || undefined,
   kinesis: env.KINESIS_IMAGE || undefined,
   dynamodb: env.DYNAMODB_IMAGE || undefined,
+  cnpg: env.CNPG_IMAGE || undefined,
+  cnpgPostgres: env.CNPG_POSTGRES_IMAGE || undefined,
+  cnpgCatalog: env.CNPG_CATALOG_IMAGE || 'ghcr.io/cloudnative-pg/postgresql:18-system-trixie',
 };

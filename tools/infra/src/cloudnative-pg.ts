@@ -2,11 +2,11 @@
  * Compiles the CloudNativePG operator on demand, because most users never need it. It has a
  * separate Go module, ../cloudnative-pg, because it needs newer Kubernetes packages.
  */
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Build, BuildError, compile, sourceDir } from './build.ts';
 import type { BuildOptions } from './ensure.ts';
-import { ensureOwnModule, folderOf } from './own-module.ts';
+import { ensureOwnModule } from './own-module.ts';
 
 export type CloudNativePgBuild = {
   /** The operator's program. */
@@ -28,11 +28,6 @@ export async function ensureCloudNativePg(options: BuildOptions): Promise<CloudN
     definitionsDir: join(folder, 'definitions'),
     webhooksFile: join(folder, 'webhooks/manifests.yaml'),
   };
-}
-
-/** True if a start doesn't have to compile anything. */
-export function hasCloudNativePg(env: NodeJS.ProcessEnv = process.env): boolean {
-  return existsSync(folderOf(operator, env));
 }
 
 async function fill(build: Build): Promise<void> {

@@ -2,7 +2,6 @@
 export {
   type CloudNativePgBuild,
   ensureCloudNativePg,
-  hasCloudNativePg,
 } from './cloudnative-pg.ts';
 export { BuildError, type BuildOptions, ensureParts } from './ensure.ts';
 export { createProgress } from './progress.ts';

@@ -37,7 +37,7 @@ export async function ensureOwnModule(module: OwnModule, options: BuildOptions):
 }
 
 /** The folder of the build, even if it doesn't exist yet. */
-export function folderOf({ name, shortName }: OwnModule, env: NodeJS.ProcessEnv): string {
+function folderOf({ name, shortName }: OwnModule, env: NodeJS.ProcessEnv): string {
   const hash = createHash('sha256');
   for (const file of [`${name}/go.mod`, `${name}/go.sum`, 'go-flags.mjs']) {
     hash.update(readFileSync(join(infraModuleDir, file))).update('\0');

@@ -1,18 +1,24 @@
-/** Tests the real CloudNativePG operator on a separate cluster. */
+/**
+ * Tests tools/cloudnative-pg, the operator of `make run OPERATOR=cloudnative-pg`. It uses local
+ * servers, not the cluster. It is here because its first run compiles the operator, which takes minutes.
+ */
 import { join } from 'node:path';
 import { connectKube, type KubeClient, secrets } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, startKubernetes, temporaryFolder } from '@windlass/testkit';
-import { hasCloudNativePg } from '@windlass/tool-infra';
+import {
+  type CloudNativePg,
+  clusters,
+  Phase,
+  startCloudNativePg,
+} from '@windlass/tool-cloudnative-pg';
 import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { clusters, Phase } from './cluster.ts';
-import { type CloudNativePg, startCloudNativePg } from './index.ts';
 
 const key = { namespace: 'default', name: 'orders' };
 const write = { fieldManager: 'test' };
 
-describe.runIf(hasCloudNativePg())('a Cluster of CloudNativePG', { timeout: 180_000 }, () => {
+describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () => {
   const files = temporaryFolder();
   const stopping = new AbortController();
   let kube: KubeClient;
@@ -34,14 +40,14 @@ describe.runIf(hasCloudNativePg())('a Cluster of CloudNativePG', { timeout: 180_
     const folder = join(files.path, 'cloudnative-pg');
     const { signal } = stopping;
     operator = await startCloudNativePg({ kube, kubeconfigPath, log, folder, signal });
-  }, 240_000);
+  });
 
   afterAll(async () => {
     await operator.stop();
     kube.close();
     await stopKubernetes();
     files.remove();
-  }, 60_000);
+  });
 
   async function isHealthyWith(readyInstances: number): Promise<void> {
     await eventually(
