@@ -2,11 +2,12 @@
 export { describeSchedule, nextRun } from './backup-schedule.ts';
 export {
   hasVersion,
+  isOlder,
   newestVersion,
   type Offer,
+  parseVersion,
   resolveVersion,
   versionAt,
-  versionOrder,
   versionProblem,
 } from './choose-version.ts';
 export { missedBackups, missedBackupsMax } from './missed-backups.ts';
