@@ -229,7 +229,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
   it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
     const page = await open('', 'admin', viewport);
     const row = problem(page, `checkout-${hand}`);
-    await sees(row, /degraded.*(?:CrashLoopBackOff|ended).*1\.9\.2 -> 1\.9\.3/s);
+    await sees(row, /degraded.*(?:CrashLoopBackOff|exited).*1\.9\.2 -> 1\.9\.3/s);
     await press(link(row, 'log before the crash'));
     // The simulated cluster answers with a line of its own.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);

@@ -20,10 +20,13 @@ export function untilState(stack: Stack, name: string, state: string): Promise<v
 
 /** Revision 1 works, and revision 2 crashes. It takes 30 s until that counts as degraded. */
 export async function crash(stack: Stack, name: string): Promise<void> {
-  await stack.client.putDeployment(name, { image: 'shop/co:1.9.2' });
+  // Without a probe, the pod would be ready between its crashes.
+  const readinessProbe = { tcpSocket: { port: 80 } };
+  await stack.client.putDeployment(name, { image: 'shop/co:1.9.2', readinessProbe });
   await untilState(stack, name, 'healthy');
   await stack.client.putDeployment(name, {
     image: 'shop/co:1.9.3',
+    readinessProbe,
     labels: { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' },
     // The simulated pod is ready for a moment before it crashes.
     minReadySeconds: 300,

@@ -88,6 +88,7 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
       ready: false,
       restartCount: 2,
       state: { waiting: expect.objectContaining({ reason: 'CrashLoopBackOff' }) },
+      lastState: { terminated: expect.objectContaining({ exitCode: 1 }) },
     });
     expect(await podsOf('looping')).toHaveLength(1);
   });

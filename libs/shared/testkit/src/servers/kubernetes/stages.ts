@@ -54,7 +54,11 @@ function kwokStages(options: StagesOptions): string[] {
     .sort();
   return files.map((file) => {
     const text = readFileSync(join(options.stagesDir, file), 'utf8');
-    return file.includes('pod/general/') ? adaptPodStage(text, options.podStepMs) : text;
+    if (!file.includes('pod/general/')) return text;
+    return adaptPodStage(
+      file.endsWith('pod-ready.yaml') ? backdateStart(text) : text,
+      options.podStepMs,
+    );
   });
 }
 
@@ -79,6 +83,19 @@ function adaptPodStage(text: string, podStepMs: number): string {
   const start = '    matchExpressions:\n';
   assert(quick.includes(start), "kwok's stages of pods have no match expressions any more");
   return quick.replace(start, `${start}${exceptions.join('\n')}\n`);
+}
+
+/**
+ * Windlass watches a container without a readiness probe for up to 45 s after its start (ADR 0048). The simulation skips this time, as
+ * it skips pulls: a pod that won't crash reports an earlier start.
+ */
+function backdateStart(text: string): string {
+  const crashes = `hasKey (or .metadata.labels dict) "pod-crash-loop.stage.kwok.x-k8s.io"`;
+  const earlier = `dateInZone "2006-01-02T15:04:05Z" (now | dateModify "-45s") "UTC"`;
+  return text.replace(
+    '{{ $now := Now }}',
+    () => `{{ $now := ternary Now (${earlier}) (${crashes}) }}`,
+  );
 }
 
 /** Additional conditions for one of KWOK's stages. */

@@ -1,5 +1,8 @@
-# A container that ends right after each start, as a kubelet reports it: it waits in
-# CrashLoopBackOff with one more restart, runs again ten seconds later, and ends again.
+# A container that exits right after each start, as a kubelet reports it:
+#
+#   running -> terminated -> waiting in CrashLoopBackOff, except the first time -> running
+#
+# Without a readiness probe, it is ready while it runs. The count goes up with each new start.
 # For pods with the label pod-crash-loop.stage.kwok.x-k8s.io: "true".
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
@@ -10,59 +13,81 @@ spec:
     apiGroup: v1
     kind: Pod
   selector:
+    matchLabels:
+      pod-crash-loop.stage.kwok.x-k8s.io: "true"
     matchExpressions:
-      - key: '.metadata.labels["pod-crash-loop.stage.kwok.x-k8s.io"]'
-        operator: "In"
-        values: ["true"]
       - key: ".metadata.deletionTimestamp"
         operator: "DoesNotExist"
-      - key: ".status.phase"
-        operator: "In"
-        values: ["Running"]
       - key: ".status.containerStatuses.[].state.running.startedAt"
         operator: "Exists"
   weight: 10000
   delay:
-    durationMilliseconds: 200
+    durationMilliseconds: 500
+  next:
+    statusTemplate: |
+      {{ $now := Now }}
+      conditions:
+      {{ range list "Ready" "ContainersReady" }}
+      - lastTransitionTime: {{ $now | Quote }}
+        reason: ContainersNotReady
+        status: "False"
+        type: {{ . }}
+      {{ end }}
+      containerStatuses:
+      {{ range .status.containerStatuses }}
+      - image: {{ .image | Quote }}
+        name: {{ .name | Quote }}
+        ready: false
+        started: false
+        restartCount: {{ .restartCount }}
+        lastState: {{ toJson .lastState }}
+        state:
+          terminated:
+            exitCode: 1
+            reason: Error
+            startedAt: {{ .state.running.startedAt | Quote }}
+            finishedAt: {{ $now | Quote }}
+      {{ end }}
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-crash-loop-back-off
+spec:
+  resourceRef:
+    apiGroup: v1
+    kind: Pod
+  selector:
+    matchLabels:
+      pod-crash-loop.stage.kwok.x-k8s.io: "true"
+    matchExpressions:
+      - key: ".metadata.deletionTimestamp"
+        operator: "DoesNotExist"
+      - key: ".status.containerStatuses.[] | select(.restartCount > 0) | .state.terminated.reason"
+        operator: "Exists"
+  weight: 10000
+  delay:
+    durationMilliseconds: 500
   next:
     event:
       type: Warning
       reason: BackOff
       message: Back-off restarting failed container
     statusTemplate: |
-      {{ $now := Now }}
-      {{ $root := . }}
-      conditions:
-      - lastTransitionTime: {{ $now | Quote }}
-        message: 'containers with unready status: [{{ range .spec.containers }} {{ .name }} {{ end }}]'
-        reason: ContainersNotReady
-        status: "False"
-        type: Ready
-      - lastTransitionTime: {{ $now | Quote }}
-        message: 'containers with unready status: [{{ range .spec.containers }} {{ .name }} {{ end }}]'
-        reason: ContainersNotReady
-        status: "False"
-        type: ContainersReady
+      {{ $pod := .metadata.name }}
       containerStatuses:
-      {{ range $index, $item := .spec.containers }}
-      {{ $origin := index $root.status.containerStatuses $index }}
-      - image: {{ $item.image | Quote }}
-        name: {{ $item.name | Quote }}
+      {{ range .status.containerStatuses }}
+      - image: {{ .image | Quote }}
+        name: {{ .name | Quote }}
         ready: false
         started: false
-        restartCount: {{ add1 $origin.restartCount }}
-        lastState:
-          terminated:
-            exitCode: 1
-            reason: Error
-            startedAt: {{ $origin.state.running.startedAt | Quote }}
-            finishedAt: {{ $now | Quote }}
+        restartCount: {{ .restartCount }}
+        lastState: {{ toJson .state }}
         state:
           waiting:
             reason: CrashLoopBackOff
-            message: 'back-off 10s restarting failed container={{ $item.name }} pod={{ $root.metadata.name }}'
+            message: 'back-off 10s restarting failed container={{ .name }} pod={{ $pod }}'
       {{ end }}
-      phase: Running
 ---
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
@@ -73,38 +98,40 @@ spec:
     apiGroup: v1
     kind: Pod
   selector:
+    matchLabels:
+      pod-crash-loop.stage.kwok.x-k8s.io: "true"
     matchExpressions:
-      - key: '.metadata.labels["pod-crash-loop.stage.kwok.x-k8s.io"]'
-        operator: "In"
-        values: ["true"]
       - key: ".metadata.deletionTimestamp"
         operator: "DoesNotExist"
-      - key: ".status.containerStatuses.[].state.waiting.reason"
-        operator: "In"
-        values: ["CrashLoopBackOff"]
+      - key: ".status.containerStatuses.[] | if .restartCount > 0 then .state.waiting.reason else .state.terminated.reason end"
+        operator: "Exists"
   weight: 10000
   delay:
-    durationMilliseconds: 10000
+    durationFrom:
+      expressionFrom: 'if .status.containerStatuses[0].restartCount > 0 then "10s" else "500ms" end'
   next:
     statusTemplate: |
       {{ $now := Now }}
-      {{ $root := . }}
+      {{ $ready := true }}
+      {{ range .spec.containers }}{{ if .readinessProbe }}{{ $ready = false }}{{ end }}{{ end }}
+      {{ if $ready }}
+      conditions:
+      {{ range list "Ready" "ContainersReady" }}
+      - lastTransitionTime: {{ $now | Quote }}
+        reason: ""
+        status: "True"
+        type: {{ . }}
+      {{ end }}
+      {{ end }}
       containerStatuses:
-      {{ range $index, $item := .spec.containers }}
-      {{ $origin := index $root.status.containerStatuses $index }}
-      - image: {{ $item.image | Quote }}
-        name: {{ $item.name | Quote }}
-        ready: false
+      {{ range .status.containerStatuses }}
+      - image: {{ .image | Quote }}
+        name: {{ .name | Quote }}
+        ready: {{ $ready }}
         started: true
-        restartCount: {{ $origin.restartCount }}
-        lastState:
-          terminated:
-            exitCode: 1
-            reason: Error
-            startedAt: {{ $origin.lastState.terminated.startedAt | Quote }}
-            finishedAt: {{ $origin.lastState.terminated.finishedAt | Quote }}
+        restartCount: {{ add1 .restartCount }}
+        lastState: {{ if .state.terminated }}{{ toJson .state }}{{ else }}{{ toJson .lastState }}{{ end }}
         state:
           running:
             startedAt: {{ $now | Quote }}
       {{ end }}
-      phase: Running
