@@ -1,6 +1,6 @@
 /** Decides whose logs a call gets. People read logs when something is wrong, so trouble comes first. */
 import type { ContainerStatus, Pod } from '@windlass/kube';
-import { blockingInitContainer, isReady } from './pods.ts';
+import { blockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 
 /** Each pod needs a connection to the cluster. Pods of one version usually log the same. */
 export const allPodsMax = 10;
@@ -14,7 +14,14 @@ export type LogChoice = {
   readonly previous?: boolean;
 };
 
-export type LogTarget = { readonly pod: string; readonly container: string };
+export type LogTarget = {
+  readonly pod: string;
+  readonly container: string;
+  /** What to request from the kubelet. */
+  readonly previous: boolean;
+  /** Why there is no such log; null if there is one. */
+  readonly absence: string | null;
+};
 
 /**
  * Empty if there is no such pod or container.
@@ -32,34 +39,65 @@ export function chooseLogs(
     .filter(({ metadata }) => choice.pod === undefined || metadata.name === choice.pod)
     .toSorted((left, right) => rankOf(left, previous) - rankOf(right, previous))
     .flatMap((pod) => {
-      const container = chooseContainer(pod, choice.container, mainContainer);
-      return container === undefined ? [] : [{ pod: pod.metadata.name ?? '', container }];
+      const container = chooseContainer(pod, choice, mainContainer);
+      return container === undefined ? [] : [toTarget(pod, container, previous)];
     })
     .slice(0, choice.allPods === true ? allPodsMax : 1);
+}
+
+function toTarget(pod: Pod, container: string, wantsPrevious: boolean): LogTarget {
+  const { name = '' } = pod.metadata;
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
+  const status = [...initContainerStatuses, ...containerStatuses].find(
+    (each) => each.name === container,
+  );
+  const { running, terminated, waiting } = status?.state ?? {};
+  // Until the restart, the run that has just crashed is the current one. The kubelet has already deleted the one before.
+  const previous = wantsPrevious && terminated === undefined;
+  const target = { pod: name, container, previous, absence: null };
+  if (terminated !== undefined || status?.lastState?.terminated !== undefined) return target;
+  const subject = `Container ${container} in pod ${name}`;
+  if (running !== undefined) {
+    return previous
+      ? { ...target, absence: `${subject} hasn't restarted, so it has no previous log.` }
+      : target;
+  }
+  const reason = waiting?.reason ?? pod.status?.reason ?? 'Pending';
+  return {
+    ...target,
+    absence: `${subject} hasn't started (${reason}), so it has no log. Check its events.`,
+  };
 }
 
 /** The lowest is read first. */
 function rankOf(pod: Pod, previous: boolean): number {
   // A pod that is being deleted or was evicted isn't ready either, but another one replaces it.
   if (pod.metadata.deletionTimestamp !== undefined || pod.status?.reason !== undefined) return 5;
-  const statuses = [blockingInitContainer(pod), ...(pod.status?.containerStatuses ?? [])];
-  const hasCrashed = statuses.some((status) => status !== null && hasExited(status));
+  const hasCrashed = getActiveStatuses(pod).some(hasExited);
   if (!isReady(pod)) return hasCrashed ? 0 : 2;
   if (!hasCrashed) return 4;
   // Without a readiness probe, a pod is ready between its crashes. Only such pods have a previous log.
   return previous ? 1 : 3;
 }
 
-function chooseContainer(pod: Pod, name?: string, mainContainer?: string): string | undefined {
+function chooseContainer(
+  pod: Pod,
+  { container: name, previous }: LogChoice,
+  mainContainer?: string,
+): string | undefined {
   const { containers = [], initContainers = [] } = pod.spec ?? {};
   if (name !== undefined) {
     return [...containers, ...initContainers].find((each) => each.name === name)?.name;
   }
   const main = containers.find((each) => each.name === mainContainer) ?? containers[0];
-  const crashed = (pod.status?.containerStatuses ?? []).filter(
-    (each) => !each.ready && hasExited(each),
+  const crashed = getActiveStatuses(pod).filter(
+    (each) => (previous === true || !each.ready) && hasExited(each),
   );
-  const troubled = crashed.find((each) => each.name === main?.name) ?? crashed[0];
+  const [troubled] = crashed.toSorted(
+    (left, right) =>
+      Number(left.ready) - Number(right.ready) ||
+      Number(right.name === main?.name) - Number(left.name === main?.name),
+  );
   return (blockingInitContainer(pod) ?? troubled ?? main)?.name;
 }
 

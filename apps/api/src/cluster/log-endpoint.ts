@@ -76,7 +76,14 @@ export async function sendLogs(
   query: LogQuery,
   { kube, namespace, pods, mainContainer, isVisible }: LogSource,
 ): Promise<FastifyReply> {
-  const { pod, allPods = false, container: _container, follow = false, ...options } = query;
+  const {
+    pod,
+    allPods = false,
+    container: _container,
+    previous: _previous,
+    follow = false,
+    ...options
+  } = query;
   if (pod !== undefined && allPods) {
     throw new WindlassError('validation-failed', 'Ask for one pod, or for all of them.', {
       fields: [{ field: 'query.allPods', message: 'must not be set together with pod' }],

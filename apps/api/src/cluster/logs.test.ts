@@ -43,7 +43,7 @@ it('shows the init container that a pod waits for', () => {
 });
 
 it('reads its log by default, and that of other init containers by name', () => {
-  expect(chooseLogs([pod], {})).toEqual([{ pod: 'web-1', container: 'migrate' }]);
+  expect(chooseLogs([pod], {})).toMatchObject([{ pod: 'web-1', container: 'migrate' }]);
   expect(chooseLogs([pod], { container: 'done' })).toMatchObject([{ container: 'done' }]);
   expect(chooseLogs([pod], { container: 'other' })).toEqual([]);
 });
@@ -84,7 +84,24 @@ describe('the choice of pods', () => {
     const containerStatuses = [waiting('proxy', 'CrashLoopBackOff', 4)];
     const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
     expect(chooseLogs([crashed], {})).toMatchObject([{ container: 'proxy' }]);
+    const initContainerStatuses = [{ name: 'mesh', ready: true, restartCount: 2 }];
+    const restarted = { ...crashed, status: { phase: 'Running', initContainerStatuses } };
+    expect(chooseLogs([restarted], { previous: true })).toMatchObject([{ container: 'mesh' }]);
   });
+});
+
+it.each([
+  [{ state: { terminated: { exitCode: 1 } } }, { previous: false, absence: null }],
+  [
+    { state: { running: {} }, lastState: { terminated: { exitCode: 1 } } },
+    { previous: true, absence: null },
+  ],
+  [{ state: { running: {} } }, { absence: expect.stringContaining("hasn't restarted") }],
+  [waiting('web', 'ErrImagePull'), { absence: expect.stringContaining('started (ErrImagePull)') }],
+])('finds the log before the last crash of %j', (status, expected) => {
+  const containerStatuses = [{ name: 'web', ready: false, restartCount: 1, ...status }];
+  const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
+  expect(chooseLogs([crashed], { previous: true })).toMatchObject([expected]);
 });
 
 const noKubelet = new KubeError({
@@ -96,7 +113,12 @@ const noKubelet = new KubeError({
 const unavailable = (name: string) => `The log of pod ${name} is not available: no route`;
 
 function readOf(names: readonly string[], kube: Partial<KubeClient>): LogRead {
-  const targets = names.map((name) => ({ pod: name, container: 'web' }));
+  const targets = names.map((name) => ({
+    pod: name,
+    container: 'web',
+    previous: false,
+    absence: null,
+  }));
   return { kube: kube as KubeClient, namespace: 'shop', targets, options: {}, namesPods: true };
 }
 
@@ -109,6 +131,13 @@ it('names the pod in each line, and only fails if all pods do', async () => {
     `a one\na \na two\nlost windlass: ${unavailable('lost')}\nb cut\n`,
   );
   await expect(readLogs(readOf(['lost'], kube))).rejects.toMatchObject({ code: 'unavailable' });
+});
+
+it("doesn't return the kubelet's error as a log", async () => {
+  const error = 'unable to retrieve container logs for containerd://4f1';
+  const read = (text: string) => readLogs(readOf(['a'], { podLogs: async () => text }));
+  await expect(read(error)).rejects.toMatchObject({ code: 'unavailable' });
+  expect(await read(`${error}\n`)).toBe(`a ${error}\n`);
 });
 
 describe('a followed log', () => {
@@ -133,6 +162,9 @@ describe('a followed log', () => {
       async *broken() {
         yield 'last words\n';
         throw noKubelet;
+      },
+      async *unwatched() {
+        yield 'first\nfailed to create fsnotify watcher: too many open files';
       },
       async *silent(signal) {
         yield 'started\n';
@@ -159,7 +191,7 @@ describe('a followed log', () => {
   const reasonOf = (text: string) => /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
 
   it('has whole lines, and goes on if other pods fail', async () => {
-    const text = await textOf(await setUp().open(['lost', 'broken', 'short']));
+    const text = await textOf(await setUp().open(['lost', 'broken', 'unwatched', 'short']));
     const lines = text.split('\n').filter((line) => line.startsWith('data: short '));
     const long = 'x'.repeat(lineLengthMax);
     expect(lines.map((line) => line.slice(12))).toEqual(['one', 'two', 'event: end', long, 'x']);
@@ -167,6 +199,7 @@ describe('a followed log', () => {
       const warning = JSON.stringify({ pod: name, message: unavailable(name) });
       expect(text).toContain(`event: warning\ndata: ${warning}\n\n`);
     }
+    expect(text).toMatch(/event: warning\ndata: \{"pod":"unwatched".*too many open files/);
     expect(reasonOf(text)).toBe('finished');
   });
 

@@ -7,12 +7,19 @@ import { clusterDeadlineMs, clusterFailure } from './connection.ts';
 /** Longer lines of a followed log are split, so that a log without line breaks can't fill the memory. */
 export const lineLengthMax = 65_536;
 
+/**
+ * The kubelet sends status 200 before it opens a log, so its errors arrive as the end of the body. Unlike the lines of
+ * a container, they don't end with a line break.
+ */
+const kubeletError =
+  /^(?:unable to retrieve container logs for |failed to (?:try resolving symlinks|(?:open|read) log file|tail \d+ lines|seek \d+ in|reset seek|create fsnotify watcher|watch (?:file|directory)|get parse function))/;
+
 export type LogRead = {
   readonly kube: KubeClient;
   readonly namespace: string;
   /** At least one. */
   readonly targets: readonly LogTarget[];
-  readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'previous' | 'timestamps'>;
+  readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'>;
   /** Whether each line begins with its pod. */
   readonly namesPods: boolean;
 };
@@ -21,9 +28,7 @@ export type LogRead = {
 export async function readLogs(read: LogRead): Promise<string> {
   const logs = await Promise.all(
     read.targets.map(async (target) => {
-      const log = await read.kube
-        .podLogs(callOf(read, target))
-        .catch((error: unknown) => logFailure(target, error));
+      const log = await readLog(read, target).catch((error: unknown) => logFailure(target, error));
       return { target, log };
     }),
   );
@@ -36,22 +41,42 @@ export async function readLogs(read: LogRead): Promise<string> {
   return texts.join('');
 }
 
+async function readLog(read: LogRead, target: LogTarget): Promise<string> {
+  requireLog(target);
+  const text = await read.kube.podLogs(callOf(read, target));
+  rejectKubeletError(target, text.slice(text.lastIndexOf('\n') + 1));
+  return text;
+}
+
+function requireLog({ absence }: LogTarget): void {
+  if (absence !== null) throw new WindlassError('conflict', absence);
+}
+
+/** @param rest what follows the last line break of a log */
+function rejectKubeletError({ pod }: LogTarget, rest: string): void {
+  if (!kubeletError.test(rest)) return;
+  const message = `The node can't read the log of pod ${pod} (${rest}). If the container has just restarted, try again.`;
+  throw new WindlassError('unavailable', message);
+}
+
 /**
  * Opens the log of one container. It yields the lines that have arrived together.
  *
- * @throws KubeError now or later; see `logFailure`
+ * @throws KubeError or WindlassError, now or later; see `logFailure`
  */
 export async function followLog(
   read: LogRead,
   target: LogTarget,
   signal: AbortSignal,
 ): Promise<AsyncIterable<readonly string[]>> {
+  requireLog(target);
   const pieces = await read.kube.followPodLogs({ ...callOf(read, target), signal });
-  return completeLines(pieces, (text) => linesOf(read, target, text));
+  return completeLines(target, pieces, (text) => linesOf(read, target, text));
 }
 
-/** The error for the client. Errors other than KubeError are bugs, and are thrown. */
+/** The error for the client. Errors of other types are bugs, and are thrown. */
 export function logFailure({ pod }: LogTarget, error: unknown): WindlassError {
+  if (error instanceof WindlassError) return error;
   const failure = clusterFailure(error);
   if (!(error instanceof KubeError && failure instanceof WindlassError)) throw error;
   if (error.status < 500) return failure;
@@ -60,8 +85,8 @@ export function logFailure({ pod }: LogTarget, error: unknown): WindlassError {
   return new WindlassError('unavailable', message, { cause: error });
 }
 
-function callOf({ namespace, options }: LogRead, { pod, container }: LogTarget) {
-  return { namespace, name: pod, container, ...options, deadlineMs: clusterDeadlineMs };
+function callOf({ namespace, options }: LogRead, { pod, container, previous }: LogTarget) {
+  return { namespace, name: pod, container, previous, ...options, deadlineMs: clusterDeadlineMs };
 }
 
 /** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
@@ -71,6 +96,7 @@ function linesOf({ namesPods }: LogRead, { pod }: LogTarget, text: string): read
 }
 
 async function* completeLines(
+  target: LogTarget,
   pieces: AsyncIterable<string>,
   split: (text: string) => readonly string[],
 ): AsyncGenerator<readonly string[]> {
@@ -84,5 +110,6 @@ async function* completeLines(
       yield split(rest.slice(0, lineLengthMax));
     }
   }
+  rejectKubeletError(target, rest);
   if (rest !== '') yield split(rest);
 }

@@ -36,11 +36,7 @@ export async function listPods(
 /** @param container the one whose image is shown; default: the first */
 export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
   const { containers = [] } = pod.spec ?? {};
-  const blocking = blockingInitContainer(pod);
-  const statuses = [
-    ...(blocking === null ? [] : [blocking]),
-    ...(pod.status?.containerStatuses ?? []),
-  ];
+  const statuses = getActiveStatuses(pod);
   const troubled = statuses.find((status) => reasonOf(status) !== null);
   const unscheduled = pod.status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
@@ -78,6 +74,15 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     createdAt: createdAt(pod),
     deletedAt: pod.metadata.deletionTimestamp ?? null,
   };
+}
+
+/** The init container that the pod waits for, its containers, and then its sidecars. */
+export function getActiveStatuses(pod: KubePod): readonly ContainerStatus[] {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const blocking = blockingInitContainer(pod);
+  if (blocking !== null) return [blocking, ...containerStatuses];
+  const sidecars = initContainerStatuses.filter(({ state }) => state?.terminated?.exitCode !== 0);
+  return [...containerStatuses, ...sidecars];
 }
 
 /** The init container that the pod waits for; null if there is none. A sidecar only has to start. */

@@ -364,7 +364,7 @@ describe('what the cluster shows of a deployment', () => {
     await eventually(
       async () => {
         const { items } = (await api.call('alice', 'GET', `${deploymentsPath}/followed/pods`)).body;
-        expect(items).toHaveLength(2);
+        expect(items).toMatchObject([{ ready: true }, { ready: true }]);
       },
       { deadlineMs: rolloutDeadlineMs },
     );
@@ -418,13 +418,17 @@ describe('what the cluster shows of a database', () => {
       await api.kube().create(pods, pod, { fieldManager });
     }
     const path = '/api/v1/databases/stock';
-    const { items } = (await api.call('alice', 'GET', `${path}/pods`)).body;
-    expect(items).toMatchObject([{ name: `${resourceName}-0`, revision: null }]);
+    await eventually(async () => {
+      const { items } = (await api.call('alice', 'GET', `${path}/pods`)).body;
+      expect(items).toMatchObject([{ name: `${resourceName}-0`, revision: null, ready: true }]);
+    });
     const podLogs = vi.spyOn(api.kube(), 'podLogs').mockResolvedValue('ready\n');
     onTestFinished(() => podLogs.mockRestore());
-    const logs = await api.call('alice', 'GET', `${path}/logs?allPods=true&previous=true`);
+    const logs = await api.call('alice', 'GET', `${path}/logs?allPods=true`);
     expect(logs.body).toBe(`${resourceName}-0 ready\n`);
-    expect(podLogs.mock.calls).toMatchObject([[{ previous: true, tailLines: 500 }]]);
+    expect(podLogs.mock.calls).toMatchObject([[{ tailLines: 500 }]]);
+    const previous = await api.call('alice', 'GET', `${path}/logs?previous=true`);
+    expect(previous.body.detail).toContain("hasn't restarted");
     const both = await api.call('alice', 'GET', `${path}/logs?allPods=true&pod=a`);
     expect(both.body.errors).toMatchObject([{ field: 'query.allPods' }]);
   });

@@ -62,6 +62,8 @@ export async function logs(session: Session, text: string, options: LogsOptions)
     } else if (event.reason !== 'finished') {
       out.note(event.message);
       return event.reason === 'access-lost' ? ExitCode.Refused : ExitCode.TryAgain;
+    } else if (!options.previous) {
+      out.note('The log has ended. If the container restarts, run the command again.');
     }
   }
   return 0;
