@@ -14,7 +14,7 @@ export function addDeploying(program: Command, run: Run): void {
   defineChange(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nAll other fields stay. The exit code is 1 if the rollout fails. To catch a crash, the deployment needs a readinessProbe or minReadySeconds: set them with `apply`.',
+    'Set the image of a deployment, or create it\nAll other fields stay. The exit code is 1 if the rollout fails. To catch a crash after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
   )
     .requiredOption('--image <image>', 'the image to run')

@@ -10,7 +10,7 @@ import { type Deployment, deployments, findObject, type KubeClient } from '@wind
 import type { Log } from '@windlass/telemetry';
 import type { WorkerMeters } from '../meters.ts';
 import { observe } from './observe.ts';
-import { healthAlone, isYoung, type JudgedHealth, readHealth } from './read-health.ts';
+import { isYoung, type JudgedHealth, readHealth, readHealthQuickly } from './read-health.ts';
 import type { RecordedVersions } from './recorded-versions.ts';
 
 export type SyncDeps = {
@@ -39,11 +39,10 @@ export async function handleSync(
     await syncAbsent(deps, holder);
     return;
   }
-  // A rollout that has just progressed needs no reason yet. It is checked again soon.
-  const judged = isYoung(object, Date.now())
-    ? healthAlone(object)
-    : await readHealth(deps.kube, object, deps.signal);
-  await recordJudged(deps, holder, object, judged);
+  // A rollout that has just progressed needs no reason yet. It is checked again soon. But Kubernetes
+  // also calls it progress when a crashing pod is ready for a moment.
+  const read = isYoung(object, Date.now()) && !holder.isDegraded ? readHealthQuickly : readHealth;
+  await recordJudged(deps, holder, object, await read(deps.kube, object, deps.signal));
   await reopenWhenOlder(deps, holder, object);
 }
 
@@ -67,7 +66,12 @@ export async function recordWritten(
 ): Promise<void> {
   if (!isShown(holder, object)) return;
   try {
-    await recordJudged(deps, holder, object, healthAlone(object));
+    await recordJudged(
+      deps,
+      holder,
+      object,
+      await readHealthQuickly(deps.kube, object, deps.signal),
+    );
   } catch (error) {
     deps.log.warn('written_object_not_recorded', { identifier: holder.identifier, error });
   }

@@ -19,7 +19,7 @@ import type { JudgedHealth } from './read-health.ts';
 export function observe(
   holder: DeploymentNames,
   object: Deployment,
-  { health, podsVersion, isSettled }: JudgedHealth,
+  { health, podsVersion, isSettled, recheckInMs }: JudgedHealth,
 ): ObservedDeployment {
   const { metadata, spec, status } = object;
   const ownership = readOwnership(metadata);
@@ -58,6 +58,7 @@ export function observe(
     running: { ...running, ...readRolloutFields(spec ?? {}) },
     podHash: hash('sha1', JSON.stringify(pod)),
     isSettled,
+    recheckInMs,
     createdAt: new Date(required(metadata.creationTimestamp, 'metadata.creationTimestamp')),
   };
 }

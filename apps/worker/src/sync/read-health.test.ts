@@ -1,6 +1,6 @@
 import type { Deployment, KubeClient, KubeObject } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { readHealth } from './read-health.ts';
+import { readHealth, readHealthQuickly } from './read-health.ts';
 
 const owned = (name: string, owner: string, more: object = {}) => ({
   metadata: { name, uid: name, ownerReferences: [{ uid: owner, name: owner }] },
@@ -72,4 +72,20 @@ it('finds a single failing pod among hundreds', async () => {
   });
   const { health } = await readHealth(kube, stuck('web'), new AbortController().signal);
   expect(health.message).toContain('web-1-zzz');
+});
+
+it("doesn't trust a complete rollout without its pods", async () => {
+  const state = { running: { startedAt: new Date().toISOString() } };
+  const lastState = { terminated: { exitCode: 1 } };
+  const containerStatuses = [{ name: 'web', ready: true, restartCount: 6, state, lastState }];
+  const kube = clusterOf({
+    replicasets: [owned('web-1', 'web')],
+    pods: [owned('web-1-a', 'web-1', { status: { containerStatuses } })],
+  });
+  const complete = { ...stuck('web'), status: { ...stuck('web').status, availableReplicas: 1 } };
+  expect(await readHealthQuickly(kube, complete, new AbortController().signal)).toMatchObject({
+    health: { health: 'Degraded', reason: 'ContainerExited' },
+    isSettled: false,
+    recheckInMs: expect.any(Number),
+  });
 });

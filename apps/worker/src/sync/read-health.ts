@@ -1,7 +1,9 @@
-/** Determines the health of a rollout. Reads pods and events only if they can add a reason. */
+/** Determines the health of a rollout. Reads pods and events only if they can change it. */
 
 import {
+  findUnstablePods,
   Health,
+  isComplete,
   needsPods,
   newestPods,
   type RolloutHealth,
@@ -44,13 +46,29 @@ export type JudgedHealth = {
   readonly podsVersion: string | null;
   /** False if the health can change without a change of the Deployment. */
   readonly isSettled: boolean;
+  /** When it changes with time alone; undefined if that isn't known. */
+  readonly recheckInMs: number | undefined;
 };
 
-/** The health according to the Deployment alone. */
-export function healthAlone(deployment: Deployment): JudgedHealth {
-  const health = rolloutHealth({ deployment, replicaSets: [], pods: [], events: [] }, Date.now());
-  const isSettled = health.health === Health.Healthy || health.health === Health.Suspended;
-  return { health, podsVersion: null, isSettled };
+/** The health without a reason from the pods. They are only read to confirm a complete rollout. */
+export async function readHealthQuickly(
+  kube: KubeClient,
+  deployment: Deployment,
+  signal: AbortSignal,
+): Promise<JudgedHealth> {
+  return isComplete(deployment) ? readHealth(kube, deployment, signal) : healthAlone(deployment);
+}
+
+function healthAlone(deployment: Deployment): JudgedHealth {
+  return judge({ deployment, replicaSets: [], pods: [], events: [] }, null);
+}
+
+function judge(input: RolloutInput, podsVersion: string | null): JudgedHealth {
+  const nowMs = Date.now();
+  const health = rolloutHealth(input, nowMs);
+  const recheckInMs = health.recheckAtMs === undefined ? undefined : health.recheckAtMs - nowMs;
+  const isFinal = health.health === Health.Healthy || health.health === Health.Suspended;
+  return { health, podsVersion, isSettled: isFinal && recheckInMs === undefined, recheckInMs };
 }
 
 /** Uses Kubernetes' time of the last progress, in full seconds, and this machine's clock. */
@@ -76,12 +94,8 @@ export async function readHealth(
   });
   const podList = await readNewPods(kube, deployment, sets.items, labelSelector, signal);
   const related = { deployment, replicaSets: sets.items, pods: podList.items, events: [] };
-  const warnings = await readWarnings(kube, namespace, related, signal);
-  return {
-    health: rolloutHealth({ ...related, events: warnings }, Date.now()),
-    podsVersion: podList.resourceVersion,
-    isSettled: false,
-  };
+  const found = await readEvents(kube, namespace, related, signal);
+  return judge({ ...related, events: found }, podList.resourceVersion);
 }
 
 /** Reads all pods of the newest template, by its hash, because only one of 1,000 may fail. */
@@ -110,24 +124,23 @@ async function readNewPods(
   });
 }
 
-/** Reads them per object, because a namespace may have thousands of other warnings. */
-async function readWarnings(
+/** Reads them per object, because a namespace may have thousands of other events. */
+async function readEvents(
   kube: KubeClient,
   namespace: string,
   input: RolloutInput & { readonly deployment: Deployment },
   signal: AbortSignal,
 ): Promise<readonly KubeEvent[]> {
   const newest = newestPods(input.deployment, input);
-  const waiting = newest.pods.filter(
-    ({ status }) =>
-      !status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
-  const about = [input.deployment, newest.replicaSet, ...waiting.slice(0, podsAskedMax)];
+  const owners = isComplete(input.deployment) ? [] : [input.deployment, newest.replicaSet];
+  const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsAskedMax);
   const lists = await Promise.all(
-    about.flatMap((object) => {
+    [...owners, ...unstable].flatMap((object) => {
       const uid = object?.metadata?.uid;
       if (uid === undefined) return [];
-      const fieldSelector = `type=Warning,involvedObject.uid=${uid}`;
+      // A pod's normal events say why the kubelet has stopped a container.
+      const type = owners.includes(object) ? 'type=Warning,' : '';
+      const fieldSelector = `${type}involvedObject.uid=${uid}`;
       return [kube.list(events, { namespace, fieldSelector, limit: eventsPerObjectMax, signal })];
     }),
   );

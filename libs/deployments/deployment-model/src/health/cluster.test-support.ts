@@ -5,17 +5,19 @@
  *   deployment replicas=3 paused deleting finalizer=a
  *   condition Progressing=False reason=ProgressDeadlineExceeded :: text
  *   rs new revision=2 [foreign]
- *   pod a of=new phase=Pending [reason=Evicted] [created=10] [deleting]
+ *   pod a of=new phase=Pending [reason=Evicted] [created=10] [reported=12] [deleting]
  *   pod-condition a PodScheduled=False reason=Unschedulable :: text
  *   container a web [init] [ready] [restarts=3] waiting=CrashLoopBackOff :: text
- *   container a web running last=OOMKilled/137
+ *   container a web running [started=50] last=OOMKilled/137
+ *   container a web running ready probes=liveness    default: readiness
  *   container a web terminated=Error/1[/600]         reason, exit code, and for how many seconds it ran
- *   event a Unhealthy at=10 :: text
+ *   event a Unhealthy [normal] [container=web] at=10 :: text
  *
  * An empty text is a cluster without the deployment. Missing counts are 0.
  */
 import { required } from '@windlass/base';
 import type {
+  ContainerSpec,
   ContainerState,
   ContainerStatus,
   EventObject,
@@ -121,8 +123,10 @@ function readPod(line: Line, conditions: readonly Line[], containers: readonly L
       uid: `uid-${name}`,
       creationTimestamp: second(line.named.get('created')),
       deletionTimestamp: line.words.includes('deleting') ? '2031-01-01T00:00:00Z' : undefined,
+      managedFields: [{ subresource: 'status', time: second(line.named.get('reported')) }],
       ownerReferences: [{ uid: `uid-${line.named.get('of')}` }],
     },
+    spec: { containers: statuses.map(readContainerSpec) },
     status: {
       phase: line.named.get('phase') ?? 'Running',
       reason: line.named.get('reason'),
@@ -134,13 +138,23 @@ function readPod(line: Line, conditions: readonly Line[], containers: readonly L
   };
 }
 
+function readContainerSpec(line: Line): ContainerSpec {
+  const probes = (line.named.get('probes') ?? 'readiness').split(',');
+  return {
+    name: line.words[1],
+    ...Object.fromEntries(probes.map((probe) => [`${probe}Probe`, {}])),
+  };
+}
+
 function readContainer(line: Line): ContainerStatus {
   const waiting = line.named.get('waiting');
   const terminated = line.named.get('terminated');
   const last = line.named.get('last');
+  // By default, it has just restarted, or has run for an hour.
+  const startedAt = second(line.named.get('started') ?? (last === undefined ? '-3600' : '58'));
   const state: ContainerState = {
     waiting: waiting === undefined ? undefined : { reason: waiting, message: line.message },
-    running: line.words.includes('running') ? {} : undefined,
+    running: line.words.includes('running') ? { startedAt } : undefined,
     terminated: terminated === undefined ? undefined : readExit(terminated),
   };
   return {
@@ -160,21 +174,20 @@ function second(text: string | undefined): string | undefined {
 
 function readExit(text: string) {
   const [reason, exitCode, ranSeconds = '1'] = text.split('/');
-  const [startedAt, finishedAt] = [0, Number(ranSeconds)].map((at) =>
-    new Date(at * 1_000).toISOString(),
-  );
+  const startedAt = reason === 'StartError' ? '1970-01-01T00:00:00Z' : second('0');
+  const finishedAt = second(ranSeconds);
   return { reason, exitCode: Number(exitCode), startedAt, finishedAt };
 }
 
-/** Times are given as minutes of one fixed hour. The object is a name from above, or `deployment`. */
+/** The object is a name from above, or `deployment`. */
 function readEvent(line: Line): EventObject {
   const [name, reason] = line.words;
-  const minute = (line.named.get('at') ?? '0').padStart(2, '0');
+  const fieldPath = `spec.containers{${line.named.get('container') ?? 'web'}}`;
   return {
-    involvedObject: { uid: `uid-${name}`, name },
+    involvedObject: { uid: `uid-${name}`, name, fieldPath },
     type: line.words.includes('normal') ? 'Normal' : 'Warning',
     reason,
     message: line.message,
-    lastTimestamp: `2031-01-01T00:${minute}:00Z`,
+    lastTimestamp: second(line.named.get('at') ?? '0'),
   };
 }

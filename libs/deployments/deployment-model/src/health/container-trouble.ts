@@ -1,4 +1,17 @@
-import type { ContainerStatus, Terminated } from './objects.ts';
+import {
+  type Container,
+  findPeriodEnd,
+  findWatchEnd,
+  getObservationMs,
+  getProbeCycleMs,
+  getRecoveryMs,
+  getRunMs,
+  getSeenMs,
+  getStartMs,
+  longRunMs,
+} from './container.ts';
+import { findNewestEvent, seenAtMs } from './events.ts';
+import type { Terminated } from './objects.ts';
 import type { Trouble } from './trouble.ts';
 
 /** Reasons for waiting that are part of a normal start. */
@@ -7,77 +20,133 @@ const startingReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodI
 /** The first exit is ignored, because many programs exit once if a dependency isn't ready yet. */
 const exitsForgiven = 1;
 
-/** After a run of this length, an exit counts as the first one. The kubelet also forgets earlier exits then. */
-const longRunMs = 600_000;
+/** Most programs are ready after this time. Until then, it is normal not to be. */
+const startingMs = 60_000;
+
+/** How programs exit when the kubelet stops them: cleanly, by SIGKILL, or by SIGTERM. */
+const stopCodes: ReadonlySet<number | undefined> = new Set([0, 137, 143]);
+
+/** Why the kubelet stops a container. The status doesn't say so. The events `stop` and `detail` do. */
+const stopCauses = [
+  {
+    reason: 'LivenessProbeFailed',
+    check: 'liveness probe',
+    stop: /failed liveness probe/,
+    detail: /^Liveness probe (?:failed|errored)[^:]*: */,
+  },
+  {
+    reason: 'StartupProbeFailed',
+    check: 'startup probe',
+    stop: /failed startup probe/,
+    detail: /^Startup probe (?:failed|errored)[^:]*: */,
+  },
+  {
+    reason: 'PostStartHookError',
+    check: 'postStart hook',
+    stop: /^FailedPostStartHook/,
+    detail: null,
+  },
+] as const;
 
 /** The problem of a container; null if there is none (yet). */
-export function containerTrouble(status: ContainerStatus): Trouble | null {
-  if (status.ready === true) return null;
+export function containerTrouble(container: Container, nowMs: number): Trouble | null {
+  const { name, isInit, status } = container;
   const { waiting, running, terminated } = status.state ?? {};
-  if (waiting !== undefined) return waitingTrouble(status, waiting.reason, waiting.message);
+  if (running !== undefined) return runningTrouble(container, nowMs);
+  if (isInit && terminated?.exitCode === 0) return null;
   const exit = terminated ?? status.lastState?.terminated;
-  if (exit !== undefined) return exitTrouble(status, exit);
-  if (running === undefined) return null;
-  const message = `container ${nameOf(status)} runs but isn't ready`;
-  return { reason: 'NotReady', message, stuck: false };
-}
-
-/** The problem of an init container: one that must end before the others start, or a sidecar. */
-export function initContainerTrouble(status: ContainerStatus): Trouble | null {
-  if (status.state?.terminated?.exitCode === 0) return null;
-  const trouble = containerTrouble(status);
-  // It is still running, which is normal: an init container doesn't have to be ready.
-  return trouble?.reason === 'NotReady' ? null : trouble;
-}
-
-function waitingTrouble(
-  status: ContainerStatus,
-  reason: string | undefined,
-  message: string | undefined,
-): Trouble | null {
+  const { reason, message = reason } = waiting ?? {};
   if (reason === undefined || startingReasons.has(reason)) {
-    const before = status.lastState?.terminated;
-    return before === undefined ? null : exitTrouble(status, before);
+    return exit === undefined ? null : exitTrouble(container, exit);
   }
-  const exit = status.lastState?.terminated;
-  if (reason === 'CrashLoopBackOff' && exit !== undefined) {
-    const cause = exit.reason === 'OOMKilled' ? exit.reason : reason;
-    const text = `container ${nameOf(status)} keeps exiting: ${describeExit(status, exit)}`;
-    return { reason: cause, message: text, stuck: true };
-  }
+  if (reason === 'CrashLoopBackOff' && exit !== undefined) return exitTrouble(container, exit);
   // Kubernetes has no list of these reasons, but their names follow this rule.
   const stuck = reason.startsWith('Err') || /(?:Error|BackOff|InvalidImageName)$/.test(reason);
-  return { reason, message: `container ${nameOf(status)}: ${message ?? reason}`, stuck };
+  return { reason, message: `container ${name}: ${message}`, stuck };
 }
 
-function exitTrouble(status: ContainerStatus, exit: Terminated): Trouble {
-  const outOfMemory = exit.reason === 'OOMKilled';
-  const ended = status.state?.terminated === undefined ? 0 : 1;
-  const exits = (status.restartCount ?? 0) + ended;
+function runningTrouble(container: Container, nowMs: number): Trouble | null {
+  const { name, isInit, status, events } = container;
+  const exit = status.lastState?.terminated;
+  const startMs = getStartMs(container);
+  const recoveredAtMs = findPeriodEnd(getSeenMs(container), getRecoveryMs(container), nowMs);
+  if (exit !== undefined && recoveredAtMs !== null) {
+    return { ...exitTrouble(container, exit), runningSinceMs: startMs, untilMs: recoveredAtMs };
+  }
+  if (status.ready === true) return readyTrouble(container, nowMs);
+  // An init container doesn't have to be ready.
+  if (isInit) return null;
+  const probe = findNewestEvent(events, ({ reason }) => reason === 'Unhealthy');
+  const detail = probe === null ? '' : `: ${probe.message}`;
+  const untilMs = findPeriodEnd(startMs, startingMs, nowMs) ?? undefined;
+  const reason = untilMs === undefined ? 'NotReady' : 'Starting';
+  const message = `container ${name} runs but isn't ready${detail}`;
+  return { reason, message, stuck: false, untilMs };
+}
+
+function readyTrouble(container: Container, nowMs: number): Trouble | null {
+  const { name, events } = container;
+  const starting = { reason: 'Starting', stuck: false };
+  const failure = findNewestEvent(events, ({ message = '' }) => stopCauses[0].detail.test(message));
+  if (failure !== null && findWatchEnd(container, nowMs) !== null) {
+    const untilMs = seenAtMs(failure) + getProbeCycleMs(container);
+    const message = `container ${name}: ${failure.message}`;
+    if (nowMs < untilMs) return { ...starting, message, untilMs };
+  }
+  const untilMs = findPeriodEnd(getSeenMs(container), getObservationMs(container), nowMs);
+  if (untilMs === null) return null;
+  const message = `container ${name} has no readiness probe, so it must keep running for a few seconds`;
+  return { ...starting, message, untilMs };
+}
+
+function exitTrouble(container: Container, exit: Terminated): Trouble {
+  const { name, status } = container;
+  const { restartCount = 0, state } = status;
+  const exits = restartCount + (state?.terminated === undefined ? 0 : 1);
+  const isBackOff = state?.waiting?.reason === 'CrashLoopBackOff';
+  const isRepeated = isBackOff || (exits > exitsForgiven && getRunMs(exit) < longRunMs);
+  const restarts = `${restartCount} restart${restartCount === 1 ? '' : 's'}`;
+  const { reason = 'Error', exitCode } = exit;
+  // The next attempt would fail in the same way.
+  const isPermanent = reason === 'OOMKilled' || reason === 'StartError';
+  const stop = isPermanent ? null : findStopCause(container, exit);
+  if (stop !== null) {
+    const message = `container ${name} was stopped because its ${stop.check} failed, ${restarts}${stop.detail}`;
+    return { reason: stop.reason, message, stuck: isRepeated };
+  }
+  const code = exitCode === undefined ? '' : `, exit code ${exitCode}`;
+  const detail = exit.message === undefined ? guessCause(container, exit) : `: ${exit.message}`;
+  const verb = isBackOff ? 'keeps exiting' : 'exited';
+  const plain = reason === 'Error' || reason === 'Completed' ? 'ContainerExited' : reason;
   return {
-    reason: exitReason(exit),
-    message: `container ${nameOf(status)} exited: ${describeExit(status, exit)}`,
-    stuck: outOfMemory || (exits > exitsForgiven && !isAfterLongRun(exit)),
+    reason: isBackOff && !isPermanent ? 'CrashLoopBackOff' : plain,
+    message: `container ${name} ${verb}: ${reason}${code}, ${restarts}${detail}`,
+    stuck: isPermanent || isRepeated,
   };
 }
 
-function isAfterLongRun({ startedAt, finishedAt }: Terminated): boolean {
-  return Date.parse(finishedAt ?? '') - Date.parse(startedAt ?? '') >= longRunMs;
+/** The kubelet drops most events of a pod that keeps failing. So an older one counts too, if the exit code fits. */
+function findStopCause({ events }: Container, exit: Terminated) {
+  const stop = findNewestEvent(
+    events,
+    ({ reason, message = '' }) =>
+      reason === 'Killing' && stopCauses.some((cause) => cause.stop.test(message)),
+  );
+  const cause = stopCauses.find((each) => each.stop.test(stop?.message ?? ''));
+  if (stop === null || cause === undefined) return null;
+  const isOfThisRun = seenAtMs(stop) > Date.parse(exit.startedAt ?? '');
+  if (!isOfThisRun && !stopCodes.has(exit.exitCode)) return null;
+  const failure = findNewestEvent(
+    events,
+    ({ message = '' }) => cause.detail?.test(message) === true,
+  );
+  const text = failure?.message?.replace(cause.detail ?? '', '').trim() ?? '';
+  return { ...cause, detail: text === '' ? '' : `: ${text}` };
 }
 
-/** The reason from Kubernetes, if it says more than that the container has ended. */
-function exitReason(exit: Terminated): string {
-  const { reason = 'Error' } = exit;
-  return reason === 'Error' || reason === 'Completed' ? 'ContainerExited' : reason;
-}
-
-function describeExit(status: ContainerStatus, exit: Terminated): string {
-  const code = exit.exitCode === undefined ? '' : `, exit code ${exit.exitCode}`;
-  const text = exit.message === undefined ? '' : `: ${exit.message}`;
-  const restarts = status.restartCount ?? 0;
-  return `${exit.reason ?? 'Error'}${code}, ${restarts} restart${restarts === 1 ? '' : 's'}${text}`;
-}
-
-function nameOf(status: ContainerStatus): string {
-  return status.name ?? '';
+/** Events expire after an hour. */
+function guessCause({ spec }: Container, { reason, exitCode }: Terminated): string {
+  const isProbed = spec.livenessProbe !== undefined || spec.startupProbe !== undefined;
+  const isStop = reason !== 'OOMKilled' && stopCodes.has(exitCode);
+  return isProbed && isStop ? '; a failed probe may have stopped it' : '';
 }

@@ -10,22 +10,33 @@ export function newestWarning(
   wanted: (reason: string) => boolean = () => true,
 ): Warning | null {
   const uid = about.metadata?.uid;
+  if (uid === undefined) return null;
+  const newest = findNewestEvent(
+    events,
+    ({ type, reason = '', involvedObject }) =>
+      type === 'Warning' && involvedObject?.uid === uid && wanted(reason),
+  );
+  if (newest?.reason === undefined) return null;
+  return { reason: newest.reason, message: newest.message ?? newest.reason };
+}
+
+export function findNewestEvent(
+  events: readonly EventObject[],
+  wanted: (event: EventObject) => boolean,
+): EventObject | null {
   const newestFirst = events
-    .filter((event) => event.type === 'Warning' && wanted(event.reason ?? ''))
-    .filter((event) => uid !== undefined && event.involvedObject?.uid === uid)
+    .filter(wanted)
     .toSorted(
       (left, right) =>
         seenAtMs(right) - seenAtMs(left) ||
         compareText(left.reason ?? '', right.reason ?? '') ||
         compareText(left.message ?? '', right.message ?? ''),
     );
-  const newest = newestFirst[0];
-  if (newest?.reason === undefined) return null;
-  return { reason: newest.reason, message: newest.message ?? newest.reason };
+  return newestFirst[0] ?? null;
 }
 
 /** 0 if the event has no time. */
-function seenAtMs(event: EventObject): number {
+export function seenAtMs(event: EventObject): number {
   const text =
     event.series?.lastObservedTime ??
     event.lastTimestamp ??

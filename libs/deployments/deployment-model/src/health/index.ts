@@ -1,6 +1,5 @@
 /** The health of a rollout, and the reason for it. Pure. Start with rollout-health.ts. */
 
-export { isCrashLoop } from './crash-loop.ts';
 export { newestPods } from './newest-pods.ts';
 export type {
   DeploymentObject,
@@ -9,5 +8,7 @@ export type {
   ReplicaSetObject,
   RolloutInput,
 } from './objects.ts';
-export { needsPods, rolloutHealth } from './rollout-health.ts';
+export { findUnstablePods } from './pod-trouble.ts';
+export { isCrash, progressReasons } from './reasons.ts';
+export { isComplete, needsPods, rolloutHealth } from './rollout-health.ts';
 export * from './types.ts';

@@ -11,6 +11,9 @@ type Metadata = {
   readonly deletionTimestamp?: string | undefined;
   readonly finalizers?: readonly string[] | undefined;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
+  readonly managedFields?:
+    | readonly { readonly subresource?: string | undefined; readonly time?: string | undefined }[]
+    | undefined;
   readonly ownerReferences?: readonly { readonly uid?: string | undefined }[] | undefined;
 };
 
@@ -47,6 +50,12 @@ export type ReplicaSetObject = { readonly metadata?: Metadata | undefined };
 
 export type PodObject = {
   readonly metadata?: Metadata | undefined;
+  readonly spec?:
+    | {
+        readonly initContainers?: readonly ContainerSpec[] | undefined;
+        readonly containers?: readonly ContainerSpec[] | undefined;
+      }
+    | undefined;
   readonly status?:
     | {
         readonly phase?: string | undefined;
@@ -55,6 +64,19 @@ export type PodObject = {
         readonly conditions?: readonly StatusCondition[] | undefined;
         readonly initContainerStatuses?: readonly ContainerStatus[] | undefined;
         readonly containerStatuses?: readonly ContainerStatus[] | undefined;
+      }
+    | undefined;
+};
+
+export type ContainerSpec = {
+  readonly name?: string | undefined;
+  readonly readinessProbe?: object | undefined;
+  readonly startupProbe?: object | undefined;
+  readonly livenessProbe?:
+    | {
+        readonly initialDelaySeconds?: number | undefined;
+        readonly periodSeconds?: number | undefined;
+        readonly timeoutSeconds?: number | undefined;
       }
     | undefined;
 };
@@ -71,7 +93,7 @@ export type ContainerState = {
   readonly waiting?:
     | { readonly reason?: string | undefined; readonly message?: string | undefined }
     | undefined;
-  readonly running?: object | undefined;
+  readonly running?: { readonly startedAt?: string | undefined } | undefined;
   readonly terminated?: Terminated | undefined;
 };
 
@@ -87,7 +109,12 @@ export type Terminated = {
 export type EventObject = {
   readonly metadata?: Metadata | undefined;
   readonly involvedObject?:
-    | { readonly uid?: string | undefined; readonly name?: string | undefined }
+    | {
+        readonly uid?: string | undefined;
+        readonly name?: string | undefined;
+        /** The container, such as `spec.containers{web}`. */
+        readonly fieldPath?: string | undefined;
+      }
     | undefined;
   readonly type?: string | undefined;
   readonly reason?: string | undefined;

@@ -1,35 +1,76 @@
-import { containerTrouble, initContainerTrouble } from './container-trouble.ts';
+import { findWatchEnd, getContainers, longRunMs } from './container.ts';
+import { containerTrouble } from './container-trouble.ts';
 import { newestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
 import type { EventObject, PodObject, StatusCondition } from './objects.ts';
 import { rankOf, type Trouble } from './trouble.ts';
 
+/** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
+const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
+
 /** The worst problem of a pod; null if there is none (yet). */
-export function podTrouble(pod: PodObject, events: readonly EventObject[]): Trouble | null {
-  if (pod.status?.phase === 'Failed') return failedPodTrouble(pod.status);
-  return worst([
-    ...conditionTroubles(pod),
-    ...(pod.status?.initContainerStatuses ?? []).map(initContainerTrouble),
-    ...(pod.status?.containerStatuses ?? []).map((status) =>
-      withProbeEvent(containerTrouble(status), pod, events),
-    ),
-    ...startTroubles(pod, events),
-  ]);
+export function podTrouble(
+  pod: PodObject,
+  events: readonly EventObject[],
+  nowMs: number,
+): Trouble | null {
+  const containers = getContainers(pod, events).map((each) => containerTrouble(each, nowMs));
+  if (pod.status?.phase === 'Failed') return failedPodTrouble(pod.status, worst(containers));
+  return worst([...conditionTroubles(pod), ...containers, ...startTroubles(pod, events)]);
+}
+
+/** The pods whose events can change the health, those with the worst problems first. */
+export function findUnstablePods(pods: readonly PodObject[], nowMs: number): readonly PodObject[] {
+  return pods
+    .filter((pod) => !hasEnded(pod))
+    .flatMap((pod) => {
+      const trouble = podTrouble(pod, [], nowMs);
+      if (trouble !== null) return [{ pod, rank: rankOf(trouble) }];
+      const isStable =
+        condition(pod, 'Ready')?.status === 'True' && findRecheckMs([pod], nowMs) === undefined;
+      return isStable ? [] : [{ pod, rank: Number.MAX_SAFE_INTEGER }];
+    })
+    .toSorted((left, right) => left.rank - right.rank)
+    .map(({ pod }) => pod);
+}
+
+/** Until when healthy pods need rechecks. Undefined if they need none. */
+export function findRecheckMs(pods: readonly PodObject[], nowMs: number): number | undefined {
+  const containers = pods.flatMap((pod) => getContainers(pod, []));
+  const ends = containers.flatMap((each) => findWatchEnd(each, nowMs) ?? []);
+  return ends.length === 0 ? undefined : Math.max(...ends);
+}
+
+/** Such a pod was replaced. Kubernetes keeps it until somebody deletes it. */
+export function hasEnded({ status }: PodObject): boolean {
+  return status?.phase === 'Failed' || status?.phase === 'Succeeded';
+}
+
+/** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
+export function evictionLoop(pods: readonly PodObject[], nowMs: number): Trouble | null {
+  const [newest, before] = pods
+    .filter(
+      ({ status }) => status?.reason === 'Evicted' && /exceed.* limit/.test(status.message ?? ''),
+    )
+    .map(({ metadata, status }) => ({
+      untilMs: Date.parse(metadata?.creationTimestamp ?? '') + longRunMs,
+      message: status?.message?.trim() ?? '',
+    }))
+    .filter(({ untilMs }) => nowMs < untilMs)
+    .toSorted((left, right) => right.untilMs - left.untilMs);
+  if (newest === undefined || before === undefined) return null;
+  const message = `pods keep being evicted: ${newest.message}`;
+  return { reason: 'Evicted', message, stuck: true, untilMs: before.untilMs };
 }
 
 /**
  * If the pod was evicted, or refused by its node, another pod replaces it, and may work. If it failed
  * without such a reason, its containers have failed, and nothing starts them again.
  */
-function failedPodTrouble(status: NonNullable<PodObject['status']>): Trouble {
+function failedPodTrouble(status: NonNullable<PodObject['status']>, exit: Trouble | null): Trouble {
   const reason = status.reason ?? 'PodFailed';
   const failed = { reason, message: status.message ?? reason, stuck: false };
-  if (status.reason !== undefined) return failed;
-  const exits = worst([
-    ...(status.initContainerStatuses ?? []).map(initContainerTrouble),
-    ...(status.containerStatuses ?? []).map(containerTrouble),
-  ]);
-  return exits === null ? failed : { ...exits, stuck: true };
+  return status.reason !== undefined || exit === null ? failed : { ...exit, stuck: true };
 }
 
 function conditionTroubles(pod: PodObject): readonly Trouble[] {
@@ -56,21 +97,17 @@ function startTroubles(pod: PodObject, events: readonly EventObject[]): readonly
     (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,
   );
   if (pod.status?.phase !== 'Pending' || started) return [];
+  // The kubelet pulls images after it has mounted all volumes. A pull can take minutes, and the warning stays.
+  const isMounted = events.some(
+    ({ reason, involvedObject }) =>
+      involvedObject?.uid === pod.metadata?.uid && (reason === 'Pulling' || reason === 'Pulled'),
+  );
+  if (isMounted) return [];
+  const missing = events.filter(({ message = '' }) => missingSource.test(message));
+  const mount = newestWarning(pod, missing, (reason) => reason === 'FailedMount');
+  if (mount !== null) return [{ ...mount, stuck: true }];
   const warning = newestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
   return warning === null ? [] : [{ ...warning, stuck: false }];
-}
-
-/** Adds the result of the readiness probe, which is only in an event. */
-function withProbeEvent(
-  trouble: Trouble | null,
-  pod: PodObject,
-  events: readonly EventObject[],
-): Trouble | null {
-  if (trouble?.reason !== 'NotReady') return trouble;
-  const warning = newestWarning(pod, events, (reason) => reason === 'Unhealthy');
-  return warning === null
-    ? trouble
-    : { ...trouble, message: `${trouble.message}: ${warning.message}` };
 }
 
 function condition(pod: PodObject, type: string): StatusCondition | undefined {

@@ -11,10 +11,10 @@
  * | Suspended | it is paused | `Paused` |
  * | Progressing, Degraded after a grace period | its controller can't create the new replica set | `ReplicaSetCreateError` |
  * | Progressing | its controller hasn't seen the newest generation | `NotObserved` |
- * | Healthy | all replicas are new and available, and no old one is left | `ScaledToZero`, `RolloutComplete` |
+ * | Healthy | all replicas are new, available and stable (container.ts), and no old one is left | `ScaledToZero`, `RolloutComplete` |
  * | Progressing, Degraded after a grace period | pods can't be created (a quota, an admission webhook …) | from the condition, such as `FailedCreate` |
  * | Progressing, Degraded after a grace period | a new pod has a problem that probably won't go away by itself | from the pod, in the order of trouble.ts |
- * | Progressing, Degraded after the deadline | a new pod has a problem that may go away | from the pod, such as `NotReady`, `Evicted`, `FailedMount` |
+ * | Progressing, Degraded after the deadline | a new pod has a problem that may go away | from the pod, such as `Starting`, `NotReady`, `Evicted` |
  * | Progressing, Degraded after the deadline | new pods are missing, and there is a warning about it | from the event |
  * | Degraded | the deadline for progress has passed | `ProgressDeadlineExceeded` |
  * | Progressing, Degraded after the deadline | not all replicas are new and available yet | `UpdatingReplicas`, `TerminatingOldReplicas`, `WaitingForReplicas` |
@@ -24,9 +24,15 @@
  */
 import { newestWarning } from './events.ts';
 import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
-import type { DeploymentObject, EventObject, RolloutInput, StatusCondition } from './objects.ts';
-import { podTrouble } from './pod-trouble.ts';
-import { isPastPatience, rankOf, type Trouble } from './trouble.ts';
+import type {
+  DeploymentObject,
+  EventObject,
+  PodObject,
+  RolloutInput,
+  StatusCondition,
+} from './objects.ts';
+import { evictionLoop, findRecheckMs, hasEnded, podTrouble } from './pod-trouble.ts';
+import { getPatienceEndMs, rankOf, type Trouble } from './trouble.ts';
 import { Health, type RolloutHealth } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
@@ -46,18 +52,16 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
   const settled = settledHealth(deployment);
   if (settled !== null) return settled;
   const newest = newestPods(deployment, input);
+  if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   const pastDeadline = deadlineOf(newest, deployment);
   const trouble =
     creationFailure(deployment) ??
     replicaFailure(deployment) ??
-    worstPod(newest, input.events) ??
+    evictionLoop(newest.pods, nowMs) ??
+    worstPod(newest.pods, input.events, nowMs) ??
     missingPods(deployment, newest, input.events);
   const isOutage = isLongUnavailable(deployment, newest, nowMs);
-  if (trouble !== null) {
-    const degraded = pastDeadline !== null || isOutage || isPastPatience(trouble, nowMs);
-    const health = degraded ? Health.Degraded : Health.Progressing;
-    return { health, reason: trouble.reason, message: bounded(trouble.message) };
-  }
+  if (trouble !== null) return toHealth(trouble, pastDeadline !== null || isOutage, nowMs);
   if (pastDeadline !== null) {
     const message = bounded(pastDeadline.message ?? 'no progress within the deadline');
     return { health: Health.Degraded, reason: 'ProgressDeadlineExceeded', message };
@@ -97,28 +101,49 @@ function settledHealth(deployment: DeploymentObject): RolloutHealth | null {
     const message = `the deployment controller hasn't processed generation ${metadata?.generation} yet`;
     return { health: Health.Progressing, reason: 'NotObserved', message };
   }
-  return isComplete(deployment) ? complete(deployment) : null;
+  if (!isComplete(deployment) || countsOf(deployment).desired > 0) return null;
+  return { health: Health.Healthy, reason: 'ScaledToZero', message: 'the number of replicas is 0' };
 }
 
 function isObserved({ metadata, status }: DeploymentObject): boolean {
   return (metadata?.generation ?? 0) <= (status?.observedGeneration ?? 0);
 }
 
-function isComplete(deployment: DeploymentObject): boolean {
+/** Whether Kubernetes counts all replicas as available. That includes pods between two crashes. */
+export function isComplete(deployment: DeploymentObject): boolean {
   const { desired, current, updated, available } = countsOf(deployment);
   const counted = updated >= desired && current <= updated && available >= updated;
-  return counted && deadlineCondition(deployment) === null;
+  return isObserved(deployment) && counted && deadlineCondition(deployment) === null;
 }
 
-function complete(deployment: DeploymentObject): RolloutHealth {
+function completeHealth(
+  deployment: DeploymentObject,
+  { pods }: NewestPods,
+  events: readonly EventObject[],
+  nowMs: number,
+): RolloutHealth {
+  const live = pods.filter((pod) => !hasEnded(pod));
+  const trouble = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
+  if (trouble !== null) return toHealth(trouble, false, nowMs);
   const { desired, ready } = countsOf(deployment);
-  return desired === 0
-    ? { health: Health.Healthy, reason: 'ScaledToZero', message: 'the number of replicas is 0' }
-    : {
-        health: Health.Healthy,
-        reason: 'RolloutComplete',
-        message: `${ready} of ${desired} replicas ready`,
-      };
+  return {
+    health: Health.Healthy,
+    reason: 'RolloutComplete',
+    message: `${ready} of ${desired} replicas ready`,
+    recheckAtMs: findRecheckMs(live, nowMs),
+  };
+}
+
+function toHealth(trouble: Trouble, isPastDeadline: boolean, nowMs: number): RolloutHealth {
+  const patienceEndMs = getPatienceEndMs(trouble);
+  const isDegraded = isPastDeadline || patienceEndMs <= nowMs;
+  const isWaiting = !isDegraded && Number.isFinite(patienceEndMs);
+  return {
+    health: isDegraded ? Health.Degraded : Health.Progressing,
+    reason: trouble.reason,
+    message: bounded(trouble.message),
+    recheckAtMs: isWaiting ? patienceEndMs : trouble.untilMs,
+  };
 }
 
 function progress(deployment: DeploymentObject): RolloutHealth {
@@ -222,23 +247,36 @@ function condition(deployment: DeploymentObject, type: string): StatusCondition 
 }
 
 /** The worst problem of the new pods. If several pods have it, it names the first one. */
-function worstPod(newest: NewestPods, events: readonly EventObject[]): Trouble | null {
-  const troubled = newest.pods
+function worstPod(
+  pods: readonly PodObject[],
+  events: readonly EventObject[],
+  nowMs: number,
+): Trouble | null {
+  const isPatient = (trouble: Trouble) => Number(nowMs < getPatienceEndMs(trouble));
+  const troubled = pods
     .flatMap((pod) => {
-      const trouble = podTrouble(pod, events);
+      const trouble = podTrouble(pod, events, nowMs);
       if (trouble === null) return [];
       return [
         { name: nameOf(pod), trouble: { since: pod.metadata?.creationTimestamp, ...trouble } },
       ];
     })
     // The sort is stable, so pods with the same rank stay sorted by name.
-    .toSorted((left, right) => rankOf(left.trouble) - rankOf(right.trouble));
+    .toSorted(
+      (left, right) =>
+        isPatient(left.trouble) - isPatient(right.trouble) ||
+        rankOf(left.trouble) - rankOf(right.trouble),
+    );
   const first = troubled[0];
   if (first === undefined) return null;
-  const others =
-    troubled.filter(({ trouble }) => trouble.reason === first.trouble.reason).length - 1;
-  const more = others === 0 ? '' : ` (and ${others} more)`;
-  return { ...first.trouble, message: `pod ${first.name}: ${first.trouble.message}${more}` };
+  const alike = troubled.filter(({ trouble }) => trouble.reason === first.trouble.reason);
+  const more = alike.length === 1 ? '' : ` (and ${alike.length - 1} more)`;
+  const ends = alike.flatMap(({ trouble }) => trouble.untilMs ?? []);
+  return {
+    ...first.trouble,
+    message: `pod ${first.name}: ${first.trouble.message}${more}`,
+    untilMs: ends.length === 0 ? undefined : Math.max(...ends),
+  };
 }
 
 /** If new pods are missing: the newest warning about the replica set or the deployment. */

@@ -22,7 +22,10 @@ function run(directive: Directive): string {
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
   const needs = needsPods(input.deployment);
   if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(told);
-  return `${told.health} ${told.reason}${needs ? '' : ' (by the deployment alone)'}\n${told.message}`;
+  const { recheckAtMs } = told;
+  const recheck =
+    recheckAtMs === undefined ? '' : `, recheck in ${(recheckAtMs - nowMs) / 1_000} s`;
+  return `${told.health} ${told.reason}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${told.message}`;
 }
 
 /** The same objects in another order: lists of the cluster, of conditions and of containers. */

@@ -8,6 +8,10 @@ export type Trouble = {
   readonly stuck: boolean;
   /** When it started (RFC 3339). If unknown, the grace period is over. */
   readonly since?: string | undefined;
+  /** When the container started again. It may work this time, so the grace period doesn't end while it runs. */
+  readonly runningSinceMs?: number | undefined;
+  /** When it ends by itself if nothing else happens. Always in the future. */
+  readonly untilMs?: number | undefined;
 };
 
 /**
@@ -23,14 +27,17 @@ const patienceSeconds: Readonly<Record<string, number>> = {
   CreateContainerConfigError: 30,
   CrashLoopBackOff: 30,
   ContainerExited: 30,
+  LivenessProbeFailed: 30,
+  StartupProbeFailed: 30,
+  PostStartHookError: 30,
+  FailedMount: 30,
 };
 
-/** True if the grace period is over. Always false for a problem that may go away by itself. */
-export function isPastPatience({ stuck, reason, since }: Trouble, nowMs: number): boolean {
-  if (!stuck) return false;
-  const sinceMs = Date.parse(since ?? '');
-  const patienceMs = (patienceSeconds[reason] ?? 0) * 1_000;
-  return Number.isNaN(sinceMs) || nowMs - sinceMs >= patienceMs;
+/** When the grace period ends. Never, for a problem that may go away by itself. */
+export function getPatienceEndMs({ stuck, reason, since, runningSinceMs }: Trouble): number {
+  if (!stuck) return Number.POSITIVE_INFINITY;
+  const endMs = (Date.parse(since ?? '') || 0) + (patienceSeconds[reason] ?? 0) * 1_000;
+  return runningSinceMs !== undefined && runningSinceMs < endMs ? Number.POSITIVE_INFINITY : endMs;
 }
 
 /**
@@ -46,7 +53,11 @@ const order = [
   'CreateContainerConfigError',
   'CreateContainerError',
   'RunContainerError',
+  'StartError',
   'OOMKilled',
+  'PostStartHookError',
+  'StartupProbeFailed',
+  'LivenessProbeFailed',
   'CrashLoopBackOff',
   'ContainerExited',
   'Unschedulable',
@@ -57,7 +68,7 @@ export function rankOf(trouble: Trouble): number {
   const known = (order as readonly string[]).indexOf(trouble.reason);
   const position = known >= 0 ? known : order.length;
   if (trouble.stuck) return position;
-  // Every container runs without being ready for a while when it starts, so this comes last.
-  const last = trouble.reason === 'NotReady' ? 1 : 0;
+  // These only say that a container isn't ready yet, so they come last.
+  const last = ['NotReady', 'Starting'].indexOf(trouble.reason) + 1;
   return order.length + 1 + position + last;
 }

@@ -1,6 +1,6 @@
 /** The health of a rollout, in the terms of Argo CD. */
 export const Health = {
-  /** Every replica runs the newest template and is ready. */
+  /** Every replica runs the newest template, is ready, and has stayed up. */
   Healthy: 'Healthy',
   /** Not complete yet, but without a problem that needs action. */
   Progressing: 'Progressing',
@@ -25,4 +25,6 @@ export type RolloutHealth = {
   readonly reason: string;
   /** For people, at most 1,024 characters. */
   readonly message: string;
+  /** When the result may change although the Deployment doesn't, on the wall clock. Always in the future. */
+  readonly recheckAtMs?: number | undefined;
 };

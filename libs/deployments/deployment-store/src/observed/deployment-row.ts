@@ -46,7 +46,8 @@ export const holderColumns = 'user_id, first_revision, tombstone, shown_txid, lo
  * The end of an INSERT INTO deployments AS d (readingColumns, holderColumns). An older reading, or
  * one of a former owner's deployment, changes nothing. `shown_txid` is this transaction if
  * something changed that users see. `running_before_edits` is the first reading of the revision, as
- * soon as a later one differs from it.
+ * soon as a later one differs from it. An unsettled health can change with time alone, so it needs
+ * no newer version.
  */
 export const writeNewer = `
   ON CONFLICT (identifier) DO UPDATE
@@ -58,9 +59,7 @@ export const writeNewer = `
            WHEN d.running <> excluded.running THEN coalesce(d.running_before_edits, d.running)
            ELSE d.running_before_edits END,
          looks = CASE WHEN d.resource_version = excluded.resource_version THEN d.looks ELSE 0 END,
-         look_again_at = CASE
-           WHEN d.resource_version = excluded.resource_version AND excluded.look_again_at IS NOT NULL
-           THEN coalesce(d.look_again_at, excluded.look_again_at) ELSE excluded.look_again_at END,
+         look_again_at = excluded.look_again_at,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone
@@ -68,6 +67,10 @@ export const writeNewer = `
                 IS DISTINCT FROM
                 (${shownColumns.map((column) => `excluded.${column}`).join(', ')})
            THEN pg_current_xact_id() ELSE d.shown_txid END
-   WHERE (d.resource_version, d.health_version)
-           < (excluded.resource_version, excluded.health_version)
+   WHERE ((d.resource_version, d.health_version)
+            < (excluded.resource_version, excluded.health_version)
+          OR ((d.resource_version, d.health_version)
+                = (excluded.resource_version, excluded.health_version)
+              AND d.look_again_at IS NOT NULL
+              AND (d.health, d.health_reason) <> (excluded.health, excluded.health_reason)))
      AND d.first_revision <= excluded.first_revision`;

@@ -2,14 +2,14 @@
 import type { Postgres } from '@windlass/postgres';
 import { queryOne, type Statement } from '@windlass/postgres/sql';
 import { adopterOf } from '../requests/adopted.ts';
-import type { DeploymentName } from './observed.ts';
+import type { Holder } from './observed.ts';
 
 export function holderOf(
   { pool }: Postgres,
   namespace: string,
   name: string,
-): Promise<DeploymentName | null> {
-  return queryOne<DeploymentName>(pool, holderStatement, [namespace, name]);
+): Promise<Holder | null> {
+  return queryOne<Holder>(pool, holderStatement, [namespace, name]);
 }
 
 /** SQL: whether an object with this annotation is ours. Older objects have no annotation. */
@@ -20,7 +20,10 @@ export function isOurs(annotation: string): string {
 const holderStatement: Statement = {
   name: 'holder_of_object',
   text: `
-SELECT namespace, identifier, adopted FROM identifiers
+SELECT namespace, identifier, adopted,
+       EXISTS (SELECT FROM deployments d
+                WHERE d.identifier = x.identifier AND d.health = 'Degraded') AS "isDegraded"
+  FROM identifiers x
  WHERE identifier = coalesce(${adopterOf('$1', '$2')}, $2)
    AND namespace = $1 AND coalesce(adopted ->> 'name', identifier) = $2`,
 };

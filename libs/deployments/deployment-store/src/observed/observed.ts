@@ -24,7 +24,7 @@ export type ObservedStore = {
    * The deployment that has the Deployment with this name, or has created it and is deleted. Null if there is none:
    * other installations may use the same cluster.
    */
-  readonly holderOf: (namespace: string, name: string) => Promise<DeploymentName | null>;
+  readonly holderOf: (namespace: string, name: string) => Promise<Holder | null>;
   /** Deployments with an unfinished rollout that are due to be read again. Each has one reader. */
   readonly takeDueRechecks: (limit: number) => Promise<readonly DeploymentName[]>;
   /** Deployments recorded as present, by identifier, to compare them with the cluster. */
@@ -71,11 +71,14 @@ export type ObservedDeployment = Omit<
   readonly podHash: string;
   /** If false, the deployment is read again soon, because pods change without their Deployment. */
   readonly isSettled: boolean;
+  /** If it isn't settled: the next reading is due after this time at the latest. */
+  readonly recheckInMs?: number | undefined;
 };
 
 export type DeploymentName = Pick<ObservedDeployment, 'namespace' | 'identifier'> & {
   readonly adopted: Adopted | null;
 };
+export type Holder = DeploymentName & { readonly isDegraded: boolean };
 export type ObservedVersion = DeploymentName & Pick<ObservedDeployment, 'resourceVersion'>;
 export type ObservedRevision = Pick<
   ObservedDeployment,

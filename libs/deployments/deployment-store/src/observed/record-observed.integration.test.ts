@@ -248,6 +248,19 @@ describe('takeDueRechecks', () => {
     expect(await dueIn('unsettled')).toBeNull();
   });
 
+  it('is due when the health changes with time alone, and records that without a newer version', async () => {
+    await created('timed');
+    const starting = { health: 'Progressing', healthReason: 'Starting' } as const;
+    await db.store.recordObserved(observing('timed', 10, { ...starting, recheckInMs: 600_000 }));
+    expect(await dueIn('timed')).toBeLessThanOrEqual(2);
+    const soon = { ...starting, healthVersion: '11', recheckInMs: 0 };
+    await db.store.recordObserved(observing('timed', 10, soon));
+    expect(await db.store.takeDueRechecks(10)).toMatchObject([{ identifier: 'timed' }]);
+    const stable = { health: 'Healthy', healthVersion: '11', isSettled: true } as const;
+    expect(await db.store.recordObserved(observing('timed', 10, stable))).toBe(true);
+    expect(await db.store.recordObserved(observing('timed', 10, soon))).toBe(false);
+  });
+
   it('ignores objects of another installation', async () => {
     await created('theirs');
     const theirs = observing('theirs', 10, { installation: 'another' });

@@ -3,7 +3,7 @@
  * Only a newer resource version changes a row. Concurrent calls share one statement.
  */
 import { assert } from '@windlass/base';
-import { isCrashLoop } from '@windlass/deployment-model';
+import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { createStatementBatcher, ownJson, query, type Statement } from '@windlass/postgres/sql';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
@@ -88,7 +88,8 @@ function inputRow(observed: ObservedDeployment) {
     running: observed.running,
     pod_hash: observed.podHash,
     settled: observed.isSettled,
-    crash_loop: isCrashLoop({ health: observed.health, reason: observed.healthReason }),
+    recheck_in_ms: observed.recheckInMs,
+    crashed: isCrash(observed.healthReason),
     created_at: observed.createdAt.toISOString(),
   };
 }
@@ -103,13 +104,17 @@ WITH input AS MATERIALIZED (
     generation bigint, observed_generation bigint, revision bigint, image text, replicas integer,
     ready_replicas integer, updated_replicas integer, available_replicas integer, paused boolean,
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
-    outside_changes jsonb, running jsonb, pod_hash text, settled boolean, crash_loop boolean,
-    created_at timestamptz)
+    outside_changes jsonb, running jsonb, pod_hash text, settled boolean, recheck_in_ms float8,
+    crashed boolean, created_at timestamptz)
 ), written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT ${readingColumns.map((column) => `i.${column}`).join(', ')},
          x.user_id, x.first_revision, false, pg_current_xact_id(),
-         CASE WHEN NOT i.settled THEN now() + ${firstRecheckSeconds} * interval '1 second' END
+         CASE WHEN NOT i.settled THEN least(
+           now() + i.recheck_in_ms * interval '1 millisecond',
+           coalesce((SELECT o.look_again_at FROM deployments o
+                      WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),
+                    now() + ${firstRecheckSeconds} * interval '1 second')) END
     FROM input i
     JOIN LATERAL (
       SELECT x.user_id, x.first_revision FROM identifiers x

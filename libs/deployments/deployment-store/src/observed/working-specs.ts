@@ -1,12 +1,12 @@
 /**
  * The SQL that remembers which specs have worked, for rollbacks and the history.
  *
- * Without a readiness probe, a container is ready between its crashes. So a row has a state:
+ * A container can be healthy for a while before its first crash. So a row has a state:
  *
  * | state | its pods | has worked |
  * |---|---|---|
  * | `new` | were ready, but not for long yet | yes |
- * | `crashed` | were in a crash loop before they were proven | no |
+ * | `crashed` | have crashed before they were proven | no |
  * | `proven` | were ready for long. Final: later crashes have other causes | yes |
  *
  * Rows with the same pods share their state.
@@ -39,7 +39,7 @@ const hasSamePods = `(
 export const recordWorkingSpecs = `
 seen AS MATERIALIZED (
   SELECT w.identifier, r.request_id, jsonb_strip_nulls(r.spec || w.running) AS spec, w.pod_hash,
-         w.ready_replicas, i.crash_loop, h.works,
+         w.ready_replicas, i.crashed, h.works,
          CASE WHEN h.works AND r.spec ->> 'image' = w.image AND NOT r.healthy
               THEN ARRAY[w.revision] ELSE '{}' END AS confirmed
     FROM written w
@@ -49,7 +49,7 @@ seen AS MATERIALIZED (
 ), judged AS MATERIALIZED (
   SELECT w.*,
          (SELECT CASE WHEN bool_or(s.state = 'proven' OR ${hasRunLong}) THEN 'proven'
-                      WHEN w.crash_loop OR bool_or(s.state = 'crashed') THEN 'crashed'
+                      WHEN w.crashed OR bool_or(s.state = 'crashed') THEN 'crashed'
                       ELSE 'new' END
             FROM working_specs s
            WHERE s.request_id = w.request_id AND ${hasSamePods}) AS state
@@ -63,7 +63,7 @@ seen AS MATERIALIZED (
      SET state = CASE WHEN ${hasSamePods} THEN w.state
                       WHEN ${hasRunLong} THEN 'proven'
                       ELSE s.state END,
-         ready_since = CASE WHEN NOT ${hasSamePods} OR w.crash_loop OR w.ready_replicas = 0 THEN NULL
+         ready_since = CASE WHEN NOT ${hasSamePods} OR w.crashed OR w.ready_replicas = 0 THEN NULL
                             WHEN w.works THEN coalesce(s.ready_since, now())
                             ELSE s.ready_since END,
          revisions = CASE WHEN ${hasSamePods} THEN s.revisions || w.confirmed ELSE s.revisions END

@@ -196,6 +196,14 @@ describe('a version in a crash loop', () => {
     expect(await web.rollBack()).toBe('good');
   });
 
+  it('has not worked if it is replaced after its first crash', async () => {
+    const web = await started('crashes-once');
+    await web.update({ image: 'bad' });
+    await web.see({ health: 'Progressing', healthReason: 'ContainerExited' });
+    await web.update({ image: 'unpullable' }, { health: 'Progressing' });
+    expect(await web.rollBack()).toBe('good');
+  });
+
   it('has not worked if it was only ready for a moment, long ago', async () => {
     const web = await started('crashes-on-return');
     await web.update({ image: 'bad' });

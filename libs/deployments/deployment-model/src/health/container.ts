@@ -1,0 +1,121 @@
+/** A container's spec, status and events together, and how long it must run to count as stable. */
+import type {
+  ContainerSpec,
+  ContainerStatus,
+  EventObject,
+  PodObject,
+  Terminated,
+} from './objects.ts';
+
+export type Container = {
+  readonly name: string;
+  readonly isInit: boolean;
+  readonly spec: ContainerSpec;
+  readonly status: ContainerStatus;
+  /** When the API server got the pod's newest status; 0 if that isn't known. */
+  readonly reportedAtMs: number;
+  /** Only those of this container. */
+  readonly events: readonly EventObject[];
+};
+
+/** After a run of this length, an exit counts as the first one. The kubelet also forgets earlier exits then. */
+export const longRunMs = 600_000;
+
+/**
+ * Without a probe, a container is ready as soon as it starts. Times are cut to full seconds, and the kubelet
+ * reports an exit about a second late, so this catches programs that exit within 3 s. Each such rollout waits for it.
+ */
+const firstRunMs = 5_000;
+
+/** A later status is about something else than the start. */
+const reportDelayMsMax = 30_000;
+
+/** Enough for the first liveness probe with default settings. A rollout doesn't wait for a later one. */
+const firstProbeMsMax = 15_000;
+
+/** For each restart, because the runs of a program that keeps crashing differ in length. */
+const restartMarginMs = 10_000;
+
+/** A single restart must not delay a rollout for long. */
+const singleRestartMsMax = 120_000;
+
+export function getContainers(
+  pod: PodObject,
+  events: readonly EventObject[],
+): readonly Container[] {
+  const { initContainers = [], containers = [] } = pod.spec ?? {};
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
+  const reports = (pod.metadata?.managedFields ?? [])
+    .filter(({ subresource }) => subresource === 'status')
+    .map(({ time }) => Date.parse(time ?? '') || 0);
+  return [...initContainerStatuses, ...containerStatuses].map((status) => {
+    const { name = '' } = status;
+    return {
+      name,
+      isInit: initContainerStatuses.includes(status),
+      spec: [...initContainers, ...containers].find((spec) => spec.name === name) ?? {},
+      status,
+      reportedAtMs: Math.max(0, ...reports),
+      events: events.filter(
+        ({ involvedObject: about }) =>
+          about?.uid === pod.metadata?.uid && about?.fieldPath?.endsWith(`{${name}}`),
+      ),
+    };
+  });
+}
+
+/** NaN if it doesn't run. */
+export function getStartMs({ status }: Container): number {
+  return Date.parse(status.state?.running?.startedAt ?? '');
+}
+
+/** When its start became visible. A busy kubelet reports the start late, and the exit too. */
+export function getSeenMs(container: Container): number {
+  const startMs = getStartMs(container);
+  return Math.min(Math.max(startMs, container.reportedAtMs), startMs + reportDelayMsMax);
+}
+
+/** A container that couldn't be started has the start time 1970. */
+export function getRunMs({ startedAt, finishedAt }: Terminated): number {
+  const startMs = Date.parse(startedAt ?? '');
+  return startMs > 0 ? Date.parse(finishedAt ?? '') - startMs : 0;
+}
+
+/** The end of a period; null if it is over, or has no start. */
+export function findPeriodEnd(startMs: number, periodMs: number, nowMs: number): number | null {
+  // The start is in the future if the node's clock is wrong. That must not block a rollout for long.
+  return Math.abs(nowMs - startMs) < periodMs ? startMs + periodMs : null;
+}
+
+/** How long it must run until its last exit no longer counts: well past the point at which it failed. */
+export function getRecoveryMs({ status: { lastState, restartCount = 0 } }: Container): number {
+  const runMs = lastState?.terminated === undefined ? longRunMs : getRunMs(lastState.terminated);
+  if (runMs >= longRunMs) return 0;
+  const limitMs = restartCount > 1 ? longRunMs : singleRestartMsMax;
+  return Math.min(2 * runMs + restartCount * restartMarginMs, limitMs);
+}
+
+/** How long it must run until being ready means something. */
+export function getObservationMs(container: Container): number {
+  const { readinessProbe, startupProbe, livenessProbe } = container.spec;
+  if (readinessProbe !== undefined || startupProbe !== undefined) return 0;
+  if (livenessProbe === undefined) return firstRunMs;
+  const probedMs = (livenessProbe.initialDelaySeconds ?? 0) * 1_000 + getProbeCycleMs(container);
+  return probedMs > firstProbeMsMax ? firstRunMs : Math.max(firstRunMs, probedMs);
+}
+
+/** A liveness probe that keeps failing causes an event at least this often. Times are cut to full seconds. */
+export function getProbeCycleMs({ spec: { livenessProbe } }: Container): number {
+  const { periodSeconds = 10, timeoutSeconds = 1 } = livenessProbe ?? {};
+  return (periodSeconds + timeoutSeconds + 2) * 1_000;
+}
+
+/**
+ * Without a readiness probe, a pod stays ready while its liveness probe restarts it, so the Deployment doesn't change.
+ * Returns until when such a container needs rechecks; null if it needs none.
+ */
+export function findWatchEnd(container: Container, nowMs: number): number | null {
+  const { readinessProbe, livenessProbe } = container.spec;
+  const isSilent = livenessProbe !== undefined && readinessProbe === undefined;
+  return isSilent ? findPeriodEnd(getStartMs(container), longRunMs, nowMs) : null;
+}
