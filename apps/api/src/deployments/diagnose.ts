@@ -1,6 +1,11 @@
 /** Says what is wrong with a deployment. Pure. The store's `findTroubled` has the same rules. */
 import { formatAge, formatCount } from '@windlass/base';
-import { describeRevision, runsTheSame } from '@windlass/deployment-model';
+import {
+  describeRevision,
+  isCrash,
+  progressReasons,
+  runsTheSame,
+} from '@windlass/deployment-model';
 import type {
   DeploymentRecord,
   DeploymentStatus,
@@ -118,18 +123,8 @@ function lastKnownHealth(
   const summary = `${state} for ${age(since)}: ${healthMessage}`;
   const plain = { severity: 'none', state, since, summary } as const;
   switch (health) {
-    case 'Degraded': {
-      const blame = blameOf(deployment, revisions, age);
-      const { look, page } = adviceFor(deployment);
-      const outage = deployment.readyReplicas === 0 ? ', and no pod serves' : '';
-      return {
-        ...plain,
-        severity: 'critical',
-        summary: `degraded for ${age(since)}${outage}: ${reasonOf(deployment)}`,
-        causes: blame.causes,
-        next: [look, ...blame.next, runbook(page)],
-      };
-    }
+    case 'Degraded':
+      return { ...plain, severity: 'critical', ...explainProblem(deployment, revisions, age) };
     case 'Missing':
       return {
         ...plain,
@@ -148,10 +143,37 @@ function lastKnownHealth(
       return pausedFinding(deployment, revisions, pods, age);
     case 'Healthy':
     case 'Progressing':
-      return { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
+      return isStalled(deployment, nowMs)
+        ? { ...plain, severity: 'warning', ...explainProblem(deployment, revisions, age) }
+        : { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
     default:
       return health satisfies never;
   }
+}
+
+/** The problem may still go away, but somebody should know before the rollout's deadline. */
+function isStalled(
+  { health, healthReason, healthSince }: DeploymentRecord,
+  nowMs: number,
+): boolean {
+  if (health !== 'Progressing' || progressReasons.includes(healthReason)) return false;
+  return nowMs - healthSince.getTime() >= troubleLimits.waitingMs;
+}
+
+function explainProblem(
+  deployment: DeploymentRecord,
+  revisions: readonly ListedRevision[],
+  age: Age,
+): Pick<Finding, 'summary' | 'causes' | 'next'> {
+  const { health, healthSince, readyReplicas } = deployment;
+  const blame = blameOf(deployment, revisions, age);
+  const { look, page } = adviceFor(deployment);
+  const outage = readyReplicas === 0 ? ', and no pod serves' : '';
+  return {
+    summary: `${health.toLowerCase()} for ${age(healthSince)}${outage}: ${reasonOf(deployment)}`,
+    causes: blame.causes,
+    next: [look, ...blame.next, runbook(page)],
+  };
 }
 
 /** People pause a rollout that fails. That is only a problem if too few pods serve meanwhile. */
@@ -200,13 +222,11 @@ function reasonOf({ healthMessage, healthReason }: DeploymentRecord): string {
   return message.includes(healthReason) ? message : `${healthReason}, ${message}`;
 }
 
-const crashReasons = ['CrashLoopBackOff', 'ContainerExited', 'OOMKilled'];
-
 function adviceFor({ healthReason, healthMessage }: DeploymentRecord): {
   look: NextStep;
   page: string;
 } {
-  if (crashReasons.includes(healthReason)) {
+  if (isCrash(healthReason)) {
     const look = { action: 'logs', label: 'log before the crash', previous: true } as const;
     return { look, page: 'crash-loop' };
   }

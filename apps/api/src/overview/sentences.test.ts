@@ -80,6 +80,23 @@ describe('a deployment', () => {
     ]);
   });
 
+  it('warns about a rollout whose pods have had a problem for 2 minutes', () => {
+    const progressing = (healthReason: string, minutes: number) => {
+      const healthMessage = "container app runs but isn't ready";
+      const health = { health: 'Progressing', healthReason, healthMessage } as const;
+      return diagnose([broke, worked], { ...health, healthSince: ago(minutes) })[0];
+    };
+    expect([
+      progressing('NotReady', 2),
+      progressing('NotReady', 1),
+      progressing('Starting', 9),
+    ]).toEqual([
+      "warning: progressing for 2 min: NotReady, container app runs but isn't ready",
+      "none: progressing for 60 s: container app runs but isn't ready",
+      "none: progressing for 9 min: container app runs but isn't ready",
+    ]);
+  });
+
   it('offers no rollback if the same pods have worked before', () => {
     expect(diagnose([{ ...broke, healthy: true }, worked], { readyReplicas: 0 })).toEqual([
       'critical: degraded for 14 min, and no pod serves: CrashLoopBackOff, container app keeps exiting',

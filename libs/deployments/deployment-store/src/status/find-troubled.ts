@@ -1,4 +1,5 @@
 /** Finds the deployments that the overview explains. The API's `diagnoseDeployment` has the same rules. */
+import { progressReasons } from '@windlass/deployment-model';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
 import type { TroubleLimits } from './status.ts';
@@ -23,13 +24,15 @@ const statement: Statement = {
 SELECT identifier, count(*) OVER ()::int AS total
   FROM (
     SELECT d.identifier, d.health_since AS since,
-           CASE WHEN d.health <> 'Deleting' AND d.ready_replicas = 0 THEN 0
+           CASE WHEN d.health NOT IN ('Deleting', 'Progressing') AND d.ready_replicas = 0 THEN 0
                 WHEN d.health IN ('Degraded', 'Missing') THEN 1
                 ELSE 2 END AS rank
       FROM deployments d
      WHERE NOT d.tombstone AND ${inScope('d')}
        AND (d.health IN ('Degraded', 'Missing')
             OR (d.health = 'Suspended' AND d.ready_replicas < d.replicas)
+            OR (d.health = 'Progressing' AND d.health_since <= ${ago('$4')}
+                AND d.health_reason NOT IN ('${progressReasons.join("', '")}'))
             OR (d.health = 'Deleting' AND d.health_since <= ${ago('$4')}))
     UNION ALL
     SELECT q.identifier, q.updated_at, 2
