@@ -1,0 +1,218 @@
+/** What `apply`, `status`, `why` and `logs` say about real pods that serve, crash or never start. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@windlass/testkit';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { createClientPod } from './client-pod.ts';
+import { kubectl } from './cluster.ts';
+import { installSinglePod, installTables } from './install.ts';
+import { images } from './settings.ts';
+import { connectWindlass, type Windlass } from './windlass.ts';
+
+/** Far below the 10 minutes after which Kubernetes gives up on a rollout. */
+const deadlineMs = 240_000;
+/** Many tests wait at the same time, and share one user's rate limit. */
+const pollMs = 1_000;
+
+// With more, a small node reports exits too late for `apply`.
+vi.setConfig({ maxConcurrency: 7 });
+
+let windlass: Windlass;
+
+beforeAll(async () => {
+  await installTables();
+  await installSinglePod();
+  windlass = await connectWindlass();
+});
+
+/** With a CPU request, a container starts in time on a busy node. */
+const small = { terminationGracePeriodSeconds: 1, resources: { requests: { cpu: '50m' } } };
+const nginx = { ...small, image: images.nginx };
+const shell = (script: string) => ({
+  ...small,
+  image: images.busybox,
+  command: ['sh', '-c', script],
+});
+const idle = shell('sleep 3600');
+const scratch = { name: 'scratch', mountPath: '/scratch', emptyDir: {} };
+const missingPage = { httpGet: { path: '/healthz', port: 80 }, periodSeconds: 3 };
+
+async function deploy(
+  name: string,
+  spec: object,
+  exitCode: number,
+  timeout = `${deadlineMs / 1_000}s`,
+) {
+  const result = await windlass.apply({ deployment: name, ...spec }, '--timeout', timeout);
+  expect(result.exitCode, result.stderr + result.stdout).toBe(exitCode);
+  return result.stderr;
+}
+
+async function print(...args: readonly string[]): Promise<string> {
+  const { stdout, stderr } = await windlass.run(...args);
+  return stdout + stderr;
+}
+
+function poll<Value>(attempt: () => Promise<Value>): Promise<Value> {
+  return eventually(() => sleep(pollMs).then(attempt), { deadlineMs });
+}
+
+/** For polling. Starting the command line that often would take the CPU from the pods. */
+async function get(path: string): Promise<string> {
+  const headers = { 'x-user-id': 'admin' };
+  return (await fetch(`${windlass.url}/api/v1/${path}`, { headers })).text();
+}
+
+const getPods = async (name: string) => JSON.parse(await get(`deployments/${name}/pods`)).items;
+
+/** Waits until it is a problem with this text, and checks that `status` and `why` show it. */
+async function expectProblem(name: string, text: RegExp): Promise<void> {
+  await poll(async () => {
+    const [{ severity, summary }] = JSON.parse(await get(`why/${name}`)).items;
+    expect(summary).toMatch(text);
+    expect(severity, summary).not.toBe('none');
+  });
+  const line = new RegExp(`deployment ${name}: .*(?:${text.source})`);
+  await poll(async () => expect(await print('status')).toMatch(line));
+  await poll(async () => expect(await print('why', name)).toMatch(line));
+}
+
+/** Through the Service, from the pod `browser`. */
+function fetchPage(): Promise<string> {
+  const script = "fetch('http://web.default.svc').then((page) => page.text()).then(console.log)";
+  return kubectl('-n', 'windlass-clients', 'exec', 'browser', '--', 'node', '--eval', script);
+}
+
+const remove = (name: string) => windlass.succeed('delete', name, '--yes', '--no-wait');
+
+describe.concurrent('a deployment', () => {
+  it("is listed by status long before its deadline if it doesn't get ready", async () => {
+    await deploy('unready', { ...nginx, readinessProbe: missingPage }, 4, '5s');
+    await expectProblem('unready', /NotReady.*statuscode: 404/);
+  });
+
+  it('stays degraded between late crashes, keeps their logs, and is no rollback target', async () => {
+    await deploy('late', idle, 0);
+    // `apply` may have finished before the first crash.
+    await windlass.apply({ deployment: 'late', ...shell('echo up; sleep 8; echo fatal; exit 1') });
+    await expectProblem('late', /exit code 1/);
+    const { healthSince } = JSON.parse(await get('deployments/late'));
+    const [{ restarts }] = await getPods('late');
+    const logs = new Set<string>();
+    await poll(async () => {
+      logs.add(await get('deployments/late/logs?previous=true'));
+      const [pod] = await getPods('late');
+      return pod.restarts > restarts && !pod.ready;
+    });
+    const after = JSON.parse(await get('deployments/late'));
+    expect(after).toMatchObject({ health: 'Degraded', healthSince });
+    expect([...logs].filter((log) => log.startsWith('unable'))).toEqual([]);
+    expect(await print('logs', 'late', '--previous')).toBe('up\nfatal\n');
+    expect(await print('logs', 'late', '--follow')).toContain('The log has ended.');
+
+    await windlass.succeed('deploy', 'late', '--image', `${images.busybox}-missing`, '--no-wait');
+    await windlass.succeed('rollback', 'late');
+    expect(await windlass.succeed('export', 'late')).toContain('sleep 3600');
+  });
+
+  it('serves, keeps serving while a new version crashes, and rolls back', async () => {
+    const web = {
+      ...nginx,
+      replicas: 2,
+      ports: [{ containerPort: 80 }],
+      service: { ports: [{ port: 80 }] },
+      readinessProbe: { httpGet: { path: '/', port: 80 }, periodSeconds: 2 },
+    };
+    await deploy('web', web, 0);
+    await createClientPod('browser');
+    await poll(async () => expect(await fetchPage()).toContain('nginx'));
+    expect(await print('logs', 'web', '--all-pods')).toContain('GET / ');
+    expect(await print('logs', 'web', '--previous')).toContain("hasn't restarted");
+
+    const output = await deploy('web', { ...web, command: ['sh', '-c', 'echo broken; exit 1'] }, 1);
+    expect(output).toMatch(/\| broken.*2 pods of revision 1 serve.*windlass rollback web/s);
+    expect(await fetchPage()).toContain('nginx');
+    expect(await windlass.succeed('rollback', 'web')).toContain('revision 3 is healthy');
+    expect(await fetchPage()).toContain('nginx');
+  });
+
+  it('is degraded if its pods keep being evicted', async () => {
+    const volumes = [{ ...scratch, emptyDir: { sizeLimit: '1Mi' } }];
+    const fill = shell('dd if=/dev/zero of=/scratch/file bs=1024 count=4096; sleep 3600');
+    await windlass.apply({ deployment: 'evicted', ...fill, volumes }, '--no-wait');
+    await expectProblem('evicted', /keep being evicted.*exceeds the limit/);
+    await remove('evicted');
+  });
+
+  it('is healthy after a single crash, and degraded if one of its replicas keeps crashing', async () => {
+    const script = `[ -e /scratch/ran ] || { touch /scratch/ran; exit 1; }
+      sleep 2; until [ -e /scratch/broken ]; do sleep 1; done; exit 3`;
+    await deploy('replicas', { ...shell(script), replicas: 2, volumes: [scratch] }, 0);
+    const [{ name }] = await getPods('replicas');
+    await kubectl('-n', 'default', 'exec', name, '--', 'touch', '/scratch/broken');
+    await expectProblem('replicas', /exit code 3/);
+    await remove('replicas');
+  });
+
+  const migrate = {
+    name: 'migrate',
+    image: images.busybox,
+    command: ['sh', '-c', 'echo no; exit 2'],
+  };
+  const closedPort = { tcpSocket: { port: 81 }, periodSeconds: 2 };
+  const memory = { resources: { requests: { cpu: '50m' }, limits: { memory: '32Mi' } } };
+  it.each<[string, object, RegExp, RegExp]>([
+    ['liveness', { ...nginx, livenessProbe: missingPage }, /liveness probe failed.*404/, /\| /],
+    [
+      'killed',
+      { ...idle, livenessProbe: closedPort },
+      /liveness probe failed.*refused/,
+      /--previous/,
+    ],
+    [
+      'startup',
+      { ...idle, startupProbe: closedPort },
+      /startup probe failed.*refused/,
+      /--previous/,
+    ],
+    ['memory', { ...shell('exec tail /dev/zero'), ...memory }, /OOMKilled|exit code 137/, /next: /],
+    ['init', { ...idle, initContainers: [migrate] }, /container migrate .*exit code 2/, /\| no/],
+    ['command', { ...nginx, command: ['ngnix'] }, /executable file not found/, /next: /],
+    [
+      'image',
+      { ...nginx, image: `${images.nginx}-missing` },
+      /ErrImagePull|ImagePullBackOff/,
+      /events/,
+    ],
+    ['root', { ...idle, securityContext: { runAsNonRoot: true } }, /runAsNonRoot/, /events/],
+    [
+      'volume',
+      { ...idle, volumes: [{ name: 'files', mountPath: '/files', configMap: { name: 'nope' } }] },
+      /FailedMount.*configmap "nope" not found/,
+      /events/,
+    ],
+    [
+      'variable',
+      { ...idle, env: [{ name: 'A', configMapKeyRef: { name: 'kube-root-ca.crt', key: 'nope' } }] },
+      /couldn't find key nope/,
+      /events/,
+    ],
+    // Last, because a node that starts many pods at once reports exits late.
+    ['exits', shell('echo fatal; exit 1'), /exit code 1/, /\| fatal/],
+    ['exits-soon', shell('echo fatal; sleep 2; exit 1'), /exit code 1/, /\| fatal/],
+    ['finishes', shell('true'), /Completed, exit code 0/, /is empty/],
+  ])('fails to apply, and says why: %s', async (name, spec, problem, advice) => {
+    const output = await deploy(name, spec, 1);
+    expect(output).toMatch(problem);
+    expect(output).toMatch(advice);
+    expect(output).not.toContain('unable to retrieve');
+    await expectProblem(name, problem);
+    await remove(name);
+  });
+
+  it('has no log while no node has room for it', async () => {
+    await deploy('huge', { ...idle, resources: { requests: { memory: '60Ti' } } }, 4, '5s');
+    await poll(async () => expect(await print('why', 'huge')).toContain('Insufficient memory'));
+    expect(await print('logs', 'huge')).toContain("hasn't started");
+    expect(await print('logs', 'huge', '--follow')).toContain("hasn't started");
+  });
+});
