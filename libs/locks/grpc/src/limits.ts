@@ -48,6 +48,8 @@ export function channelOptions(
     'grpc.initial_reconnect_backoff_ms': reconnectMs.initial,
     'grpc.max_reconnect_backoff_ms': reconnectMs.max,
     'grpc.dns_min_time_between_resolutions_ms': lookupIntervalMs,
+    // Otherwise, each lookup also requests a TXT record.
+    'grpc.service_config_disable_resolution': 1,
     // The result of a failed call may be unknown, so the caller decides whether to retry.
     'grpc.enable_retries': 0,
   };

@@ -1,0 +1,26 @@
+/**
+ * Bounds the queue of DNS lookups to one for each name.
+ *
+ * A connection that isn't ready in time is replaced, and the new one looks its name up again. But
+ * Node runs only two lookups at a time, and can't cancel any. If the name server was slow, the queue
+ * grew faster than it was served. Then every result came too late, and no node connected again.
+ */
+import dns, { type LookupAddress } from 'node:dns';
+
+type Lookup = (host: string, options: { readonly all: true }) => Promise<LookupAddress[]>;
+
+/** Callers get the result of the lookup that is in progress for their name. Nothing is cached. */
+export function shareLookups(lookup: Lookup): Lookup {
+  const inProgress = new Map<string, Promise<LookupAddress[]>>();
+  return (host, options) => {
+    const result =
+      inProgress.get(host) ?? lookup(host, options).finally(() => inProgress.delete(host));
+    inProgress.set(host, result);
+    return result;
+  };
+}
+
+/** grpc-js has no option for its lookups. It is the only user of this function in the process. */
+export function installSharedLookups(): void {
+  Object.assign(dns.promises, { lookup: shareLookups(dns.promises.lookup) });
+}
