@@ -7,6 +7,7 @@ export {
   grpcClient,
   type UnaryCalls,
 } from './client.ts';
+export { withGoaway } from './goaway.ts';
 export {
   DomainError,
   errorOfStatus,
