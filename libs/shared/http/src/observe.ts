@@ -9,6 +9,7 @@ export const probePaths: ReadonlySet<string> = new Set([
   '/actuator/health',
   '/actuator/health/liveness',
   '/actuator/health/readiness',
+  '/actuator/health/startup',
   '/actuator/info',
   '/ready',
   '/metrics',

@@ -13,10 +13,12 @@ export type ProbeOptions = {
   readonly health: Health;
   /** More data for `/actuator/info`. Everybody can read it, so it must not contain secrets. */
   readonly info?: (() => Readonly<Record<string, unknown>>) | undefined;
+  /** For an app whose pod must not be ready at once. Enables `/actuator/health/startup`. */
+  readonly hasStarted?: (() => boolean) | undefined;
 };
 
 export function addProbes(server: FastifyInstance, options: ProbeOptions): void {
-  const { log, metrics, health, info } = options;
+  const { log, metrics, health, info, hasStarted } = options;
   const startedAt = new Date().toISOString();
   let isStopping = false;
   let failedBefore = '';
@@ -53,6 +55,13 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
         dependencies: states(report, 'ready', 'unavailable'),
       });
     });
+  }
+  if (hasStarted !== undefined) {
+    server.get('/actuator/health/startup', hidden, (_request, reply) =>
+      hasStarted()
+        ? reply.send({ status: 'started' })
+        : reply.code(503).send({ status: 'starting' }),
+    );
   }
   server.get('/metrics', hidden, async (_request, reply) =>
     reply.type(metrics.contentType).send(await metrics.text()),

@@ -42,6 +42,7 @@ export type HttpServerOptions = {
   readonly health: Health;
   /** See ProbeOptions. */
   readonly info?: ProbeOptions['info'];
+  readonly hasStarted?: ProbeOptions['hasStarted'];
   readonly limits?: Partial<HttpLimits>;
   /** Proxies whose X-Forwarded-* headers are trusted. Default: none. */
   readonly trustProxy?: NonNullable<FastifyServerOptions['trustProxy']>;
