@@ -8,27 +8,31 @@
  * To see how a node becomes a member, read group/raft-group.ts.
  */
 import { systemClock } from '@windlass/base';
-import { type ServedService, startGrpcServer } from '@windlass/grpc';
+import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
+import { requireCertificateName } from './base/certificate-name.ts';
 import type { LockmgrDeps } from './base/deps.ts';
 import { addressOf, type LockmgrSettings, missingForRegions, peersOf } from './base/settings.ts';
 import { nodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRefusalLog } from './peers/refusal-log.ts';
 import { directRoutes } from './peers/routes.ts';
+import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';
 import { servedGroups } from './regions/served-groups.ts';
 import { createAccessRules } from './services/access.ts';
 import { createCatchUp } from './services/catch-up.ts';
 import { clientAddresses } from './services/client-address.ts';
-import { clusterService } from './services/cluster-service.ts';
+import { clusterService, createMemberCalls, type MemberCalls } from './services/cluster-service.ts';
+import { createCutOffCheck } from './services/cut-off.ts';
 import { EventHistory } from './services/event-history.ts';
 import { createForwarding } from './services/forwarding.ts';
 import { lockService } from './services/lock-service.ts';
 import { raftService } from './services/raft-service.ts';
 import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
+import { awaitStartup } from './services/startup.ts';
 import { noteTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
@@ -45,6 +49,8 @@ export type RunningLockmgr = {
   readonly grpcPort: number;
   /** Identity of this node, for `/actuator/info`. */
   readonly info: () => Readonly<Record<string, unknown>>;
+  /** For the startup probe. See services/startup.ts. */
+  readonly hasStarted: () => boolean;
 };
 
 export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
@@ -59,10 +65,11 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const regions = missing === null ? await openRegions(deps) : null;
   const groups = regions === null ? [regional] : [regional, regions.group];
 
+  const served = servicesOf(deps, regional, regions);
   const server = await startGrpcServer({
     address: settings.grpcHost,
     port: settings.grpcPort,
-    services: servicesOf(deps, regional, regions),
+    services: served.services,
     log,
     metrics,
     tls: serverTls(settings),
@@ -71,13 +78,13 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   // A shutdown runs these from last to first.
   for (const group of groups) lifetime.onStop('member', () => group.stop());
   lifetime.onStop('grpc', () => server.close(closeDeadlineMs));
-  for (const group of groups) {
-    lifetime.onStop('waiting calls', () => group.calls.end());
-    lifetime.onStop('hand-over', () => group.runner?.handOver());
-  }
   const nodeId = regional.self.id;
   log.info('grpc_listening', { port: server.port, node: settings.nodeName, nodeId });
+  await requireCertificateName(settings);
   await regions?.listen(serverTls(settings));
+  // A handover comes first, because it needs the connections of the other regions.
+  for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.end());
+  for (const group of groups) lifetime.onStop('hand-over', () => group.runner?.handOver());
 
   health.readiness('member', () => {
     if (regional.runner === null) throw new Error("this node isn't part of a cluster yet");
@@ -88,22 +95,38 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const others = peersOf(settings.peers).filter(({ name }) => name !== settings.nodeName);
   await regional.start(() => Promise.resolve(others));
   await regions?.group.start(regions.others);
-  return { grpcPort: server.port, info: () => nodeInfo(regional, settings.regionId) };
+  let hasStarted = false;
+  const start = async () => {
+    await served.awaitStartup();
+    hasStarted = true;
+  };
+  start().catch(lifetime.fail);
+  return {
+    grpcPort: server.port,
+    info: () => nodeInfo(regional, settings.regionId),
+    hasStarted: () => hasStarted,
+  };
 }
 
 /** The services of one group, or of both groups on the same port. */
 function servicesOf(deps: LockmgrDeps, regional: RaftGroup, regions: Regions | null) {
   const own = groupServices(deps, regional, null);
-  if (regions === null) return own;
-  const ofRegions = groupServices(deps, regions.group, regions.description);
-  return own.map((service, index) => servedGroups(service, ofRegions[index] ?? service));
+  if (regions === null) return { ...own, services: own.serve(own.members) };
+  const global = groupServices(deps, regions.group, regions.description);
+  const ofRegions = global.serve(global.members);
+  return {
+    services: own
+      .serve(inBothGroups(own.members, global.members, deps.settings.regionId))
+      .map((service, index) => servedGroups(service, ofRegions[index] ?? service)),
+    awaitStartup: () => Promise.all([own.awaitStartup(), global.awaitStartup()]),
+  };
 }
 
 function groupServices(
   { log, metrics, scope: lifetime }: LockmgrDeps,
   group: RaftGroup,
   describeRegion: Regions['description'] | null,
-): readonly ServedService[] {
+) {
   const { calls, network, scope } = group;
   const { log: groupLog, settings } = group.deps;
   const { regionId, sessionsMax } = settings;
@@ -135,12 +158,18 @@ function groupServices(
   void group.running.then((runner) =>
     noteTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
   );
-  const buildVersion = metrics.build.version;
-  return [
-    lockService({ ...shared, catchUp, forwarding, locks, scope, sessionsMax }),
-    clusterService({ ...shared, catchUp, forwarding, region: regionId, buildVersion }),
-    raftService({ group, log, fail: lifetime.fail, describeRegion }),
-  ];
+  const node = { region: regionId, buildVersion: metrics.build.version };
+  const cluster = { ...shared, ...node, catchUp, forwarding, peers: peersOf(settings.peers) };
+  const forClients = lockService({ ...shared, catchUp, forwarding, locks, scope, sessionsMax });
+  return {
+    members: createMemberCalls(cluster),
+    serve: (members: MemberCalls): readonly ServedService[] => [
+      withGoaway(forClients, createCutOffCheck(group, systemClock.monotonicMs)),
+      clusterService(cluster, members),
+      raftService({ group, log, fail: lifetime.fail, describeRegion }),
+    ],
+    awaitStartup: () => awaitStartup({ group, catchUp, log: groupLog, signal: lifetime.signal }),
+  };
 }
 
 function serverTls(settings: LockmgrSettings) {

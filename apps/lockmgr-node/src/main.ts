@@ -6,6 +6,7 @@ import { type RunningLockmgr, startLockmgr } from './app.ts';
 import { readCommandLine } from './commands/command-line.ts';
 import { runCommand } from './commands/commands.ts';
 import { settings as definition } from './config.ts';
+import { installSharedLookups } from './peers/shared-lookups.ts';
 
 const argv = process.argv.slice(2);
 const command = readCommandLine(argv);
@@ -20,10 +21,12 @@ if (command.kind === 'run') {
 
 async function start(context: AppContext<SettingsOf<typeof definition>>): Promise<void> {
   const { log, metrics, scope, settings } = context;
+  installSharedLookups();
   const health = createHealth();
   const started = health.starting();
   let lockmgr: RunningLockmgr | null = null;
-  await serveProbes(context, health, () => lockmgr?.info() ?? {});
+  const info = () => lockmgr?.info() ?? {};
+  await serveProbes(context, health, info, () => lockmgr?.hasStarted() ?? false);
   lockmgr = await startLockmgr({ settings, log, metrics, health, scope });
   started();
 }

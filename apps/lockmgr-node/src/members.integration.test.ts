@@ -20,16 +20,22 @@ async function atLeader() {
 describe('a running cluster', () => {
   it('grows by a node, and shrinks again', async () => {
     const { name, address } = await cluster().launchExtra();
-    // The node needs a moment to open its port. An answer can get lost after the change was made.
+    // It passes calls on to the leader before it is a member.
     await eventually(async () => {
-      const { members, operators } = await atLeader();
-      if (members.some((member) => member.name === name)) return;
-      await operators.addMember({ name, address }, { deadlineMs });
+      const { locks, operators } = clientsOf(address);
+      await locks.get({ key: 'a' }, { deadlineMs });
+      const status = await operators.status({ withLeader: true }, { deadlineMs });
+      expect(status).toMatchObject({ role: 'forming', leader: { role: 'leader' } });
     }, patiently);
+    const add = async () =>
+      (await atLeader()).operators.addMember({ name, address }, { deadlineMs });
+    await eventually(add, patiently);
     await eventually(async () => {
       const { members } = await atLeader();
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1, 1]);
     }, patiently);
+    // The call can be repeated.
+    await eventually(add, patiently);
     // The new node learns this a moment later.
     await eventually(async () => {
       const added = await clientsOf(address).operators.status({}, { deadlineMs });

@@ -59,6 +59,16 @@ describe('global locks', { timeout: 200_000 }, () => {
     expect((await here.get('report')).lock.holders).toHaveLength(1);
   });
 
+  it("can be taken through a node that isn't a member yet, like regional ones", async () => {
+    const extra = await clusterOf('east').launchExtra();
+    for (const scope of ['global', 'regional'] as const) {
+      const client = createLockClient({ addresses: [extra.address], scope });
+      clients.push(client);
+      expect(await (await client.acquire('early')).release()).toEqual({ lost: false });
+    }
+    await extra.stop();
+  });
+
   it('can be listed and watched', async () => {
     const [east, west] = [clientIn('east'), clientIn('west')];
     const { index } = await eventually(() => east.get('seen'), patiently);

@@ -30,6 +30,7 @@ const common = {
   isMember: () => false,
   hasState: () => false,
   startEmpty: () => Promise.resolve(),
+  onLeader: () => undefined,
 };
 
 it('creates the cluster with a node that has another ID since the first attempt', async () => {

@@ -61,6 +61,8 @@ type BootstrapParts = {
   readonly form: (request: FormRequest) => Promise<boolean>;
   /** Makes this node a member of an existing cluster, which sends it all data. */
   readonly startEmpty: (clusterId: number) => Promise<void>;
+  /** Called in each round, with the leader's address according to the others, or ''. */
+  readonly onLeader: (address: string) => void;
 };
 
 /**
@@ -76,7 +78,9 @@ export async function becomeMember(parts: BootstrapParts): Promise<void> {
   for (let round = 0; !hasState() && !signal.aborted; round += 1) {
     const others = await parts.others();
     const shouldLog = round % logEveryRounds === 0;
-    const step = nextBootstrapStep(parts.self.name, await probeAll(parts, others, shouldLog));
+    const probed = await probeAll(parts, others, shouldLog);
+    parts.onLeader(probed.find(({ answer }) => answer?.leaderAddress)?.answer?.leaderAddress ?? '');
+    const step = nextBootstrapStep(parts.self.name, probed);
     if (shouldLog) logStep(log, step);
     // A member waits for the others of its cluster. Otherwise, it would create a second cluster.
     if (step.kind === 'form' && !isMember()) {

@@ -32,7 +32,11 @@ const leaderPollMs = 20;
 const searchMs = 500;
 
 /** The part of a RaftGroup that is used here. */
-type CalledGroup = { readonly self: { readonly address: string }; requireRunner(): ReplicaRunner };
+type CalledGroup = {
+  readonly self: { readonly address: string };
+  readonly foundLeader: string;
+  requireRunner(): ReplicaRunner;
+};
 
 export class LockCalls {
   readonly #group: CalledGroup;
@@ -121,6 +125,7 @@ export class LockCalls {
 
   /** Address of the leader, or '' if this node is the leader; null if there is none. */
   #knownLeader(): string | null {
+    if (this.#group.foundLeader !== '') return this.#group.foundLeader;
     const { replica } = this.runner();
     if (replica.isServing) return '';
     const address = replica.leaderAddress;

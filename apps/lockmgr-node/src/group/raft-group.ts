@@ -56,6 +56,7 @@ export class RaftGroup {
   #runner: ReplicaRunner | null = null;
   #transport: RaftTransport | null = null;
   #suspension: LockFailure | null = null;
+  #foundLeader = '';
   readonly #running = Promise.withResolvers<ReplicaRunner>();
   readonly #stopTimers: (() => void)[] = [];
   /** The newest attempt to become a member. Only one runs at a time. */
@@ -120,10 +121,19 @@ export class RaftGroup {
     return this.#suspension !== null;
   }
 
+  /** While this node isn't a member: the address of the others' leader. Otherwise ''. */
+  get foundLeader(): string {
+    return this.#runner === null ? this.#foundLeader : '';
+  }
+
   /** Returns the runner, to serve a request. Throws UNAVAILABLE if this node can't serve any. */
   requireRunner(): ReplicaRunner {
     if (this.#suspension !== null) throw this.#suspension;
     if (this.#runner !== null) return this.#runner;
+    // A new pod gets clients before an operator adds it. They are redirected or forwarded.
+    if (this.#foundLeader !== '') {
+      throw new LockFailure(LockCode.NotLeader, "this node isn't a member yet", this.#foundLeader);
+    }
     const message =
       this.scope === LockScope.Global
         ? "the regions don't work together yet; region_not_ready in the nodes' logs says why"
@@ -170,6 +180,9 @@ export class RaftGroup {
       hasState: () => (this.#runner?.replica.members.length ?? 0) > 0,
       form: (request) => this.form(request),
       startEmpty: (clusterId) => this.#startEmpty(clusterId),
+      onLeader: (address) => {
+        this.#foundLeader = address;
+      },
     }).catch(lifetime.fail);
     lifetime.onStop('formation', () => bootstrap);
   }

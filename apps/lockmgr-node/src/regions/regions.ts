@@ -34,7 +34,8 @@ const ttlMinMs = 10_000;
 /** Most of the memory is for the region's own locks. */
 const locksMax = 100_000;
 
-const closeDeadlineMs = 2_000;
+/** Forwarded streams never end by themselves. Their nodes reconnect to another node at once. */
+const closeDeadlineMs = 50;
 
 export type Regions = {
   readonly group: RaftGroup;

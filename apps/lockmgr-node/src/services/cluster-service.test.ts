@@ -1,8 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
-import { required } from '@windlass/base';
 import { LockCode } from '@windlass/lock-wire';
-import { type ClusterService, RemoveMemberRequestSchema } from '@windlass/proto/lock/v1/cluster';
+import { RemoveMemberRequestSchema } from '@windlass/proto/lock/v1/cluster';
 import { MessageKind } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
 import { temporaryFolder } from '@windlass/testkit';
@@ -10,10 +9,8 @@ import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
 import { createAccessRules } from './access.ts';
-import { clusterService } from './cluster-service.ts';
-import type { Forwarding, UnaryHandler } from './forwarding.ts';
-
-type Removal = UnaryHandler<typeof ClusterService.method.removeMember>;
+import { createMemberCalls } from './cluster-service.ts';
+import type { Forwarding } from './forwarding.ts';
 
 it('asks the leader before it says that there is no such member', async () => {
   const folder = temporaryFolder();
@@ -21,14 +18,10 @@ it('asks the leader before it says that there is no such member', async () => {
     clusterId: 5,
     nodeId: 7,
   });
-  const handlers = new Map<string, unknown>();
-  const unary: Forwarding['unary'] = (method, handle) => {
-    handlers.set(method.name, handle);
-    return handle;
-  };
+  const unary: Forwarding['unary'] = (_method, handle) => handle;
   const peers = { isGuarded: false, isNode: () => false, require: () => undefined };
   const away = () => Promise.reject(new Error('no peers in this test'));
-  clusterService({
+  const { removeMember } = createMemberCalls({
     access: createAccessRules({ adminToken: null, adminNames: [] }, peers, () => undefined),
     calls: new LockCalls(group),
     catchUp: away,
@@ -36,11 +29,11 @@ it('asks the leader before it says that there is no such member', async () => {
     forwarding: { unary },
     group,
     peerCalls: { probe: away, form: away, join: away, close: () => undefined },
+    peers: [],
     log: createLog({ app: 'test', level: 'error', format: 'json' }),
     region: 'us-east',
     buildVersion: '0',
   });
-  const remove = required(handlers.get('RemoveMember'), 'the handler') as Removal;
 
   const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
   const flags = { reject: false, transfer: false, entries: [], snapshot: null };
@@ -48,7 +41,7 @@ it('asks the leader before it says that there is no such member', async () => {
   replica.receive({ kind: Heartbeat, from: 8, to: 7, term: 1, ...unused, ...flags });
   runner.deliver(replica.turn(performance.now()));
   // Its log doesn't name this member yet.
-  const removed = remove(create(RemoveMemberRequestSchema, { name: 'lockmgr-3' }), {
+  const removed = removeMember(create(RemoveMemberRequestSchema, { name: 'lockmgr-3' }), {
     metadata: new Metadata(),
     signal: new AbortController().signal,
     onCancelled: () => undefined,

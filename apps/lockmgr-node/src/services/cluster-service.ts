@@ -1,6 +1,6 @@
 /** The service for operators: status of the cluster, changes of its members, and backups. */
 
-import { create, type DescMethodUnary } from '@bufbuild/protobuf';
+import { create } from '@bufbuild/protobuf';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
@@ -35,7 +35,7 @@ import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
 import { programTooOld } from '../base/program-versions.ts';
-import { isAddress } from '../base/settings.ts';
+import { isAddress, type PeerAddress } from '../base/settings.ts';
 import { type CallContext, type LockCalls, unexpected } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import { regionViews } from '../group/region-views.ts';
@@ -67,8 +67,10 @@ type ClusterServiceParts = {
   readonly catchUp: CatchUp;
   readonly checks: Pick<RequestChecks, 'requireScope'>;
   readonly forwarding: Forwarding;
-  readonly group: Pick<RaftGroup, 'isSuspended' | 'runner' | 'scope' | 'self'>;
+  readonly group: Pick<RaftGroup, 'foundLeader' | 'isSuspended' | 'runner' | 'scope' | 'self'>;
   readonly peerCalls: PeerCalls;
+  /** The nodes in LOCKMGR_PEERS. */
+  readonly peers: readonly PeerAddress[];
   readonly log: Log;
   readonly region: string;
   readonly buildVersion: string;
@@ -79,44 +81,69 @@ function loggedName(name: string): string {
   return name.slice(0, 256);
 }
 
-export function clusterService(parts: ClusterServiceParts): ServedService {
-  const { access, checks, forwarding, log } = parts;
+/** The handlers for the members of one group. They forward to its leader. */
+export type MemberCalls = {
+  readonly addMember: UnaryHandler<typeof ClusterService.method.addMember>;
+  readonly removeMember: UnaryHandler<typeof ClusterService.method.removeMember>;
+  readonly status: UnaryHandler<typeof ClusterService.method.status>;
+};
+
+export function createMemberCalls(parts: ClusterServiceParts): MemberCalls {
+  const { forwarding, log } = parts;
   const { method } = ClusterService;
-  const operator = (context: Pick<UnaryContext, 'metadata' | 'peer'>) => {
-    // Otherwise, a node without GLOBAL locks would change or back up its region's own group.
-    if (isForRegions(context)) checks.requireScope(LockScope.Global);
-    return access.requireOperator(context.metadata, context.peer());
-  };
-  const operated = <Method extends DescMethodUnary>(
-    unary: Method,
-    handle: UnaryHandler<Method>,
-  ): UnaryHandler<Method> => forwarding.unary(unary, handle, 'operators');
-  return serve(ClusterService, {
+  return {
     status: (request, context) => statusWithLeader(parts, request, context),
-    addMember: operated(method.addMember, async (request, context) => {
-      log.info('member_add_requested', {
-        actor: operator(context),
-        name: loggedName(request.name),
-      });
-      return addMember(parts, request, context);
-    }),
-    removeMember: operated(method.removeMember, async (request, context) => {
-      log.info('member_remove_requested', {
-        actor: operator(context),
-        name: loggedName(request.name),
-      });
-      return removeMember(parts, request, context);
-    }),
-    transferLeadership: operated(method.transferLeadership, async (request, context) => {
-      log.info('transfer_requested', { actor: operator(context) });
-      return transferLeadership(parts, request, context);
-    }),
+    addMember: forwarding.unary(
+      method.addMember,
+      async (request, context) => {
+        const actor = requireOperator(parts, context);
+        log.info('member_add_requested', { actor, name: loggedName(request.name) });
+        return addMember(parts, request, context);
+      },
+      'operators',
+    ),
+    removeMember: forwarding.unary(
+      method.removeMember,
+      async (request, context) => {
+        const actor = requireOperator(parts, context);
+        log.info('member_remove_requested', { actor, name: loggedName(request.name) });
+        return removeMember(parts, request, context);
+      },
+      'operators',
+    ),
+  };
+}
+
+export function clusterService(parts: ClusterServiceParts, members: MemberCalls): ServedService {
+  const { forwarding, log } = parts;
+  return serve(ClusterService, {
+    ...members,
+    transferLeadership: forwarding.unary(
+      ClusterService.method.transferLeadership,
+      async (request, context) => {
+        log.info('transfer_requested', { actor: requireOperator(parts, context) });
+        return transferLeadership(parts, request, context);
+      },
+      'operators',
+    ),
     backup: (stream: ServerWritableStream<BackupRequest, BackupResponse>) => {
-      const actor = operator({ metadata: stream.metadata, peer: () => peerOf(stream) });
+      const actor = requireOperator(parts, {
+        metadata: stream.metadata,
+        peer: () => peerOf(stream),
+      });
       log.info('backup_requested', { actor });
       return sendBackup(parts, stream, (chunk) => create(BackupResponseSchema, { chunk }));
     },
   });
+}
+
+function requireOperator(
+  { access, checks }: ClusterServiceParts,
+  context: Pick<UnaryContext, 'metadata' | 'peer'>,
+) {
+  // Otherwise, a node without GLOBAL locks would change or back up its region's own group.
+  if (isForRegions(context)) checks.requireScope(LockScope.Global);
+  return access.requireOperator(context.metadata, context.peer());
 }
 
 /** Only the leader knows which nodes and regions answer. */
@@ -141,9 +168,11 @@ async function statusWithLeader(
 }
 
 function statusOf({ buildVersion, group, region }: ClusterServiceParts): StatusResponse {
-  const { isSuspended, runner, self } = group;
+  const { foundLeader, isSuspended, runner, self } = group;
   const common = { memberId: BigInt(self.id), name: self.name, region, buildVersion };
-  if (runner === null) return create(StatusResponseSchema, { ...common, role: 'forming' });
+  if (runner === null) {
+    return create(StatusResponseSchema, { ...common, role: 'forming', leaderAddress: foundLeader });
+  }
   const { replica } = runner;
   const status = replica.raft.status();
   const counts = replica.machine.counts();
@@ -192,8 +221,15 @@ function progressIn(calls: LockCalls): RaftStatus['progress'] {
   return calls.runner().replica.raft.status().progress;
 }
 
+/** Only the leader knows for certain who is a member. Other nodes throw, and forward the call. */
+async function readConfiguration(calls: LockCalls, context: CallContext): Promise<Configuration> {
+  const leads = await calls.ask({ kind: 'barrier' }, context);
+  if (leads.kind !== 'barrier') throw unexpected(leads);
+  return calls.runner().replica.raft.status().configuration;
+}
+
 async function addMember(
-  { calls, group, peerCalls }: ClusterServiceParts,
+  { calls, group, peerCalls, peers }: ClusterServiceParts,
   request: AddMemberRequest,
   context: CallContext,
 ): Promise<AddMemberResponse> {
@@ -201,23 +237,31 @@ async function addMember(
   if (name === '') throw new LockFailure(LockCode.Invalid, 'name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
   // In the group over all regions, the name is the address.
-  const address = isOverRegions ? name : request.address;
+  const configured = peers.find((peer) => peer.name === name)?.address ?? '';
+  const address = isOverRegions ? name : request.address || configured;
   if (isOverRegions && !regionMemberPattern.test(name)) {
     throw new LockFailure(LockCode.Invalid, 'name: must be region/node');
   }
   if (!isOverRegions && !isAddress(address)) {
-    throw new LockFailure(LockCode.Invalid, 'address: must be host:port');
+    const message =
+      address === ''
+        ? "name: isn't in LOCKMGR_PEERS; add it there, and wait until all nodes have restarted"
+        : 'address: must be host:port';
+    throw new LockFailure(LockCode.Invalid, message);
   }
+  const before = await readConfiguration(calls, context);
   const probed = await peerCalls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
   if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
-  if (probed.value.clusterId !== 0n || probed.value.name !== name) {
+  const member = { id: Number(probed.value.memberId), name, address };
+  // The call can be repeated, for example to add the node to the other group.
+  const isMember = before.members.some(({ id }) => id === member.id);
+  if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
     const message = `address: ${probed.value.name} answers there; it must be ${name}, and must not be in a cluster yet`;
     throw new LockFailure(LockCode.Invalid, message);
   }
-  const member = { id: Number(probed.value.memberId), name, address };
   const { machineVersionMax } = probed.value;
   const addition = { kind: 'add-member', member, machineVersionMax } as const;
-  const configuration = await change(calls, addition, context);
+  const configuration = isMember ? before : await change(calls, addition, context);
   const added = membersOf(configuration, progressIn(calls)).find(
     ({ id }) => Number(id) === member.id,
   );
@@ -229,10 +273,7 @@ async function removeMember(
   request: RemoveMemberRequest,
   context: CallContext,
 ): Promise<RemoveMemberResponse> {
-  // Only the leader knows for certain who is a member.
-  const leads = await calls.ask({ kind: 'barrier' }, context);
-  if (leads.kind !== 'barrier') throw unexpected(leads);
-  const { configuration: before } = calls.runner().replica.raft.status();
+  const before = await readConfiguration(calls, context);
   const wanted = integer('id', request.id);
   const member = before.members.find(({ id, name }) =>
     wanted === 0 ? name === request.name : id === wanted,

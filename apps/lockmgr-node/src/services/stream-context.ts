@@ -1,5 +1,5 @@
-/** Lets the handler of a stream use the handlers of unary calls. */
-import type { ServerWritableStream } from '@grpc/grpc-js';
+/** Lets streams, and the node itself, use the handlers of unary calls. */
+import { Metadata, type ServerWritableStream } from '@grpc/grpc-js';
 import { peerOf, type UnaryContext } from '@windlass/grpc';
 
 /** Context for calls on behalf of a stream. They end with the stream. */
@@ -13,5 +13,17 @@ export function contextOf(stream: ServerWritableStream<unknown, unknown>): Unary
     onCancelled: (listener) => gone.signal.addEventListener('abort', listener, { once: true }),
     remainingMs: () => null,
     peer: () => peerOf(stream),
+  };
+}
+
+/** Context for a call that this node makes for itself. */
+export function ownContext(deadlineMs: number): UnaryContext {
+  const signal = AbortSignal.timeout(deadlineMs);
+  return {
+    metadata: new Metadata(),
+    signal,
+    onCancelled: (listener) => signal.addEventListener('abort', listener, { once: true }),
+    remainingMs: () => deadlineMs,
+    peer: () => ({ address: 'this node', certificate: null }),
   };
 }

@@ -3,12 +3,11 @@
  * But tokens only grow: each node notes the newest one every minute, and a hold began between the
  * two notes around its token. The notes are only in memory.
  */
-import { Metadata } from '@grpc/grpc-js';
 import { pause, systemClock } from '@windlass/base';
-import type { UnaryContext } from '@windlass/grpc';
 import type { Log } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { CatchUp } from './catch-up.ts';
+import { ownContext } from './stream-context.ts';
 
 const noteIntervalMs = 60_000;
 /** At most 43,200 notes, which take about 4 MB. */
@@ -80,7 +79,7 @@ type NotingParts = {
 export async function noteTokens({ ages, runner, catchUp, log, signal }: NotingParts) {
   while (!signal.aborted) {
     const askedMs = systemClock.monotonicMs();
-    const context = ownContext();
+    const context = ownContext(catchUpDeadlineMs);
     try {
       await catchUp('any', context);
       context.signal.throwIfAborted();
@@ -91,16 +90,4 @@ export async function noteTokens({ ages, runner, catchUp, log, signal }: NotingP
       await pause(retryMs, signal);
     }
   }
-}
-
-/** For a call that has no client. */
-function ownContext(): UnaryContext {
-  const signal = AbortSignal.timeout(catchUpDeadlineMs);
-  return {
-    metadata: new Metadata(),
-    signal,
-    onCancelled: (listener) => signal.addEventListener('abort', listener, { once: true }),
-    remainingMs: () => catchUpDeadlineMs,
-    peer: () => ({ address: 'this node', certificate: null }),
-  };
 }

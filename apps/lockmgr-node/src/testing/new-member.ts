@@ -15,6 +15,7 @@ const self = { id: 1, name: 'lockmgr-0', address: '127.0.0.1:1' };
 /** Stands in for the RaftGroup of a node that has no replica. */
 export const groupWithoutReplica = {
   self,
+  foundLeader: '',
   requireRunner: (): never => {
     throw new Error('this test has no replica');
   },
@@ -43,6 +44,7 @@ export async function newMember(
     self: { ...self, id: ids.nodeId },
     scope: LockScope.Regional,
     runner,
+    foundLeader: '',
     isSuspended: false,
     requireRunner: () => runner,
   };

@@ -301,7 +301,7 @@ export type AddMemberRequest = Message<"windlass.lock.v1.AddMemberRequest"> & {
   name: string;
 
   /**
-   * Its address, host:port.
+   * Its address, host:port. Default: the one in LOCKMGR_PEERS.
    *
    * @generated from field: string address = 2;
    */
@@ -523,7 +523,8 @@ export const ClusterService: GenService<{
   /**
    * AddMember adds a node as a learner, which becomes a voter when it has caught up. If the node's
    * program doesn't support the cluster's version of the lock machine, the call fails with
-   * FAILED_PRECONDITION.
+   * FAILED_PRECONDITION. If the region has GLOBAL locks, the node also joins their group. It is safe
+   * to repeat the call.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.AddMember
    */
@@ -533,7 +534,7 @@ export const ClusterService: GenService<{
     output: typeof AddMemberResponseSchema;
   },
   /**
-   * RemoveMember removes a node.
+   * RemoveMember removes a node. With its name, it also leaves the group for GLOBAL locks.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.RemoveMember
    */

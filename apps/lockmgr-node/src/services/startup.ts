@@ -1,0 +1,55 @@
+/**
+ * Decides when a node has started. Kubernetes stops the next pod as soon as this one is ready. So
+ * this node must be able to take its place: it votes, it has the log, and it reaches the leader.
+ *
+ * It never waits forever. A new node waits for an operator, and regions only reach each other
+ * through pods that are ready.
+ */
+import { pause } from '@windlass/base';
+import type { Log } from '@windlass/telemetry';
+import type { RaftGroup } from '../group/raft-group.ts';
+import type { CatchUp } from './catch-up.ts';
+import { ownContext } from './stream-context.ts';
+
+/** If there is a leader, a member hears from it much sooner, even after some failed connections. */
+const leaderWaitMs = 10_000;
+/** Enough to copy the largest state. The chart's startup probe allows for it. */
+const startupMsMax = 60_000;
+/** For one attempt. A forwarded call waits 2 s for its connection. */
+const catchUpDeadlineMs = 3_000;
+const retryMs = 100;
+
+type StartupParts = {
+  readonly group: Pick<RaftGroup, 'isSuspended' | 'runner' | 'self'>;
+  readonly catchUp: CatchUp;
+  readonly log: Log;
+  readonly signal: AbortSignal;
+};
+
+/** Resolves when this node has caught up with the group, or when there is no use in waiting. */
+export async function awaitStartup({ catchUp, group, log, signal }: StartupParts): Promise<void> {
+  const startedMs = performance.now();
+  let untilMs = startedMs + leaderWaitMs;
+  while (performance.now() < untilMs && !group.isSuspended) {
+    const replica = group.runner?.replica;
+    if (replica !== undefined && replica.raft.leader !== 0) {
+      untilMs = Math.min(performance.now() + leaderWaitMs, startedMs + startupMsMax);
+      const isVoter = replica.configuration.voters.includes(group.self.id);
+      if (isVoter && (await hasCaughtUp(catchUp))) {
+        log.info('caught_up', { duration_ms: Math.round(performance.now() - startedMs) });
+        return;
+      }
+    }
+    await pause(retryMs, signal);
+    if (signal.aborted) return;
+  }
+  log.warn('not_caught_up', { member: group.runner !== null });
+}
+
+function hasCaughtUp(catchUp: CatchUp): Promise<boolean> {
+  const context = ownContext(catchUpDeadlineMs);
+  return catchUp('any', context).then(
+    () => !context.signal.aborted,
+    () => false,
+  );
+}
