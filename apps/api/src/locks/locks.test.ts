@@ -6,7 +6,7 @@ import { type ClusterView, clusterViewOf, isConclusive } from './cluster-view.ts
 import { watchCluster } from './cluster-watch.ts';
 import { presentLock } from './lock-view.ts';
 import type { LockNodes } from './nodes.ts';
-import { historyWith, problemsOf } from './problems.ts';
+import { historyWith, problemsOf, reportOf } from './problems.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
 const minuteMs = 60_000;
@@ -61,6 +61,19 @@ function told(view: ClusterView) {
 }
 
 describe('the cluster', () => {
+  it('names the nodes that are members of only one group', () => {
+    const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => ({
+      ...clusterViewOf(scope, [status(names, 1, leads)]),
+      problems: [],
+      readAt: new Date(0).toISOString(),
+    });
+    const global = ['east/lockmgr-0', 'east/lockmgr-1', 'east/lockmgr-3', 'west/lockmgr-2'];
+    expect(reportOf(read('REGIONAL', nodes), read('GLOBAL', global)).problems).toMatchObject([
+      { name: 'lockmgr-2', state: 'node-half-joined', scope: 'GLOBAL' },
+      { name: 'lockmgr-3', state: 'node-half-joined', scope: 'REGIONAL' },
+    ]);
+  });
+
   it("is the leader's view, even if the API only reaches a follower", () => {
     const follower = status(nodes, 0, { ...follows, leader: withThird([4_789, true]) });
     expect(isConclusive('REGIONAL', follower)).toBe(true);

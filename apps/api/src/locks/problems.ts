@@ -86,12 +86,47 @@ export function reportOf(regional: LockCluster, global: LockCluster | null): Par
   return {
     summary: global === null || global.state === 'off' ? own : `${own}; GLOBAL: ${global.summary}`,
     counts: { nodes, nodesAnswering, locks, waiters, regions: regions.length, regionsAvailable },
-    problems: [...regional.problems, ...(global?.problems ?? [])],
+    problems: [
+      ...regional.problems,
+      ...(global?.problems ?? []),
+      ...findHalfJoined(regional, global),
+    ],
     readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((global ?? regional).readAt)),
   };
 }
 
 const showLocks = { action: 'locks', label: 'nodes' } as const;
+
+/** The nodes of this region that are members of only one of the two groups. */
+function findHalfJoined(regional: LockCluster, global: LockCluster | null): Diagnosis[] {
+  if (regional.state !== 'working' || global?.state !== 'working') return [];
+  const prefix = `${regional.region}/`;
+  const inRegion = new Set(regional.nodes.map(({ name }) => name));
+  const inGlobal = new Set(
+    global.nodes.flatMap(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : [])),
+  );
+  const names = [...inRegion, ...inGlobal].filter(
+    (name) => inRegion.has(name) !== inGlobal.has(name),
+  );
+  return names.toSorted().map((name) => {
+    const [joined, missing] = inRegion.has(name)
+      ? (['REGIONAL', 'GLOBAL'] as const)
+      : (['GLOBAL', 'REGIONAL'] as const);
+    return {
+      kind: 'locks',
+      scope: missing,
+      name,
+      namespace: null,
+      severity: 'warning',
+      state: 'node-half-joined',
+      since: null,
+      summary: `lock node has half joined: it is a member for ${joined} locks, but not for ${missing} locks`,
+      causes: ['AddMember or RemoveMember has not finished: repeat it'],
+      stillWorks: 'locks work, but tolerate fewer failures',
+      next: [showLocks, runbook('lock-members')],
+    };
+  });
+}
 
 function outageOf(view: ClusterView, history: History): Diagnosis {
   const { scope, state } = view;
