@@ -62,8 +62,7 @@ async function startRegion(
   const ports = await freePorts(2 * members.length);
   // There is no cluster DNS here, so this replaces the names with ports of this machine.
   const peers = members.reduce(
-    (text, name, index) =>
-      replaced(text, `${name}.lockmgr-headless.${namespace}.svc:9090`, ports[index]),
+    (text, name, index) => replaced(text, `${name}.${namespace}.svc:9090`, ports[index]),
     env['LOCKMGR_PEERS'] ?? '',
   );
   const at = regions.findIndex((each) => each === region);
@@ -169,7 +168,6 @@ it('are upgraded while clients hold and use locks', async () => {
       expect(text).toMatch(/^windlass_lockmgr_has_leader\S* 1$/m);
     }, patiently);
     node.container = node.start({ LOG_LEVEL: 'debug' });
-    // The chart waits longer between two pods (minReadySeconds), because of the cluster's DNS.
     await eventually(() => isReady(node), patiently);
     await users.goOn();
   }
@@ -198,8 +196,9 @@ it('stop within their grace period, with exit code 0', async () => {
 });
 
 async function isReady({ grpcPort, url }: Node): Promise<boolean> {
-  const { status } = await fetch(`${url}/actuator/health/readiness`);
-  return status === 200 && (await opens(grpcPort));
+  const started = await fetch(`${url}${containerOf(set).startupProbe?.httpGet?.path}`);
+  const ready = await fetch(`${url}/actuator/health/readiness`);
+  return started.ok && ready.ok && (await opens(grpcPort));
 }
 
 function opens(port: number): Promise<boolean> {

@@ -28,8 +28,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
       'Pod',
       'PodDisruptionBudget',
       'Secret',
-      'Service',
-      'Service',
+      ...Array(5).fill('Service'),
       'ServiceAccount',
       'StatefulSet',
     ]);
@@ -46,17 +45,17 @@ describe.each(helmNames)('with %s the chart', (helm) => {
       replicas: 3,
       podManagementPolicy: 'Parallel',
       serviceName: 'lockmgr-headless',
-      minReadySeconds: 35,
     });
-    const headless = manifests.find(({ metadata }) => metadata.name === 'lockmgr-headless');
-    expect(headless?.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
+    const own = manifests.find(({ metadata }) => metadata.name === 'lockmgr-2');
+    expect(own?.spec).toMatchObject({
+      selector: { 'statefulset.kubernetes.io/pod-name': 'lockmgr-2' },
+      publishNotReadyAddresses: true,
+    });
     const { readinessProbe, livenessProbe } = containerOf(set);
     expect(readinessProbe?.tcpSocket?.port).toBe('grpc');
     expect(livenessProbe?.httpGet).toEqual({ path: '/actuator/health', port: 'http' });
     expect(environmentOf(containerOf(set))['LOCKMGR_PEERS']).toBe(
-      [0, 1, 2]
-        .map((index) => `lockmgr-${index}=lockmgr-${index}.lockmgr-headless.${namespace}.svc:9090`)
-        .join(),
+      [0, 1, 2].map((index) => `lockmgr-${index}=lockmgr-${index}.${namespace}.svc:9090`).join(),
     );
     expect(containerOf(set)['resources']).toEqual({
       requests: { memory: '256Mi', cpu: '250m' },

@@ -104,10 +104,8 @@ shutdown:
   # period is 5 s longer.
   graceSeconds: 10
 
-# An updated pod counts as available only after this time. So the next pod doesn't stop before this one has caught up.
-# An updated pod also has a new address, and the cluster's DNS may return the old one for 30 s (CoreDNS's default).
-# Until then, two updated pods can't find each other.
-minReadySeconds: 35
+# An additional pause between two pods of an upgrade. A pod is only ready when it has caught up, so none is needed.
+minReadySeconds: 0
 
 # required: two pods never run on the same machine. preferred: they don't, if possible. none: no rule.
 antiAffinity: preferred

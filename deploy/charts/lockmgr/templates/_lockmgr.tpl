@@ -22,16 +22,20 @@ have no annotation with the last `replicaCount`, but an address for each node.
 {{- end -}}
 
 {{/*
-The addresses of all nodes. They stay the same when a pod is replaced. Nodes that are stopped for a while stay in the
-list: with an empty list, each of them would start a cluster of its own.
+The names of all nodes, separated by spaces. Nodes that are stopped for a while stay in the list: with an empty list,
+each of them would start a cluster of its own.
 */}}
-{{- define "lockmgr.peers" -}}
-{{- $name := include "windlass.fullname" . -}}
-{{- $headless := include "lockmgr.headless" . -}}
-{{- $peers := list -}}
+{{- define "lockmgr.nodes" -}}
 {{- range $index := until (max (include "lockmgr.replicas" .) .Values.replicaCount | int) -}}
-{{- $pod := printf "%s-%d" $name $index -}}
-{{- $peers = append $peers (printf "%s=%s.%s.%s.svc:%d" $pod $pod $headless $.Release.Namespace (int $.Values.service.grpcPort)) -}}
+{{- if $index }} {{ end }}{{ include "windlass.fullname" $ }}-{{ $index }}
+{{- end -}}
+{{- end -}}
+
+{{/* Each node has a Service with its name. */}}
+{{- define "lockmgr.peers" -}}
+{{- $peers := list -}}
+{{- range include "lockmgr.nodes" . | splitList " " -}}
+{{- $peers = append $peers (printf "%s=%s.%s.svc:%d" . . $.Release.Namespace (int $.Values.service.grpcPort)) -}}
 {{- end -}}
 {{- join "," $peers -}}
 {{- end -}}

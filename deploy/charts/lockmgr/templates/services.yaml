@@ -27,7 +27,7 @@ spec:
       targetPort: http
       appProtocol: http
 ---
-{{- /* DNS names of the pods, even before they are ready. Nodes need them to find each other at the first start. */}}
+{{- /* The StatefulSet needs it. A cluster from before the Services below also has its names in the log. */}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -45,3 +45,27 @@ spec:
       port: {{ .Values.service.grpcPort }}
       targetPort: grpc
       appProtocol: {{ include "lockmgr.protocol" . }}
+{{- /*
+The address of each node, for the other nodes and for redirected clients. Unlike the pod's IP address, it doesn't change
+when the pod is replaced, so no DNS cache can be out of date. Nodes need each other before they are ready.
+*/}}
+{{- range include "lockmgr.nodes" . | splitList " " }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ . }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "windlass.labels" $ | nindent 4 }}
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "windlass.selectorLabels" $ | nindent 4 }}
+    statefulset.kubernetes.io/pod-name: {{ . }}
+  ports:
+    - name: {{ include "lockmgr.protocol" $ }}
+      port: {{ $.Values.service.grpcPort }}
+      targetPort: grpc
+      appProtocol: {{ include "lockmgr.protocol" $ }}
+{{- end }}

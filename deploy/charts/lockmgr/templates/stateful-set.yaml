@@ -30,7 +30,6 @@ spec:
       serviceAccountName: {{ include "windlass.serviceAccountName" . }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # On SIGTERM, the leader hands over. No preStop hook is needed.
       terminationGracePeriodSeconds: {{ add .Values.shutdown.graceSeconds 5 }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
@@ -119,11 +118,16 @@ spec:
             {{- end }}
             - name: http
               containerPort: {{ .Values.service.actuatorPort }}
-          # The node has a minute to start. If it can't start, it exits by itself.
+          # The node continues until the Service sends it no more connections. On SIGTERM, a leader hands over.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "2"]}
+          # A pod isn't ready before this succeeds. So the next pod can't be stopped until this one has caught up. The
+          # node has a minute to load its data, and waits for another minute at most.
           startupProbe:
-            httpGet: {path: /actuator/health, port: http}
+            httpGet: {path: /actuator/health/startup, port: http}
             periodSeconds: 2
-            failureThreshold: 30
+            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /actuator/health, port: http}
             periodSeconds: 10
