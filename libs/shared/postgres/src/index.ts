@@ -10,5 +10,11 @@ export * from './contract.ts';
 export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';
 export { createJournal } from './journal/journal.ts';
+export {
+  type CatchUp,
+  createRecoveryStore,
+  type MarkedObject,
+  type RecoveryStore,
+} from './recovery.ts';
 export { isInScope } from './scope.ts';
 export { createTeamStore, type TeamNamespace, type TeamStore } from './teams.ts';

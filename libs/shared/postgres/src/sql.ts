@@ -19,5 +19,6 @@ export {
   retryRaces,
   type Statement,
 } from './query.ts';
+export { catchUpActions, isKnownRequest } from './recovery.ts';
 export { inScope, scopeValues } from './scope.ts';
 export { boundedMessage, callersJson, ownJson } from './text.ts';

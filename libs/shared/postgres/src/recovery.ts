@@ -1,0 +1,159 @@
+/**
+ * Shows when this database may have been restored, and which objects of the cluster it has no record
+ * of. Read next: docs/design-decisions/0050-the-cluster-wins-after-a-restore.md.
+ */
+import { binding } from './bind.ts';
+import type { Postgres } from './connect.ts';
+import type { SubjectKind } from './journal/contract.ts';
+import { query, queryOne, type Statement } from './query.ts';
+import { ownJson } from './text.ts';
+
+/** A Deployment, or the resource of a database, with the labels of Windlass. */
+export type MarkedObject = {
+  readonly kind: SubjectKind;
+  readonly namespace: string;
+  readonly name: string;
+  /** Its name in Windlass. */
+  readonly identifier: string;
+  /** Null for databases, whose resources don't name it. */
+  readonly installation: string | null;
+};
+
+export type RecoveryStore = {
+  /**
+   * The epoch changes with each restore, failover and restart of PostgreSQL. Returns the current
+   * one, or null if the records have already been compared with the cluster in it.
+   */
+  readonly findNewEpoch: () => Promise<string | null>;
+  /** Call this after the comparison. */
+  readonly saveEpoch: (epoch: string) => Promise<void>;
+  /** Whether a row from this time may have come from a backup. */
+  readonly predatesEpoch: (time: Date) => Promise<boolean>;
+  /**
+   * Saves those of the objects that have no record, instead of the former ones.
+   *
+   * @param objects a Deployment has the ID of its request
+   * @returns their number
+   */
+  readonly saveUnknown: (
+    objects: readonly (MarkedObject & { readonly request?: string })[],
+  ) => Promise<number>;
+  readonly listUnknown: () => Promise<readonly MarkedObject[]>;
+  /** The records that were updated from the cluster in this time, newest first. */
+  readonly listCatchUps: (ageMs: number) => Promise<readonly CatchUp[]>;
+};
+
+export type CatchUp = { readonly kind: SubjectKind; readonly name: string; readonly at: Date };
+
+/** The actions in the audit trail. */
+export const catchUpActions = {
+  deployment: 'request.catch-up',
+  database: 'database.catch-up',
+} as const;
+
+/** About 2 MB. After these are taken over, the next list has the others. */
+const unknownObjectsMax = 10_000;
+
+export function createRecoveryStore(postgres: Postgres): RecoveryStore {
+  const bound = binding(postgres);
+  return {
+    findNewEpoch: bound(async ({ pool }) => {
+      return (await queryOne<{ epoch: string }>(pool, newEpochStatement, []))?.epoch ?? null;
+    }),
+    saveEpoch: bound(async ({ pool }, epoch: string) => {
+      await query(pool, saveEpochStatement, [epoch]);
+    }),
+    predatesEpoch: bound(
+      async ({ pool }, time: Date) => (await queryOne(pool, predatesStatement, [time])) !== null,
+    ),
+    saveUnknown: bound(async ({ pool }, objects: readonly MarkedObject[]) => {
+      const row = await queryOne<{ count: number }>(pool, saveStatement, [ownJson(objects)]);
+      return row?.count ?? 0;
+    }),
+    listUnknown: bound(({ pool }) => query<MarkedObject>(pool, unknownStatement, [])),
+    listCatchUps: bound(({ pool }, ageMs: number) =>
+      query<CatchUp>(pool, catchUpsStatement, [ageMs]),
+    ),
+  };
+}
+
+/** SQL: whether this text is the ID of a request. Annotations can contain anything. */
+export function isKnownRequest(text: string): string {
+  return `((SELECT q.id FROM deployment_requests q
+             WHERE q.id = CASE WHEN ${text} ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
+                               THEN ${text}::uuid END) IS NOT NULL)`;
+}
+
+/**
+ * Only pg_restore writes the row of `installation` again, which changes its xmin. After a
+ * point-in-time recovery or a failover, another server process responds.
+ */
+const currentEpoch = `(
+  SELECT xmin::text || '/' || extract(epoch FROM pg_postmaster_start_time())::text
+    FROM installation WHERE singleton)`;
+
+const newEpochStatement: Statement = {
+  name: 'new_epoch',
+  text: `SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`,
+};
+
+/**
+ * A dump from another server has transaction IDs that this one hasn't reached yet. The activity feed
+ * would send those rows as new events when it gets there.
+ */
+const saveEpochStatement: Statement = {
+  name: 'save_epoch',
+  text: `
+WITH forgotten AS (
+  DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())
+)
+UPDATE recovery SET epoch = $1, epoch_since = now() WHERE singleton AND epoch <> $1`,
+};
+
+const predatesStatement: Statement = {
+  name: 'predates_epoch',
+  text: `SELECT FROM recovery WHERE singleton AND (epoch <> ${currentEpoch} OR epoch_since > $1)`,
+};
+
+const objectColumns = 'kind text, namespace text, name text, identifier text, installation text';
+
+const saveStatement: Statement = {
+  name: 'save_unknown_objects',
+  text: `
+UPDATE recovery
+   SET listed_at = now(), unknown_objects = (
+     SELECT coalesce(jsonb_agg(unknown), '[]') FROM (
+       SELECT o.kind, o.namespace, o.name, o.identifier, o.installation
+         FROM jsonb_to_recordset($1::jsonb) AS o(${objectColumns}, request text)
+        WHERE CASE o.kind
+                WHEN 'deployment' THEN NOT ${isKnownRequest('o.request')}
+                ELSE (SELECT d.id FROM databases d WHERE d.resource_name = o.name) IS NULL END
+        ORDER BY o.kind, o.namespace, o.name
+        LIMIT ${unknownObjectsMax}) unknown)
+ WHERE singleton
+RETURNING jsonb_array_length(unknown_objects) AS count`,
+};
+
+/** Leaves out what was adopted since the list was made. */
+const unknownStatement: Statement = {
+  name: 'unknown_objects',
+  text: `
+SELECT o.* FROM recovery, jsonb_to_recordset(unknown_objects) AS o(${objectColumns})
+ WHERE singleton
+   AND (SELECT r.revision FROM revisions r
+         WHERE o.kind = 'deployment' AND r.identifier = o.identifier AND r.operation = 'ADOPT'
+           AND r.status = 'SUCCESS' AND r.ended_at > listed_at
+         LIMIT 1) IS NULL`,
+};
+
+const catchUpsStatement: Statement = {
+  name: 'catch_ups',
+  text: `
+SELECT CASE action WHEN '${catchUpActions.database}' THEN 'database' ELSE 'deployment' END AS kind,
+       target AS name, at
+  FROM audit_log
+ WHERE user_id = 'windlass' AND at > now() - $1 * interval '1 millisecond'
+   AND action IN ('${catchUpActions.deployment}', '${catchUpActions.database}')
+ ORDER BY id DESC
+ LIMIT ${unknownObjectsMax}`,
+};
