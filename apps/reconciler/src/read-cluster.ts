@@ -10,6 +10,7 @@ import {
   type Operator,
   type Reading,
   RequestPhase,
+  readMark,
 } from '@windlass/database-model';
 import {
   findObject,
@@ -21,6 +22,8 @@ import {
 
 export type ObservedResource = {
   readonly reading: Reading;
+  /** ID of the last operation that was submitted; empty if the resource names none. */
+  readonly operation: string;
   readonly requests: readonly FinishedRequest[];
 };
 
@@ -53,7 +56,7 @@ export function kindOf({
   return `${engine} on ${operator}`;
 }
 
-type Read = { readonly version: string; readonly reading: Reading };
+type Read = Omit<ObservedResource, 'requests'> & { readonly version: string };
 
 /**
  * Remembers what it has read, in a few hundred bytes per database, and reads only resources whose
@@ -75,10 +78,11 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         // After the resources, so that the request behind each change is either running or finished.
         const { running, finished } = await readRequests(kube, driver, signal);
         kinds.add(kindOf(driver));
-        for (const [name, { reading }] of read) {
+        for (const [name, { reading, operation }] of read) {
           const isPaused = reading.isPaused || running.has(name);
           resources.set(name, {
             reading: { ...reading, isPaused },
+            operation,
             requests: finished.get(name) ?? [],
           });
         }
@@ -135,7 +139,7 @@ async function readAll(
 
 function add(read: Map<string, Read>, driver: Driver, object: KubeObject): void {
   const { name = '', resourceVersion: version = '' } = object.metadata;
-  read.set(name, { version, reading: driver.read(object) });
+  read.set(name, { version, reading: driver.read(object), operation: readMark(object)?.id ?? '' });
 }
 
 type Requests = {

@@ -42,6 +42,8 @@ export async function reconcileAll(deps: ReconcileDeps, term: string | null): Pr
     const observed = cluster.resources.get(database.resourceName);
     if (observed === undefined) found.missing += 1;
     if (observed === undefined || observed.reading.isPaused) continue;
+    // The row is outdated, maybe because PostgreSQL was restored. A worker updates it.
+    if (observed.operation > row.lastOperation) continue;
     const { spec, driftPolicy, name } = database;
     const plan = planDatabase(spec, observed.reading.spec, driftPolicy, observed.requests);
     for (const difference of plan) {

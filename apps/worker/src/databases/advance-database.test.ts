@@ -99,6 +99,7 @@ function clusterOf(objects: Readonly<Record<string, readonly KubeObject[]>>) {
     create: writing('create'),
     apply: writing('apply'),
     delete: writing('delete'),
+    mergePatch: async () => ready,
     jsonPatch: async (_kind: Kind, _key: object, operations: readonly JsonPatchOperation[]) => {
       writes.push(...operations.map(({ op, path }) => `${op} ${path}`));
     },
@@ -119,6 +120,8 @@ async function check(
   const deps: AdvanceDeps = {
     store: {
       leaseDatabase: async () => ({ kind: 'leased', lease }),
+      getOperation: async () => null,
+      catchUp: async () => false,
       renewLease: async () => !isLeaseLost,
       setDeadlineClock: async () => operation,
       recordAndRelease: async (_lease, update) => {

@@ -21,6 +21,7 @@ import type { Verdict } from '@windlass/nats';
 import type { Log } from '@windlass/telemetry';
 import { applyStep, deleteResource } from './apply.ts';
 import { chooseOperator } from './choose-operator.ts';
+import { catchUpIfNewer, markResource } from './marks.ts';
 import { type Cluster, findResource, isPastDeadline, observeOperation } from './observe.ts';
 import {
   logProgress,
@@ -33,7 +34,12 @@ import {
 export type AdvanceDeps = Cluster & {
   readonly store: Pick<
     DatabaseStore,
-    'leaseDatabase' | 'renewLease' | 'setDeadlineClock' | 'recordAndRelease'
+    | 'leaseDatabase'
+    | 'renewLease'
+    | 'setDeadlineClock'
+    | 'recordAndRelease'
+    | 'getOperation'
+    | 'catchUp'
   >;
   readonly log: Log;
   /** Wakes the readers of the activity feed. */
@@ -72,6 +78,8 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   if (!chosen.ok) return updateWithoutOperator(await setClock(deps, lease, true), chosen.error);
   const { driver, spec } = chosen.value;
   const resource = await findResource(deps, driver, database);
+  const caughtUp = await catchUpIfNewer(deps, lease, driver, resource);
+  if (caughtUp !== null) return caughtUp;
   if (operation === null) {
     await deleteStrayResource(deps, lease, driver, resource);
     return updateWithoutOperation(lease, driver, resource);
@@ -82,6 +90,8 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   // The first step starts the clock. That moves the deadline, which limits the operator's request.
   const started = (await setClock(deps, lease, true)).operation ?? operation;
   const outcome = await applyStep({ ...deps, leaseMs }, { ...context, operation: started }, step);
+  const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
+  if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
   return updateAfterStep(context, outcome);
 }
 

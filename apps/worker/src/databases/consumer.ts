@@ -104,6 +104,10 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   return consumption;
 }
 
+export async function wakeChangedDatabases(deps: ConsumerDeps): Promise<void> {
+  await wakeAll(deps, await findChanged(deps, deps.scope.signal));
+}
+
 /**
  * Finds databases whose resource has changed since the last check, in case the watcher missed it.
  * Lists each kind that the cluster has once, and records when: without these readings, the API shows

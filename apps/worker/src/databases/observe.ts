@@ -13,6 +13,7 @@ import {
   type ObjectKind,
   type Observation,
   OperationType,
+  readMark,
   requestNameOf,
   requestsOf,
 } from '@windlass/database-model';
@@ -66,7 +67,7 @@ export async function observeOperation(
     resource: stateOf(resource),
     isRepair: operation.origin === 'drift',
     isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
-    wasSubmitted: wasSubmitted(operation),
+    wasSubmitted: wasSubmitted(operation, resource),
     isCancelled: operation.isCancelled,
     isPastDeadline: isPastDeadline(operation),
     isOverdue: operation.endedAt !== null,
@@ -79,8 +80,8 @@ export function isPastDeadline({ deadline }: DatabaseOperation): boolean {
 }
 
 /** Recorded after the write. If a worker crashes in between, the cluster shows the write. */
-function wasSubmitted({ step }: DatabaseOperation): boolean {
-  return step !== 'starting' && step !== 'queued';
+function wasSubmitted({ id, step }: DatabaseOperation, resource: KubeObject | null): boolean {
+  return (step !== 'starting' && step !== 'queued') || (resource && readMark(resource))?.id === id;
 }
 
 function stateOf(resource: KubeObject | null): Observation['resource'] {
@@ -88,9 +89,15 @@ function stateOf(resource: KubeObject | null): Observation['resource'] {
   return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
 }
 
-async function findRequest(
+export async function findRequest(
   { kube, signal }: Cluster,
-  { database, operation, driver }: Pick<OperationContext, 'database' | 'operation' | 'driver'>,
+  {
+    database,
+    operation,
+    driver,
+  }: Pick<OperationContext, 'database' | 'driver'> & {
+    readonly operation: Pick<DatabaseOperation, 'id' | 'type'>;
+  },
 ): Promise<KubeObject | null> {
   if (driver.methodOf(operation.type) !== 'request') return null;
   const { namespace, resourceName } = database;
@@ -152,7 +159,7 @@ async function readLiveState(
   { database, operation, driver }: OperationContext,
   resource: KubeObject,
 ): Promise<LiveState> {
-  const state = { resource, wasSubmitted: wasSubmitted(operation) };
+  const state = { resource, wasSubmitted: wasSubmitted(operation, resource) };
   const { namespace, resourceName } = database;
   const selectors = driver.changes.labelSelectors?.(resourceName);
   if (selectors === undefined) {

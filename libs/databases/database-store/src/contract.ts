@@ -12,6 +12,7 @@ import type {
   DriftPolicy,
   EndStatus,
   Engine,
+  OperationMark,
   OperationType,
   Operator,
   PutPlan,
@@ -426,6 +427,15 @@ export type DatabaseStore = {
     lease: DatabaseLease,
     update: DatabaseUpdate,
   ) => Promise<{ readonly canStartNext: boolean } | null>;
+  /**
+   * Saves the spec that was read from a resource with a lost operation. The lease stays, but what it
+   * contains is outdated. False if the lease is lost.
+   */
+  readonly catchUp: (
+    lease: DatabaseLease,
+    mark: OperationMark,
+    spec: DatabaseSpec,
+  ) => Promise<boolean>;
   /** Resources with operations that are due for a check. */
   readonly findDue: (limit: number) => Promise<readonly string[]>;
   /**

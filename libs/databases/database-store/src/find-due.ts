@@ -37,7 +37,7 @@ const knownStatement: Statement = {
   text: `
 SELECT resource_name AS "resourceName", engine, operator, resource_version::text AS "resourceVersion"
   FROM databases
- WHERE resource_name > $1 AND status = 'present'
+ WHERE resource_name > $1 AND status <> 'gone'
  ORDER BY resource_name
  LIMIT $2`,
 };

@@ -25,6 +25,8 @@ export type ReconciledDatabase = {
   /** Number of repairs in the last hour, and when the last one ended. */
   readonly fixes: number;
   readonly lastFixAt: Date | null;
+  /** ID of its newest operation. */
+  readonly lastOperation: string;
 };
 
 export type ReconcilerStore = {
@@ -166,19 +168,22 @@ async function listSettled(
   afterId: string | null,
   limit: number,
 ): Promise<readonly ReconciledDatabase[]> {
-  type Row = DatabaseRow & { readonly fixes: number; readonly lastFixAt: Date | null };
+  type Row = DatabaseRow & Omit<ReconciledDatabase, 'database'>;
   const rows = await query<Row>(pool, settledStatement, [afterId, limit]);
   return rows.map((row) => ({
     database: databaseRecord(row),
     fixes: row.fixes,
     lastFixAt: row.lastFixAt,
+    lastOperation: row.lastOperation,
   }));
 }
 
 const settledStatement: Statement = {
   name: 'settled_databases',
   text: `
-SELECT ${databaseColumns}, f.fixes, f."lastFixAt"
+SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
+       (SELECT o.id FROM database_operations o
+         WHERE o.database_id = d.id ORDER BY o.id DESC LIMIT 1) AS "lastOperation"
   FROM databases d
   CROSS JOIN LATERAL (
     SELECT count(*)::int AS fixes, max(o.ended_at) AS "lastFixAt"

@@ -4,6 +4,7 @@ import type { Postgres } from '@windlass/postgres';
 import { binding, convertingErrors, recordClusterReading } from '@windlass/postgres/sql';
 import { acceptOperation } from './accept-operation.ts';
 import { cancelOperation } from './cancel-operation.ts';
+import { catchUp } from './catch-up.ts';
 import { changeSettings } from './change-settings.ts';
 import type { DatabaseStore } from './contract.ts';
 import { countOverdue } from './count-overdue.ts';
@@ -52,6 +53,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     renewLease: bound(renewLease),
     setDeadlineClock: bound(setDeadlineClock),
     recordAndRelease: bound(recordAndRelease),
+    catchUp: bound(catchUp),
     findDue: bound(findDue),
     recordReading: convertingErrors((engine, operator, validMs) =>
       recordClusterReading(postgres, [engine, operator], validMs),

@@ -7,6 +7,12 @@ export {
   type Write,
 } from './next-step.ts';
 export {
+  type OperationMark,
+  readMark,
+  readMarkedSpec,
+  toMarkAnnotations,
+} from './operation-mark.ts';
+export {
   type PutPlan,
   type PutRefusal,
   type PutRequest,

@@ -1,0 +1,95 @@
+/**
+ * The resource of a database names the last operation that was submitted. If PostgreSQL has no record
+ * of it, the cluster is newer than the records, and a difference between them isn't drift.
+ */
+import { isObject, isUuid } from '@windlass/base';
+import { type Driver, requestsOf } from '../drivers/index.ts';
+import {
+  type ClusterObject,
+  type DatabaseSpec,
+  OperationType,
+  RequestPhase,
+  type SpecChange,
+} from '../spec/index.ts';
+
+const annotationName = 'windlass.dev/operation';
+
+/** The fields that operations change, and that `Driver.read` doesn't return. */
+type UnreadFields = Pick<DatabaseSpec, 'config' | 'backupSchedule'>;
+
+export type OperationMark = {
+  /** IDs sort by time. */
+  readonly id: string;
+  readonly type: OperationType;
+  readonly before: UnreadFields;
+  readonly after: UnreadFields;
+};
+
+/** The annotations for a merge patch of the resource. @param spec before the operation */
+export function toMarkAnnotations(
+  { id, type, change }: Pick<OperationMark, 'id' | 'type'> & { readonly change: SpecChange },
+  spec: DatabaseSpec,
+): Readonly<Record<string, string>> {
+  const [before, after] = [spec, { ...spec, ...change }].map(({ config, backupSchedule }) => ({
+    config,
+    backupSchedule,
+  }));
+  return { [annotationName]: JSON.stringify({ id, type, before, after }) };
+}
+
+/** Null if the resource has none, or somebody has damaged it. */
+export function readMark({ metadata }: ClusterObject): OperationMark | null {
+  const mark = parseJson(metadata.annotations?.[annotationName] ?? 'null');
+  if (!isObject(mark)) return null;
+  const { id, before, after } = mark;
+  const type = Object.values(OperationType).find((each) => each === mark['type']);
+  if (typeof id !== 'string' || !isUuid(id) || type === undefined) return null;
+  if (!isUnreadFields(before) || !isUnreadFields(after)) return null;
+  return { id: id.toLowerCase(), type, before, after };
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+function isUnreadFields(value: unknown): value is UnreadFields {
+  if (!isObject(value)) return false;
+  const { config, backupSchedule } = value;
+  return (
+    isObject(config) &&
+    Object.values(config).every((each) => typeof each === 'string') &&
+    (backupSchedule === null || typeof backupSchedule === 'string')
+  );
+}
+
+/**
+ * The spec that the resource has, or will have when the marked operation has finished.
+ *
+ * @param request that operation's request to the operator; null if there is none
+ */
+export function readMarkedSpec(
+  driver: Driver,
+  { type, before, after }: OperationMark,
+  resource: ClusterObject,
+  request: ClusterObject | null,
+): SpecChange {
+  const phase = request && requestsOf(driver, type).read(request).phase;
+  const isRunning = phase === RequestPhase.Pending || phase === RequestPhase.Progressing;
+  const isEffective =
+    driver.methodOf(type) !== 'request' || isRunning || phase === RequestPhase.Successful;
+  const { config, backupSchedule } = isEffective ? after : before;
+  const { version, ...found } = driver.read(resource).spec;
+  return {
+    config,
+    backupSchedule,
+    ...found,
+    // Empty until the operator has chosen one.
+    ...(version !== '' && { version }),
+    ...(isRunning && request !== null && requestsOf(driver, type).changeIn(request)),
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * Updates the records of a database whose resource is newer, because PostgreSQL has lost operations.
+ * Ends the operations that would undo those, and adds the last lost one, so that its mark is known.
+ */
+import type { DatabaseSpec, OperationMark } from '@windlass/database-model';
+import type { Postgres } from '@windlass/postgres';
+import { catchUpActions, ownJson, query, type Statement } from '@windlass/postgres/sql';
+import type { DatabaseLease } from './contract.ts';
+
+/** @returns false if the lease is lost */
+export async function catchUp(
+  { pool }: Postgres,
+  { database, token }: DatabaseLease,
+  { id, type }: OperationMark,
+  spec: DatabaseSpec,
+): Promise<boolean> {
+  const changed = Object.entries(spec).filter(
+    ([field, value]) => ownJson(value) !== ownJson(Reflect.get(database.spec, field)),
+  );
+  const change = ownJson(Object.fromEntries(changed));
+  const values = [database.id, token, id, type, ownJson(spec), change];
+  return (await query(pool, catchUpStatement, values)).length > 0;
+}
+
+/** Users' operations with a later ID were accepted after the restore, and still run. */
+const catchUpStatement: Statement = {
+  name: 'catch_up_database',
+  text: `
+WITH d AS (
+  UPDATE databases
+     SET spec = $5::jsonb, status = 'present', version = version + 1, updated_at = now()
+   WHERE id = $1 AND leases = $2
+  RETURNING *
+), ended AS (
+  UPDATE database_operations o
+     SET settled = true, step = 'ended', ended_at = coalesce(o.ended_at, now()),
+         status = CASE WHEN o.ended_at IS NULL THEN 'superseded' ELSE o.status END,
+         reason = 'The database of Windlass was restored, and the cluster has a later operation.'
+   WHERE o.database_id = $1 AND NOT o.settled AND (o.id < $3 OR (o.origin = 'drift' AND o.id > $3))
+     AND EXISTS (SELECT FROM d)
+  RETURNING o.*
+), found AS (
+  INSERT INTO database_operations
+         (id, database_id, type, change, status, step, reason, settled, created_by, deadline,
+          ended_at, next_look_at)
+  SELECT $3, d.id, $4, $6::jsonb, 'done', 'ended',
+         'The database of Windlass was restored. These changes were found in the cluster, and kept.',
+         true, 'windlass', now(), now(), now()
+    FROM d
+      ON CONFLICT (id) DO NOTHING
+), audited AS (
+  INSERT INTO audit_log (user_id, role, action, target, namespace, outcome)
+  SELECT 'windlass', 'admin', '${catchUpActions.database}', name, namespace,
+         'the cluster had operation ' || $3::uuid || ', which the records had lost'
+    FROM d
+), announced AS (
+  INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, data)
+  SELECT 'database', d.user_id, d.namespace, d.name, e.id, 'operation.changed',
+         jsonb_build_object('operation', e.type, 'status', e.status, 'reason', e.reason)
+    FROM ended e, d
+  UNION ALL
+  SELECT 'database', user_id, namespace, name, NULL, 'database.changed',
+         jsonb_build_object('status', status, 'health', health, 'reason', health_reason)
+    FROM d
+)
+SELECT id FROM d`,
+};
