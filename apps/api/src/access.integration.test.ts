@@ -336,6 +336,7 @@ describe('the audit trail', () => {
 const withoutRows = [
   'GET /api/v1/overview',
   'GET /api/v1/why/{name}',
+  'GET /api/v1/unknown-objects',
   'GET /api/v1/ping',
   'GET /api/v1/me',
   'GET /api/v1/databases/engines',

@@ -19,7 +19,7 @@ import {
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Scope } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
-import type { Journal, TeamStore } from '@windlass/postgres';
+import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
@@ -65,6 +65,7 @@ export type ApiParts = {
   readonly journal: Journal;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
+  readonly recovery: RecoveryStore;
   /** The probes report this. The API adds checks for NATS and the teams. */
   readonly health: Health;
   /**
@@ -207,11 +208,17 @@ function createServer({ settings, log, metrics, health }: ApiParts): FastifyInst
 
 /** The endpoints of each job only get what they need. The two `readDatabase…` functions are their only link. */
 function dependenciesOfJobs(
-  { settings, requests, deadLetters, installation, databases, journal, kube }: ApiParts,
+  { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiParts,
   running: Pick<DeploymentDependencies, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases'> {
   const policy = safetyPolicyOf(settings);
-  const shared = { ...running, journal, kube, defaultNamespace: settings.defaultNamespace };
+  const shared = {
+    ...running,
+    journal,
+    recovery,
+    kube,
+    defaultNamespace: settings.defaultNamespace,
+  };
   return {
     deployments: {
       ...shared,
@@ -244,7 +251,7 @@ function dependenciesOfJobs(
 }
 
 function overviewOf(
-  { requests, status, databases, journal, kube, log }: ApiParts,
+  { requests, status, databases, journal, recovery, installation, kube, log }: ApiParts,
   running: Pick<OverviewSources, 'locks' | 'streams' | 'pingNats'>,
 ): OverviewReader {
   const { nowMs } = systemClock;
@@ -253,6 +260,7 @@ function overviewOf(
     pingKubernetes: () => pingCluster(kube),
     deployments: deploymentReports({ requests, status, kube, nowMs }),
     databases: databaseReports(databases, nowMs),
+    recovery: { ...recovery, installation },
     stores: { ...journal, ...status, ...databases },
     nowMs,
     log,

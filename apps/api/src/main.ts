@@ -8,6 +8,7 @@ import { type Bus, connectNats, natsOptionsOf } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
+  createRecoveryStore,
   createTeamStore,
   postgresOptionsOf,
   readInstallation,
@@ -34,6 +35,7 @@ async function start(context: AppContext<ApiSettings>): Promise<void> {
     metrics,
     ...createDeploymentStores(postgres),
     installation: () => readInstallation(postgres),
+    recovery: createRecoveryStore(postgres),
     journal: createJournal(postgres),
     databases: createDatabaseStore(postgres),
     teams: createTeamStore(postgres),

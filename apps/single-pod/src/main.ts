@@ -24,6 +24,7 @@ import { type Bus, connectNats, ensureStreams, natsOptionsOf, workerStreams } fr
 import {
   connectPostgres,
   createJournal,
+  createRecoveryStore,
   createTeamStore,
   postgresOptionsOf,
   readInstallation,
@@ -58,6 +59,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   health.liveness('api', () => undefined);
   const log = logOf('api');
   const journal = createJournal(postgres);
+  const recovery = createRecoveryStore(postgres);
   await startApi({
     settings,
     scope,
@@ -69,6 +71,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     journal,
     databases,
     teams,
+    recovery,
     connectBus,
     kube,
   });
@@ -95,6 +98,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
       settings,
       databases,
       teams,
+      recovery,
       bus,
       kube,
       log,

@@ -6,6 +6,7 @@
  *     databases stream → advanceDatabase → Kubernetes, PostgreSQL
  *     sweeper          → revisions stream
  *     namespaces       → copyTeams → PostgreSQL
+ *     a restore        → keepCheckingRecords → PostgreSQL
  *
  * You can run any number of workers: claims in PostgreSQL keep them from doing the same work twice.
  * Read next: revisions/handle-wake.ts, revisions/try-revision.ts, sync/handle-sync.ts,
@@ -15,7 +16,7 @@ import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { newUuid, pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeploymentStores } from '@windlass/deployment-store';
-import { classifyKubeError, type Deployment, type KubeClient, KubeError } from '@windlass/kube';
+import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import {
   type Bus,
@@ -33,7 +34,7 @@ import {
   type Verdict,
   watchMaxDeliveries,
 } from '@windlass/nats';
-import type { TeamStore } from '@windlass/postgres';
+import type { RecoveryStore, TeamStore } from '@windlass/postgres';
 import {
   DeploymentWakeSchema,
   RelistWakeSchema,
@@ -41,15 +42,23 @@ import {
 } from '@windlass/proto/deployment/v1';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { WorkerSettings } from './config.ts';
-import { startDatabaseConsumer } from './databases/consumer.ts';
+import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
 import { createDeadLetterOffice, type DeadLetterOffice } from './dead-letters.ts';
 import { createWorkerMeters } from './meters.ts';
+import { keepCheckingRecords } from './recovery/check-loop.ts';
 import { handleWake } from './revisions/handle-wake.ts';
 import { sweep } from './revisions/sweep.ts';
-import { tryRevision } from './revisions/try-revision.ts';
+import { type TryDeps, tryRevision } from './revisions/try-revision.ts';
 import { readDeployments, readingValidMs } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
-import { handleSync, recordFound, recordWritten, type SyncDeps } from './sync/handle-sync.ts';
+import {
+  catchUp,
+  compareWithRecords,
+  handleSync,
+  recordFound,
+  recordWritten,
+  type SyncDeps,
+} from './sync/handle-sync.ts';
 import { recheckDue } from './sync/rechecks.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
 import { keepCopyingTeams } from './teams/copy-teams.ts';
@@ -70,9 +79,11 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'operationWorkers'
     | 'statusSyncIntervalSeconds'
     | 'backupEncryptionSecret'
+    | 'otherInstallations'
   >;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
+  readonly recovery: RecoveryStore;
   readonly bus: Bus;
   readonly kube: KubeClient;
   readonly log: Log;
@@ -120,10 +131,11 @@ export function startWorker(deps: WorkerDeps): void {
     recorded,
     wakeActivity,
   };
+  const databaseDeps = { ...deps, store: deps.databases, letters, wakeActivity };
   const consumptions = [
     consumeRevisions(deps, { letters, meters, wakeActivity, sync }),
     consumeSyncs(deps, letters, sync),
-    startDatabaseConsumer({ ...deps, store: deps.databases, letters, wakeActivity }),
+    startDatabaseConsumer(databaseDeps),
     watchMaxDeliveries(bus, { prefix, onDeadLetter: letters.message }),
   ];
   scope.onStop('consumers', async () => {
@@ -174,10 +186,18 @@ export function startWorker(deps: WorkerDeps): void {
 
   const teams = keepCopyingTeams(deps, stopping);
   scope.onStop('teams', () => teams);
+
+  const records = keepCheckingRecords(deps, async (signal) => {
+    await Promise.all([
+      compareWithCluster({ ...sync, signal }),
+      wakeChangedDatabases(databaseDeps),
+    ]);
+  });
+  scope.onStop('records', () => records);
 }
 
 function consumeRevisions(
-  { settings, bus, revisions, kube, log }: WorkerDeps,
+  { settings, bus, revisions, recovery, kube, log }: WorkerDeps,
   parts: {
     readonly letters: DeadLetterOffice;
     readonly meters: ReturnType<typeof createWorkerMeters>;
@@ -209,13 +229,17 @@ function consumeRevisions(
           tryRevision: (claim, isLeased) => {
             const holdsClaim = async () =>
               isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
-            const deps = {
+            const sync = { ...parts.sync, signal };
+            const deps: TryDeps = {
               kube,
               signal,
               holdsClaim,
               backupSecret: settings.backupEncryptionSecret,
-              recordFound: (object: Deployment) =>
-                recordFound({ ...parts.sync, signal }, claim, object),
+              recordFound: (object) => recordFound(sync, claim, object),
+              catchUp: (object) => catchUp(sync, claim, object, claim),
+              isUnknown: async (object) =>
+                (await compareWithRecords(sync, claim, object)).kind === 'unknown',
+              mayBeFromBackup: () => recovery.predatesEpoch(claim.createdAt),
             };
             return tryRevision(deps, claim);
           },

@@ -96,6 +96,13 @@ export const settings = defineSettings(
       description:
         'Secret with the key RESTIC_PASSWORD, which encrypts backups of databases. Without it, there are no backups.',
     }),
+    otherInstallations: setting.list({
+      env: 'OTHER_INSTALLATIONS',
+      default: [],
+      itemForm: 'IDs of installations',
+      description:
+        "Other installations of Windlass that use this cluster. `status` doesn't report their Deployments, or databases without a record.",
+    }),
     statusSyncIntervalSeconds: setting.integer({
       env: 'STATUS_SYNC_INTERVAL',
       default: 30,

@@ -6,7 +6,12 @@ import { serveProbes } from '@windlass/http';
 import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { connectNats, ensureStreams, natsOptionsOf, workerStreams } from '@windlass/nats';
-import { connectPostgres, createTeamStore, postgresOptionsOf } from '@windlass/postgres';
+import {
+  connectPostgres,
+  createRecoveryStore,
+  createTeamStore,
+  postgresOptionsOf,
+} from '@windlass/postgres';
 import { startWorker } from './app.ts';
 import { settings as definition, type WorkerSettings } from './config.ts';
 
@@ -42,6 +47,7 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const stores = createDeploymentStores(postgres);
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
-  startWorker({ ...stores, settings, databases, teams, bus, kube, log, metrics, scope });
+  const recovery = createRecoveryStore(postgres);
+  startWorker({ ...stores, settings, databases, teams, recovery, bus, kube, log, metrics, scope });
   started();
 }

@@ -65,6 +65,7 @@ export async function prepareCreation(
   if (refusal !== null && !(await hasKeptData(deps, request, body.name, namespace))) {
     throw refusal;
   }
+  await refuseUnknown(deps, body.name, namespace);
   const creation = {
     name: body.name,
     namespace,
@@ -76,6 +77,18 @@ export async function prepareCreation(
     deletionProtection: body.deletionProtection ?? false,
   };
   return { creation, offer };
+}
+
+/** Otherwise, a pipeline would create an empty database, and connect its deployments to that one. */
+async function refuseUnknown({ recovery }: DatabaseDependencies, name: string, namespace: string) {
+  const found = (await recovery.listUnknown()).find(
+    (each) => each.kind === 'database' && each.identifier === name && each.namespace === namespace,
+  );
+  if (found === undefined) return;
+  throw new WindlassError(
+    'conflict',
+    `A database ${name} already runs as ${namespace}/${found.name}, but Windlass has no record of it. Choose another name, or ask an admin (see docs/runbooks/backup-and-restore.md).`,
+  );
 }
 
 /** A deleted database can be created again in its namespace, even if that is no longer allowed. */

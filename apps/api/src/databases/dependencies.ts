@@ -1,7 +1,7 @@
 /** Everything that the endpoints of databases use from outside. app.ts provides it. */
 import type { DatabaseStore, OperationInput } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal } from '@windlass/postgres';
+import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { NamespaceAdmission } from '../auth/namespaces.ts';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
@@ -9,6 +9,7 @@ import type { WaitPlaces } from '../http/wait-places.ts';
 export type DatabaseDependencies = {
   readonly databases: DatabaseStore;
   readonly journal: Pick<Journal, 'audit'>;
+  readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitPlaces;

@@ -35,7 +35,7 @@ export async function adoptDeployment(
     if (query.dryRun === undefined) throw read.error;
     return sendDryRun(reply, refused(read.error));
   }
-  const { spec, adopted } = read.value;
+  const { spec, adopted, former } = read.value;
   const managing = await deps.requests.findManaging(scopeOf(caller), namespace, adopted.name);
   if (managing?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, call, adopted);
@@ -43,7 +43,8 @@ export async function adoptDeployment(
     return carryOutChange(deps, request, reply, query, change);
   }
   const refusal = managing === null ? null : objectTaken(managing);
-  const adoption = { identifier, namespace, spec, adopted, refusal };
+  const owner = former !== null && { ownerId: former.userId || caller.userId };
+  const adoption = { identifier, namespace, spec, adopted, refusal, ...owner };
   if (query.dryRun !== undefined)
     return sendDryRun(reply, await tryCreation(deps, caller, adoption));
   // The same hash as in `carryOutChange`, which gets the retries.
@@ -65,7 +66,7 @@ export async function adoptDeployment(
 function adoptionAgain(
   caller: Caller,
   { identifier, body }: AdoptCall,
-  { spec, adopted, isMarked }: Adoption,
+  { spec, adopted, isMarked, former }: Adoption,
   serviceRequest: string | null,
 ): Change {
   return {
@@ -78,14 +79,16 @@ function adoptionAgain(
       const isReplaced = current.adopted !== null && current.adopted.uid !== adopted.uid;
       const hasFailed =
         current.operation === Operation.Adopt && current.status === RequestStatus.Failure;
-      const isLost = !isMarked || isReplaced || hasFailed;
+      const isOfOtherRequest = former !== null && former.requestId !== current.id;
+      const isLost = !isMarked || isReplaced || hasFailed || isOfOtherRequest;
       const isSameName =
         current.namespace === body.namespace &&
         (current.adopted?.name ?? identifier) === adopted.name;
       if (!isSameName) return fail(identifierTaken(current.id));
       if (!isLost || current.status === RequestStatus.Created) return fail(notLost(current));
       // Without a team, the request's user would get the Deployment, and anybody can send a request for it.
-      if (caller.teams.teamOf(current.namespace) === null && current.userId !== caller.userId)
+      const owner = former?.userId ?? caller.userId;
+      if (caller.teams.teamOf(current.namespace) === null && current.userId !== owner)
         return fail(heldByOther(current));
       // The spec may never have been applied, or its Service was deleted with the former Deployment.
       if (serviceRequest !== current.id) return ok({ spec, patch: null });

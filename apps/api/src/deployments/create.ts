@@ -20,6 +20,7 @@ import type { ChangeQuery } from './schemas/parameters.ts';
 import type { CreateBody } from './schemas/request.ts';
 
 const replicasDefault = 1;
+const noQuota = { deploymentsMax: 0, replicasMax: 0 };
 
 export async function createDeployment(
   deps: DeploymentDependencies,
@@ -64,6 +65,8 @@ type Creation = {
   readonly spec: DeploymentSpec;
   /** Only for an adoption. */
   readonly adopted?: Adopted;
+  /** Only for a takeover: the user who has had the deployment. Its pods already run, so no quota applies. */
+  readonly ownerId?: string;
   /** Null if the rules and the policy allow it. */
   readonly refusal: WindlassError | null;
 };
@@ -93,14 +96,18 @@ export function tryCreation(
   creation: Creation,
 ): Promise<DryRun> {
   const { userId } = caller;
-  return dryRunCreate(deps, { ...creation, userId, scope: scopeOf(caller), requestId: newUuid() });
+  const quota = creation.ownerId === undefined ? deps.quota : noQuota;
+  return dryRunCreate(
+    { ...deps, quota },
+    { ...creation, userId, scope: scopeOf(caller), requestId: newUuid() },
+  );
 }
 
 /** @param hash of the call's payload, which detects retries */
 export function acceptCreation(
   deps: DeploymentDependencies,
   { caller, headers }: FastifyRequest,
-  { identifier, namespace, spec, adopted }: Creation,
+  { identifier, namespace, spec, adopted, ownerId }: Creation,
   hash: string,
 ): Promise<AcceptOutcome> {
   return deps.requests.acceptRequest({
@@ -115,6 +122,8 @@ export function acceptCreation(
     ...(adopted && { adopted }),
     quota: deps.quota,
     traceparent: currentTraceparent(),
+    // The caller's key must not become one of the owner.
+    ...(ownerId !== undefined && { ownerId, requestId: newUuid(), quota: noQuota }),
   });
 }
 

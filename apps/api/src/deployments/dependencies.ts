@@ -2,7 +2,7 @@
 import type { DatabaseConnections, SafetyPolicy } from '@windlass/deployment-model';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal, Scope } from '@windlass/postgres';
+import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
@@ -14,6 +14,7 @@ export type DeploymentDependencies = {
   /** The ID of this installation, which the worker writes to the objects that it creates. */
   readonly installation: () => Promise<string>;
   readonly journal: Pick<Journal, 'audit'>;
+  readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitPlaces;

@@ -6,14 +6,16 @@ import {
   adoptionNamespaceViolations,
   checkAdoption,
   type DeploymentSpec,
+  type Ownership,
   readOwnership,
 } from '@windlass/deployment-model';
-import { podHashOf } from '@windlass/deployment-store';
+import { podHashOf, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import type { FastifyRequest } from 'fastify';
 import { namespaceContextOf } from '../auth/namespaces.ts';
-import { clusterDeadlineMs, orNull, requireKube } from '../cluster/connection.ts';
+import { requireRole } from '../auth/roles.ts';
+import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { policyRefusal, violationProblem } from '../http/refusals.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
@@ -29,6 +31,8 @@ export type Adoption = {
   readonly adopted: Adopted;
   /** Whether the Deployment has the managed-by label of Windlass. */
   readonly isMarked: boolean;
+  /** Only for a takeover: the user and the request that its annotations name. */
+  readonly former: Ownership | null;
 };
 
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
@@ -39,6 +43,10 @@ export async function readAdoption(
 ): Promise<Result<Adoption, WindlassError>> {
   const { namespace, name = identifier, container = null, from = null } = body;
   const { caller } = request;
+  const takeover = body.installation !== undefined && {
+    takeover: { installation: body.installation, identifier },
+  };
+  if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
   const context = namespaceContextOf(caller, namespace);
   // First, so that nobody learns what runs in the namespaces of others.
   const outside = adoptionNamespaceRefusal(deps, caller, namespace);
@@ -50,12 +58,27 @@ export async function readAdoption(
   const installation = await deps.installation();
   const { podSecurity } = deps.policy;
   const isAdmin = caller.role === 'admin';
-  const checked = checkAdoption(live, { container, from, installation, podSecurity, isAdmin });
+  const checked = checkAdoption(live, {
+    container,
+    from,
+    installation,
+    podSecurity,
+    isAdmin,
+    ...takeover,
+  });
   if (!checked.ok) return fail(errorOf(checked.error, title));
-  const { spec, ...found } = checked.value;
+  const { spec: podsSpec, ...found } = checked.value;
+  const uid = required(live.metadata.uid, 'metadata.uid');
+  const adopted = { ...found, name, uid, podHash: podHashOf(live) };
+  const options = { deadlineMs: clusterDeadlineMs };
+  const spec = takeover
+    ? await fromCluster(
+        readRunningSpec(requireKube(deps.kube), { identifier, adopted }, live, options),
+      )
+    : podsSpec;
   // Otherwise, each later change would be refused. What the pods have counts as allowed.
   const isShapedRight: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
-  if (!isShapedRight(spec)) {
+  if (!isShapedRight(podsSpec)) {
     const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
     return fail(invalid(detail, (isShapedRight.errors ?? []).map(problemOf)));
   }
@@ -65,9 +88,8 @@ export async function readAdoption(
     // As for a creation: a later Service would have this name.
     (owners.has(identifier) ? identifierTaken(null) : null);
   if (refusal !== null) return fail(refusal);
-  const uid = required(live.metadata.uid, 'metadata.uid');
-  const adopted = { ...found, name, uid, podHash: podHashOf(live) };
-  return ok({ spec, adopted, isMarked: isManaged(live.metadata) });
+  const former = takeover ? readOwnership(live.metadata) : null;
+  return ok({ spec, adopted, isMarked: isManaged(live.metadata), former });
 }
 
 /** Null if the caller can adopt and unadopt in this namespace. */

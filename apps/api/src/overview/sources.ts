@@ -7,6 +7,7 @@ import type { Journal, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
+import { type RecoverySource, readRecoveryProblems } from './recovery.ts';
 import type { Overview, Part } from './schemas.ts';
 import { type Reading, timedReader } from './timed-reader.ts';
 import { reportWindlass } from './windlass.ts';
@@ -23,6 +24,7 @@ export type OverviewSources = {
   readonly stores: Pick<Journal, 'outboxLag'> &
     Pick<StatusStore, 'countDeadLetters'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader'>;
+  readonly recovery: RecoverySource;
   readonly pingNats: () => Promise<void>;
   /** Also resolves if the API has no access to a cluster. */
   readonly pingKubernetes: () => Promise<void>;
@@ -54,7 +56,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     databases: timedReader(sources.databases.report, sources),
     locks: timedReader(locks.report, sources),
     streams: timedReader(streams.report, sources),
-    windlass: timedReader((scope) => readWindlass(sources, scope), sources),
+    windlass: timedReader((scope) => readWithRecovery(sources, scope), sources),
   };
   const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
   const pingNats = timedReader(sources.pingNats, sources);
@@ -98,6 +100,14 @@ async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): P
     stores.countDeadLetters(scope),
   ]);
   return reportWindlass({ outbox, leader, hasDatabases: databases > 0, deadLetters }, nowMs());
+}
+
+async function readWithRecovery(sources: OverviewSources, scope: Scope): Promise<PartReport> {
+  const [report, problems] = await Promise.all([
+    readWindlass(sources, scope),
+    scope.userId === null ? readRecoveryProblems(sources.recovery, sources.nowMs()) : [],
+  ]);
+  return { ...report, problems: [...report.problems, ...problems] };
 }
 
 async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {

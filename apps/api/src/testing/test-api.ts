@@ -9,6 +9,7 @@ import { type Bus, connectNats } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
+  createRecoveryStore,
   createTeamStore,
   type Journal,
   readInstallation,
@@ -107,6 +108,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const stores = {
     ...createDeploymentStores(postgres),
     installation: () => readInstallation(postgres),
+    recovery: createRecoveryStore(postgres),
     databases: createDatabaseStore(postgres),
   };
   const journal = createJournal(postgres);

@@ -78,6 +78,8 @@ export async function finish(
 /** A later change that keeps the image, such as scaling, continues the rollout. */
 function replaces(last: Request, own: Request): boolean {
   if (last.revision === own.revision) return false;
+  // After a restore, Windlass has kept what runs instead.
+  if (last.operation === 'ADOPT') return true;
   return last.spec.image !== own.spec.image || (last.type === 'DELETE') !== (own.type === 'DELETE');
 }
 

@@ -59,5 +59,5 @@ export async function confirm({ io, place }: Session, action: string, yes: boole
   if (yes) return;
   if (io.ask === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
   const answer = await io.ask(`${place.context ?? place.url}: ${action}? [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was deleted.');
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
 }

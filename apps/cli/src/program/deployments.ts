@@ -2,11 +2,13 @@
 import { type Command, Option } from 'commander';
 import type { ApplyOptions } from '../commands/apply.ts';
 import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
+import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import { define, defineChange, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
+const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'only show what would change';
 
@@ -99,6 +101,17 @@ export function addOperations(program: Command, run: Run): void {
       run(load, (it, to) => it.adopt(to, name, options)),
     );
   addSimple('unadopt', 'Stop managing a deployment, and leave it running');
+  define(
+    program,
+    'takeover <installation>',
+    "Adopt the deployments of a lost installation\nOnly for admins. No pod restarts, and the deployments keep their owners. `status` shows the ID. Don't take over an installation that still runs: it could no longer change them.",
+    'takeover 7c9e6679-7425-40de-944b-e07fc1f90ae7 --dry-run',
+  )
+    .option('-y, --yes', "don't ask; needed without a terminal")
+    .option('--dry-run', DRY_RUN)
+    .action((installation: string, options: TakeoverOptions) =>
+      run(takeover, (it, to) => it.takeover(to, installation, options)),
+    );
 }
 
 export function addDeadLetters(program: Command, run: Run): void {

@@ -17,6 +17,8 @@ export type TryOutcome =
       readonly counts: boolean;
     };
 
+export const nothingToDo: TryOutcome = { kind: 'done', written: null };
+
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
@@ -24,6 +26,8 @@ export const FailureCode = {
   ObjectMissing: 'object-missing',
   /** A Deployment was changed between the checks for its adoption and the adoption. */
   ObjectChanged: 'object-changed',
+  /** PostgreSQL has lost later revisions, which the cluster has. */
+  RecordsOutdated: 'records-outdated',
   /** An autoscaler sets the number of replicas. */
   Autoscaled: 'autoscaled',
   /** No deployment may use this, whatever the API has accepted. */

@@ -385,36 +385,23 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
 });
 
 describe('after PostgreSQL has lost its latest changes, in a failover or a restore', () => {
-  /** Makes the cluster show revisions that PostgreSQL no longer has. */
-  const forget = (identifier: string, shown: number) =>
-    fixture.kube.jsonPatch(
-      deployments,
-      { namespace: fixture.namespace, name: identifier },
-      [
-        {
-          op: 'replace',
-          path: '/metadata/annotations/windlass.dev~1revision',
-          value: String(shown),
-        },
-      ],
-      { fieldManager: 'windlass' },
-    );
-
-  it.each([1, 5])('changes and deletions are carried out: %i revisions lost', async (lost) => {
-    const identifier = `restored-${lost}`;
-    const created = await fixture.create(identifier);
-    await fixture.ended(created);
-    await forget(identifier, created.revision + lost);
-    const changed = await fixture.change(identifier, 'UPDATE', (spec) => ({
-      ...spec,
-      image: 'nginx:new',
-    }));
-    expect(await fixture.ended(changed)).toMatchObject({ status: 'SUCCESS' });
-    const live = await fixture.find(identifier);
-    expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:new');
-    await forget(identifier, changed.revision + lost);
-    await fixture.ended(await fixture.change(identifier, 'DELETE'));
-    expect(await fixture.find(identifier)).toBeNull();
+  it.each([1, 5])('a change of the outdated spec fails: %i revisions lost', async (lost) => {
+    const name = `restored-${lost}`;
+    const { id, revision } = await fixture.ended(await fixture.create(name));
+    const metadata = { annotations: { 'windlass.dev/revision': String(revision + lost) } };
+    const key = { namespace: fixture.namespace, name };
+    await fixture.kube.mergePatch(deployments, key, { metadata }, { fieldManager: 'windlass' });
+    const image = 'nginx:new';
+    const setImage = () => fixture.change(name, 'UPDATE', (spec) => ({ ...spec, image }));
+    const running = async () => (await fixture.find(name))?.spec?.template?.spec?.containers[0];
+    await setImage();
+    const adopted = { operation: 'ADOPT', status: 'SUCCESS', revision: revision + lost + 1 };
+    await eventually(async () => {
+      expect(await fixture.requests.getRequest({ userId: null }, id)).toMatchObject(adopted);
+    });
+    expect(await running()).toMatchObject({ image: 'nginx:1.27' });
+    await fixture.ended(await setImage());
+    expect(await running()).toMatchObject({ image });
   });
 });
 
@@ -468,6 +455,9 @@ function tryAs(
     signal,
     holdsClaim: async () => holdsClaim(),
     recordFound: async () => undefined,
+    catchUp: async () => false,
+    isUnknown: async () => false,
+    mayBeFromBackup: async () => false,
     backupSecret: `${claim.namespace}/backups`,
   };
   return tryRevision(deps, claim);

@@ -26,10 +26,17 @@ import {
   KubeError,
   type KubeObject,
 } from '@windlass/kube';
+import { checkRecords, type RecordChecks } from './check-records.ts';
 import { identityOf } from './identity.ts';
-import { FailureCode, outcomeOfError, outcomeOfObstacle, type TryOutcome } from './outcome.ts';
+import {
+  FailureCode,
+  nothingToDo,
+  outcomeOfError,
+  outcomeOfObstacle,
+  type TryOutcome,
+} from './outcome.ts';
 
-export type TryDeps = {
+export type TryDeps = RecordChecks & {
   readonly kube: KubeClient;
   readonly signal: AbortSignal;
   /** Confirms that this worker still has the claim. */
@@ -45,8 +52,6 @@ export type TryDeps = {
 
 /** Rollouts often update the status between a read and a write, but not this often in a row. */
 const conflictRereadsMax = 8;
-
-const nothingToDo: TryOutcome = { kind: 'done', written: null };
 
 const nothingThere: DeploymentState = {
   deployment: null,
@@ -122,12 +127,14 @@ async function readAndWrite(
   const { kube, signal } = deps;
   const { operation, spec } = claim;
   const change = { ...claim, identity: identityOf(claim) };
+  const isFirstTry = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
-  const isFirstTry = operation === 'CREATE' && claim.attempt === 1 && reread === 0;
   const state =
-    isFirstTry && spec.service === undefined
+    isFirstTry && operation === 'CREATE' && spec.service === undefined
       ? nothingThere
       : await readDeploymentState(kube, change, { signal });
+  const stopped = await checkRecords(deps, claim, state, isFirstTry);
+  if (stopped !== null) return stopped;
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
   if (operation === 'ADOPT') {

@@ -48,7 +48,6 @@ function syncDeps() {
       recorded.push(identifier);
       return true;
     },
-    newerEndedRevision: async () => null,
   };
   const deps = {
     kube: { get, list, listAll: list },

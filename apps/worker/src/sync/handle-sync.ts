@@ -4,8 +4,13 @@
  */
 import { isManaged } from '@windlass/base';
 import { isObjectOf, objectName, readOwnership } from '@windlass/deployment-model';
-import type { DeploymentName, ObservedStore } from '@windlass/deployment-store';
-import { isRevisionOfOurs } from '@windlass/deployment-store';
+import type {
+  DeploymentName,
+  NewerObject,
+  ObservedStore,
+  Standing,
+} from '@windlass/deployment-store';
+import { isRevisionOfOurs, podHashOf, readRunningSpec } from '@windlass/deployment-store';
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import type { WorkerMeters } from '../meters.ts';
@@ -43,8 +48,7 @@ export async function handleSync(
   const judged = isYoung(object, Date.now())
     ? healthAlone(object)
     : await readHealth(deps.kube, object, deps.signal);
-  await recordJudged(deps, holder, object, judged);
-  await reopenWhenOlder(deps, holder, object);
+  await syncJudged(deps, holder, object, judged);
 }
 
 /** Whether the object counts as this deployment's. Otherwise, the deployment is missing. */
@@ -90,8 +94,55 @@ export async function syncPresent(
   holder: DeploymentName,
   object: Deployment,
 ): Promise<void> {
-  await recordJudged(deps, holder, object, await readHealth(deps.kube, object, deps.signal));
-  await reopenWhenOlder(deps, holder, object);
+  await syncJudged(deps, holder, object, await readHealth(deps.kube, object, deps.signal));
+}
+
+async function syncJudged(
+  deps: SyncDeps,
+  holder: DeploymentName,
+  object: Deployment,
+  judged: JudgedHealth,
+): Promise<void> {
+  const { namespace, identifier } = holder;
+  const standing = await compareWithRecords(deps, holder, object);
+  if (standing.kind === 'unknown') {
+    // It has this name, but it may be another user's deployment.
+    const { resourceVersion = '0' } = object.metadata;
+    const changed = await deps.store.recordAbsent(namespace, identifier, resourceVersion);
+    if (changed) deps.wakeActivity(identifier);
+    return;
+  }
+  // First, because an object whose version is recorded isn't compared again.
+  if (standing.kind === 'newer') await catchUp(deps, holder, object, null);
+  await recordJudged(deps, holder, object, judged);
+  if (standing.kind === 'older') await reopenIfOlder(deps, holder, standing.ended);
+}
+
+export async function compareWithRecords(
+  { store }: SyncDeps,
+  { namespace, identifier }: DeploymentName,
+  object: Deployment,
+): Promise<Standing> {
+  // Somebody else has restored an older revision on purpose.
+  if (!isRevisionOfOurs(object)) return { kind: 'expected' };
+  return store.compareRevision({ namespace, identifier, ...readOwnership(object.metadata) });
+}
+
+/** Keeps what runs, after PostgreSQL has lost the object's revision. False if nothing was lost. */
+export async function catchUp(
+  { kube, store, log, signal, wakeActivity }: SyncDeps,
+  holder: DeploymentName,
+  object: Deployment,
+  claim: NewerObject['claim'],
+): Promise<boolean> {
+  const { identifier } = holder;
+  const { requestId, revision } = readOwnership(object.metadata);
+  const spec = await readRunningSpec(kube, holder, object, { signal });
+  const running = { spec, uid: object.metadata.uid ?? '', podHash: podHashOf(object) };
+  if (!(await store.catchUp({ identifier, requestId, revision, claim, ...running }))) return false;
+  log.warn('records_caught_up', { identifier, revision });
+  wakeActivity(identifier);
+  return true;
 }
 
 async function recordJudged(
@@ -127,20 +178,8 @@ async function syncAbsent(deps: SyncDeps, holder: DeploymentName): Promise<void>
  * paused worker, or a restored backup. A newer revision may have been applied after the object was
  * read, so the object is read again to confirm this.
  */
-async function reopenWhenOlder(
-  deps: SyncDeps,
-  holder: DeploymentName,
-  object: Deployment,
-): Promise<void> {
-  // Somebody else has restored an older revision on purpose.
-  if (!isRevisionOfOurs(object)) return;
-  const { namespace, identifier } = holder;
-  const ended = await deps.store.newerEndedRevision({
-    namespace,
-    identifier,
-    ...readOwnership(object.metadata),
-  });
-  if (ended === null) return;
+async function reopenIfOlder(deps: SyncDeps, holder: DeploymentName, ended: number): Promise<void> {
+  const { identifier } = holder;
   const again = await find(deps, holder);
   if (again === null || !isRevisionOfOurs(again)) return;
   if (again.metadata.deletionTimestamp !== undefined) return;

@@ -28,7 +28,13 @@ import {
   subjects,
   workerStreams,
 } from '@windlass/nats';
-import { type Actor, connectPostgres, createTeamStore, readInstallation } from '@windlass/postgres';
+import {
+  type Actor,
+  connectPostgres,
+  createRecoveryStore,
+  createTeamStore,
+  readInstallation,
+} from '@windlass/postgres';
 import { DeploymentWakeSchema, RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
@@ -80,6 +86,7 @@ export const testSettings = {
   standingStillMs: 1_000,
   shutdownGraceMs: 20_000,
   operationWorkers: 3,
+  otherInstallations: [],
   statusSyncIntervalSeconds: 1,
   backupEncryptionSecret: 'default/backups',
 } as const;
@@ -140,6 +147,7 @@ export async function workerFixture(
         ...stores,
         databases,
         teams: createTeamStore(postgres),
+        recovery: createRecoveryStore(postgres),
         bus,
         kube,
         log,

@@ -8,12 +8,15 @@ import { canonicalJson } from '@windlass/base';
 import {
   annotationNames,
   type ClusterState,
+  containerName,
   type DeploymentNames,
+  type DeploymentSpec,
   formerTemplate,
   objectName,
   type PlannedCall,
   type PlannedKind,
   readOwnership,
+  readOwnSpec,
   type WantedChange,
 } from '@windlass/deployment-model';
 import {
@@ -98,10 +101,27 @@ async function findIngress(
   // A revision that was given up, but reached the cluster, may have left an Ingress that must not stay open.
   const { revision } = readOwnership(deployment?.metadata ?? {});
   if (revision <= (applied?.revision ?? 0) || revision === identity.revision) return null;
-  return find().catch((error: unknown) => {
-    if (error instanceof KubeError && error.status === 403) return null;
-    throw error;
-  });
+  return find().catch(nullIfDenied);
+}
+
+function nullIfDenied(error: unknown): null {
+  if (error instanceof KubeError && error.status === 403) return null;
+  throw error;
+}
+
+/** The spec that a Deployment of Windlass runs, with its Service and its Ingress. */
+export async function readRunningSpec(
+  kube: Pick<KubeClient, 'get'>,
+  names: DeploymentNames,
+  live: Deployment,
+  options: CallOptions,
+): Promise<DeploymentSpec> {
+  const key = { namespace: live.metadata.namespace ?? null, name: names.identifier, ...options };
+  const [service, ingress] = await Promise.all([
+    findObject(kube, services, key),
+    findObject(kube, ingresses, key).catch(nullIfDenied),
+  ]);
+  return readOwnSpec(live, containerName(names), { service, ingress });
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */

@@ -5,6 +5,7 @@ export {
   type PlannedTarget,
   podHashOf,
   readDeploymentState,
+  readRunningSpec,
   replicaSetsOf,
   sendPlanned,
 } from './cluster.ts';

@@ -14,6 +14,8 @@ import { listDeadLetters } from './dead-letters/list-dead-letters.ts';
 import { listForReplay } from './dead-letters/list-for-replay.ts';
 import { recordDeadLetter } from './dead-letters/record-dead-letter.ts';
 import { replayDeadLetter } from './dead-letters/replay-dead-letter.ts';
+import { catchUp } from './observed/catch-up.ts';
+import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
 import { holderOf } from './observed/installation.ts';
 import { listObservedVersions } from './observed/list-observed-versions.ts';
@@ -21,7 +23,7 @@ import type { ObservedStore } from './observed/observed.ts';
 import { forgetObservedVersions, newestObservedVersion } from './observed/observed-history.ts';
 import { recordAbsent } from './observed/record-absent.ts';
 import { createRecordObserved } from './observed/record-observed.ts';
-import { newerEndedRevision, reopenRevision } from './observed/reopen-revision.ts';
+import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
@@ -94,7 +96,8 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listObservedVersions: bound(listObservedVersions),
       newestObservedVersion: bound(newestObservedVersion),
       forgetObservedVersions: bound(forgetObservedVersions),
-      newerEndedRevision: bound(newerEndedRevision),
+      compareRevision: bound(compareRevision),
+      catchUp: bound(catchUp),
       reopenRevision: bound(reopenRevision),
     },
     deadLetters: {

@@ -1,9 +1,10 @@
 /** Takes over a running Deployment, and gives it back. */
 import { fail, ok } from '@windlass/base';
 import { Operation } from '@windlass/deployment-model';
+import { requireRole } from '../../auth/roles.ts';
 import { clusterRateLimit } from '../../cluster/connection.ts';
 import type { ApiServer } from '../../http/api-server.ts';
-import { changeHeaders, createHeaders, emptyBody } from '../../http/schemas/parameters.ts';
+import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { adoptDeployment } from '../adopt.ts';
 import { carryOutChange } from '../change.ts';
@@ -13,7 +14,11 @@ import { adoptBodyReference } from '../schemas/adoption.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { acceptedHeaders, changeResponses, requestOrDryRun } from '../schemas/responses.ts';
 
-export const adoptionRoutes = [adoptDeploymentRoute, unadoptDeploymentRoute];
+export const adoptionRoutes = [
+  adoptDeploymentRoute,
+  unadoptDeploymentRoute,
+  listUnknownObjectsRoute,
+];
 
 function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
   server.route({
@@ -35,6 +40,7 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
         202: jsonResponse('Accepted.', 'DeploymentRequest', acceptedHeaders),
         ...problemResponses(
           'malformed-body',
+          'forbidden',
           'not-found',
           'conflict',
           'identifier-taken',
@@ -84,5 +90,28 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
           return refusal === null ? ok({ spec, patch: {} }) : fail(refusal);
         },
       }),
+  });
+}
+
+function listUnknownObjectsRoute(server: ApiServer, deps: DeploymentDependencies): void {
+  server.route({
+    method: 'GET',
+    url: '/api/v1/unknown-objects',
+    schema: {
+      operationId: 'listUnknownObjects',
+      summary: 'List the objects that have no record',
+      description:
+        'Deployments and databases of another installation, or from after the backup that was restored. Only for viewers and admins.',
+      tags: ['overview'],
+      querystring: noQuery,
+      response: {
+        200: jsonResponse('The objects.', 'UnknownObjectList'),
+        ...problemResponses('forbidden'),
+      },
+    },
+    handler: async ({ caller }) => {
+      requireRole(caller, 'viewer', 'list the objects that have no record');
+      return { items: await deps.recovery.listUnknown() };
+    },
   });
 }

@@ -1,7 +1,7 @@
 /** The body of an adoption. */
 import { Tool } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
-import { label, oneOf, reference, subdomain } from '../../http/schemas/primitives.ts';
+import { label, nullableText, oneOf, reference, subdomain } from '../../http/schemas/primitives.ts';
 
 export const adoptBodySchema = Type.Object(
   {
@@ -18,6 +18,11 @@ export const adoptBodySchema = Type.Object(
         Object.values(Tool),
       ),
     ),
+    installation: Type.Optional(
+      label(
+        'Only for admins: takes the Deployment over from the installation with this ID, whose records are lost. It keeps its owner, Service and Ingress.',
+      ),
+    ),
   },
   {
     $id: 'AdoptDeploymentRequest',
@@ -29,3 +34,19 @@ export const adoptBodySchema = Type.Object(
 export type AdoptBody = Static<typeof adoptBodySchema>;
 
 export const adoptBodyReference = reference<AdoptBody>('AdoptDeploymentRequest');
+
+export const unknownObjectListSchema = Type.Object(
+  {
+    items: Type.Array(
+      Type.Object({
+        kind: oneOf('What it is.', ['deployment', 'database']),
+        namespace: Type.String(),
+        name: Type.String({ description: 'Its name in Kubernetes.' }),
+        identifier: Type.String({ description: 'Its name in Windlass.' }),
+        installation: nullableText('The installation that has created it; null for databases.'),
+      }),
+      { description: 'At most 10,000.' },
+    ),
+  },
+  { $id: 'UnknownObjectList', description: 'Objects with the labels of Windlass, but no record.' },
+);

@@ -1,6 +1,6 @@
 /** The named schemas that the endpoints of deployments refer to. */
 import { clusterSchemas } from '../../cluster/schemas.ts';
-import { adoptBodySchema } from './adoption.ts';
+import { adoptBodySchema, unknownObjectListSchema } from './adoption.ts';
 import { deadLetterSchemas } from './dead-letter.ts';
 import { deploymentSchemas } from './deployment.ts';
 import { dryRunSchema } from './dry-run.ts';
@@ -11,6 +11,7 @@ export const schemasOfDeployments = [
   deploymentSpecSchema,
   ...requestSchemas,
   adoptBodySchema,
+  unknownObjectListSchema,
   ...deploymentSchemas,
   ...clusterSchemas,
   dryRunSchema,

@@ -1,5 +1,13 @@
 /** The checks of a running Deployment before its adoption. The caller then checks its spec like any other. */
-import { fail, isManaged, labelNames, ok, type Result, type SpecProblem } from '@windlass/base';
+import {
+  canonicalJson,
+  fail,
+  isManaged,
+  labelNames,
+  ok,
+  type Result,
+  type SpecProblem,
+} from '@windlass/base';
 import type { LiveDeployment } from '../changes/index.ts';
 import {
   type PodSecurityLevel,
@@ -7,7 +15,7 @@ import {
   templateViolations,
   type Violation,
 } from '../policy/index.ts';
-import { type Adopted, type DeploymentSpec, readOwnership } from '../spec/index.ts';
+import { type Adopted, type DeploymentSpec, readOwnership, selectorLabels } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 import { selectorLabelsOf } from './selector-labels.ts';
 import { managingTool, type Tool, toolTitles } from './tools.ts';
@@ -18,6 +26,8 @@ export type AdoptionInput = {
   /** The tool from which the caller takes the Deployment. */
   readonly from: Tool | null;
   readonly installation: string;
+  /** Only for a takeover: the installation that the caller takes the Deployment from, and its identifier. */
+  readonly takeover?: { readonly installation: string; readonly identifier: string };
   readonly podSecurity: PodSecurityLevel;
   /** Only admins adopt pods that can run on reserved nodes, because a new image would run there too. */
   readonly isAdmin: boolean;
@@ -29,7 +39,10 @@ export type AdoptionRefusal =
   | { readonly kind: 'invalid'; readonly problem: SpecProblem }
   | { readonly kind: 'policy'; readonly violations: readonly Violation[] };
 
-type Adoption = Pick<Adopted, 'container' | 'selectorLabels' | 'managedBy'> & {
+type Adoption = Pick<
+  Adopted,
+  'container' | 'selectorLabels' | 'managedBy' | 'installation' | 'isNative'
+> & {
   readonly spec: DeploymentSpec;
 };
 
@@ -44,7 +57,9 @@ export function checkAdoption(
   const template = live.spec?.template ?? {};
   const names = template.spec?.containers.flatMap(({ name }) => name ?? []) ?? [];
   const marked = template.metadata?.annotations?.[defaultContainer];
-  const container = input.container ?? (names.length === 1 ? names[0] : marked);
+  const { takeover } = input;
+  const own = names.find((name) => name === takeover?.identifier);
+  const container = input.container ?? own ?? (names.length === 1 ? names[0] : marked);
   if (container === undefined || !names.includes(container)) {
     const problem = { field: 'container', message: `must be one of ${names.join(', ')}` };
     return fail({ kind: 'invalid', problem });
@@ -57,19 +72,34 @@ export function checkAdoption(
   const { metadata } = live;
   const managedBy = isManaged(metadata) ? null : (metadata.labels?.[labelNames.managedBy] ?? null);
   const spec = readSpec(live, container);
-  return ok({ container, selectorLabels: selectorLabelsOf(live), managedBy, spec });
+  const adoption = { container, selectorLabels: selectorLabelsOf(live), managedBy, spec };
+  if (takeover === undefined) return ok(adoption);
+  const isNative =
+    container === takeover.identifier &&
+    metadata.name === takeover.identifier &&
+    canonicalJson(live.spec?.selector) === canonicalJson({ matchLabels: selectorLabels(takeover) });
+  return ok({ ...adoption, installation: takeover.installation, isNative });
 }
 
 /** Our own marks prove nothing, because manifests get copied. The store knows whether we manage the object. */
-function conflictOf(live: LiveDeployment, { from, installation }: AdoptionInput): string | null {
+function conflictOf(
+  live: LiveDeployment,
+  { from, installation, takeover }: AdoptionInput,
+): string | null {
   const { metadata } = live;
   if (metadata.deletionTimestamp !== undefined) return 'is being deleted.';
   const [owner] = metadata.ownerReferences ?? [];
   if (owner !== undefined)
     return `belongs to the ${owner.kind} ${owner.name}, which would undo changes.`;
   const maker = readOwnership(metadata).installation;
+  if (takeover !== undefined) {
+    // The marks of a tool from which it was once adopted are still there.
+    if (maker === takeover.installation && isManaged(metadata)) return null;
+    return `isn't managed by the installation ${takeover.installation}.`;
+  }
   if (maker === null ? isManaged(metadata) : maker !== installation) {
-    return 'is managed by another installation of Windlass. Unadopt it there first.';
+    const ifLost = ` If that installation is lost, an admin can run: windlass takeover ${maker}`;
+    return `is managed by another installation of Windlass. Unadopt it there first.${maker === null ? '' : ifLost}`;
   }
   const tool = managingTool(live);
   if (tool === null || tool === from) return null;

@@ -2,5 +2,6 @@
 export { type AdoptionRefusal, checkAdoption } from './check-adoption.ts';
 export { adoptionNamespaceViolations } from './namespace.ts';
 export { podSecretNames } from './pod-secrets.ts';
+export { readOwnSpec } from './read-own-spec.ts';
 export { selectorLabelProblems } from './selector-labels.ts';
 export { Tool } from './tools.ts';

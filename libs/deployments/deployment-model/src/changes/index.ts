@@ -8,6 +8,7 @@ export type {
   PlannedKind,
   WantedChange,
 } from './objects.ts';
+export { createdFor } from './ownership.ts';
 export {
   Obstacle,
   type Plan,

@@ -26,3 +26,13 @@ export function isOursHere(
   if (owner === undefined || (isOlder && !(isWanted && owner.controller))) return false;
   return isOurs({ ...metadata, uid: owner.uid }, { ...identity, uid });
 }
+
+/** The Service or Ingress, if an installation of Windlass has created it for this Deployment. Otherwise null. */
+export function createdFor<T extends LiveObject>(
+  deployment: LiveObject,
+  object: T | null,
+): T | null {
+  const owner = object?.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  const isOwned = owner !== undefined && owner.uid === deployment.metadata.uid;
+  return isOwned && object !== null && isManaged(object.metadata) ? object : null;
+}

@@ -260,7 +260,7 @@ function obstacleIn(kind: PlannedKind, live: LiveObject | null, change: WantedCh
     : "Windlass didn't create it";
   const remedy =
     kind === 'Deployment'
-      ? `${elsewhere ? 'Use that installation' : 'Adopt it'}, or choose another identifier.`
+      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it'}, or choose another identifier.`
       : `Delete it, or remove the ${kind.toLowerCase()} from the spec.`;
   const message =
     `The ${kind} ${identity.namespace}/${identity.identifier} already exists, but ${maker}. ` +

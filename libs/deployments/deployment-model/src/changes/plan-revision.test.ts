@@ -196,3 +196,7 @@ it('an unadoption keeps the label of a tool that has already taken the object', 
   const taken = { metadata: { labels: { 'app.kubernetes.io/managed-by': 'kustomize' } } };
   expect(after(later('UNADOPT'), live(marked, taken))).toEqual(applyMergePatch(original, taken));
 });
+
+it("doesn't delete a Deployment whose unadoption the records have lost", () => {
+  expect(planFor(later('DELETE'), original)).toMatchObject({ obstacle: 'foreign' });
+});

@@ -1,9 +1,11 @@
 /** Chooses the plan for a revision, and plans adoptions and their end. Neither changes the pods. */
+import { isManaged } from '@windlass/base';
 import {
   isMadeElsewhere,
   objectName,
+  ownAnnotations,
+  ownLabels,
   readOwnership,
-  toDeployment,
   withoutMarks,
 } from '../spec/index.ts';
 import { patchCall } from './calls.ts';
@@ -14,7 +16,7 @@ import type {
   PlannedKind,
   WantedChange,
 } from './objects.ts';
-import { isOursHere } from './ownership.ts';
+import { createdFor, isOursHere } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion } from './plan-change.ts';
 
 export function planRevision(change: WantedChange, state: ClusterState): Plan {
@@ -24,11 +26,15 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
   if (operation === 'UNADOPT') return planUnadoption(change, state);
   if (operation === 'DELETE') {
     // If the adoption has failed, the Deployment was never ours to delete.
-    return adopted && applied === null
-      ? planUnadoption(change, state)
-      : planDeletion(change, deployment);
+    if (adopted && applied === null) return planUnadoption(change, state);
+    return findGivenBack(change, deployment) ?? planDeletion(change, deployment);
   }
-  if (!adopted) return planChange(change, state);
+  if (!adopted) {
+    if (operation !== 'ADOPT') return planChange(change, state);
+    // The revision only records what the cluster has, so it creates nothing.
+    if (deployment === null) return { kind: 'calls', calls: [] };
+    return planAdoption(change, deployment, state);
+  }
   const name = `${identity.namespace}/${objectName(identity)}`;
   if (deployment?.metadata.uid !== adopted.uid) {
     const message =
@@ -36,33 +42,48 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
       'Apply its manifest with kubectl, then adopt it again.';
     return { kind: 'obstacle', obstacle: Obstacle.Missing, message };
   }
-  if (operation === 'ADOPT') {
-    return planAdoption(change, deployment, state.podHash === adopted.podHash);
-  }
+  if (operation === 'ADOPT') return planAdoption(change, deployment, state);
   if (applied !== null) return planChange(change, state);
   const message = `The adoption of the Deployment ${name} has failed. Adopt it again.`;
   return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
 }
 
-function planAdoption(
-  { identity, spec }: WantedChange,
-  live: LiveDeployment,
-  isChecked: boolean,
-): Plan {
-  const { requestId, revision } = readOwnership(live.metadata);
-  // An earlier attempt has written it, so later edits are like any others.
-  if (requestId === identity.requestId && revision === identity.revision) {
-    return { kind: 'calls', calls: [] };
-  }
-  if (!isChecked || isMadeElsewhere(live.metadata, identity)) {
+/** After a restore of PostgreSQL, an unadopted Deployment has a record again. Deleting that must not delete it. */
+function findGivenBack({ identity }: WantedChange, live: LiveDeployment | null): Plan | null {
+  if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
+  if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
+  const message =
+    `The Deployment ${identity.namespace}/${objectName(identity)} no longer has the labels and annotations of Windlass. ` +
+    'Unadopt it, or delete it with kubectl first.';
+  return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
+}
+
+function planAdoption(change: WantedChange, live: LiveDeployment, state: ClusterState): Plan {
+  const { identity, spec } = change;
+  const { adopted } = identity;
+  const { installation } = readOwnership(live.metadata);
+  const isChecked =
+    (!adopted || state.podHash === adopted.podHash) &&
+    (!isMadeElsewhere(live.metadata, identity) || installation === adopted?.installation);
+  const isMarked = ({ metadata }: LiveObject) => {
+    const { requestId, revision } = readOwnership(metadata);
+    return requestId === identity.requestId && revision === identity.revision;
+  };
+  // If an earlier attempt has marked it, later edits are like any others.
+  if (!isChecked && !isMarked(live)) {
     const name = `${identity.namespace}/${objectName(identity)}`;
     const message = `The Deployment ${name} was changed after it was checked. Adopt it again.`;
     return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
   }
-  const { image, replicas } = spec;
-  const { labels, annotations } = toDeployment({ image, replicas }, identity).metadata;
-  const call = patchCall('Deployment', live, { metadata: { labels, annotations } });
-  return { kind: 'calls', calls: call === null ? [] : [call] };
+  const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
+  const mark = (kind: PlannedKind, object: LiveObject | null) =>
+    object === null || isMarked(object) ? null : patchCall(kind, object, { metadata });
+  const calls = [
+    mark('Deployment', live),
+    mark('Service', spec.service ? createdFor(live, state.service) : null),
+    mark('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
+  ];
+  return { kind: 'calls', calls: calls.filter((call) => call !== null) };
 }
 
 /** What we have created for the Deployment stays too, because it carries the traffic. */

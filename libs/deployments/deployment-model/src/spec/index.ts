@@ -29,8 +29,11 @@ export {
   isOurs,
   type Ownership,
   objectName,
+  ownAnnotations,
+  ownLabels,
   readOwnership,
   reservedIdentifiers,
+  selectorLabels,
   withoutMarks,
 } from './names.ts';
 export {

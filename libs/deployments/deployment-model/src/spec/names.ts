@@ -96,7 +96,9 @@ export function ownLabels(identity: DeploymentIdentity): Record<string, string> 
 }
 
 /** Must always be the same for an identifier, because a Deployment's selector is immutable. */
-export function selectorLabels(identity: DeploymentIdentity): Record<string, string> {
+export function selectorLabels(
+  identity: Pick<DeploymentIdentity, 'identifier'>,
+): Record<string, string> {
   return { [labelNames.managedBy]: managerName, [labelNames.name]: identity.identifier };
 }
 

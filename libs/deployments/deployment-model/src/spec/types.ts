@@ -208,4 +208,8 @@ export type Adopted = {
   readonly selectorLabels: Readonly<Record<string, string | null>>;
   /** The former value of the managed-by label, such as `Helm`. Null: it had none. */
   readonly managedBy: string | null;
+  /** Only for a takeover: the installation whose marks the Deployment has. */
+  readonly installation?: string;
+  /** Windlass has created it under this identifier. After the takeover, it no longer counts as adopted. */
+  readonly isNative?: boolean;
 };

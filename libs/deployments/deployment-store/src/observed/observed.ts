@@ -1,5 +1,10 @@
 /** The copy of the cluster's state, as the workers write it. Resource versions order the writes. */
-import type { Adopted, RolloutFields, RunningFields } from '@windlass/deployment-model';
+import type {
+  Adopted,
+  DeploymentSpec,
+  RolloutFields,
+  RunningFields,
+} from '@windlass/deployment-model';
 import type { DeploymentRecord } from '../requests/requests.ts';
 
 export type ObservedStore = {
@@ -37,14 +42,12 @@ export type ObservedStore = {
   /** Lets any reading replace rows above this version: such versions don't exist any more. */
   readonly forgetObservedVersions: (aboveVersion: string) => Promise<void>;
   /**
-   * The newest revision of an identifier in this namespace, if it is newer than the given one and
-   * has ended in SUCCESS. Otherwise null. Called for each reading of the cluster, so it takes no
-   * lock.
-   *
    * A revision is written to the cluster before it ends. So only a reading made after this call can
-   * show that the object was reverted.
+   * confirm that the object is `older`.
    */
-  readonly newerEndedRevision: (observed: ObservedRevision) => Promise<number | null>;
+  readonly compareRevision: (observed: ObservedRevision) => Promise<Standing>;
+  /** Makes what runs the newest revision. False if the records aren't behind, or the claim is lost. */
+  readonly catchUp: (newer: NewerObject) => Promise<boolean>;
   /**
    * For an ended revision, when the cluster shows an older one. Creates a new revision (operation
    * REPLAY, or DELETE for a deletion) with the same spec, and its outbox row. Also works for a
@@ -79,5 +82,19 @@ export type DeploymentName = Pick<ObservedDeployment, 'namespace' | 'identifier'
 export type ObservedVersion = DeploymentName & Pick<ObservedDeployment, 'resourceVersion'>;
 export type ObservedRevision = Pick<
   ObservedDeployment,
-  'namespace' | 'identifier' | 'revision' | 'installation'
+  'namespace' | 'identifier' | 'revision' | 'installation' | 'requestId'
 >;
+
+/** How an object relates to the records of its identifier. */
+export type Standing =
+  /** The newest revision has ended in SUCCESS, and the object has an earlier one. */
+  | { readonly kind: 'older'; readonly ended: number }
+  /** PostgreSQL has lost the object's revision (`newer`), or its whole request (`unknown`). */
+  | { readonly kind: 'expected' | 'newer' | 'unknown' };
+
+export type NewerObject = Pick<ObservedDeployment, 'identifier' | 'requestId' | 'revision'> &
+  Pick<Adopted, 'uid' | 'podHash'> & {
+    readonly spec: DeploymentSpec;
+    /** The claim of the worker that was about to change the object. Null if it was only read. */
+    readonly claim: { readonly revision: number; readonly attempt: number } | null;
+  };

@@ -4,38 +4,12 @@
  */
 import { nextRequestState } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
-import { inTransaction, queryOne, retryRaces, type Statement } from '@windlass/postgres/sql';
+import { inTransaction, retryRaces } from '@windlass/postgres/sql';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
-import { isOurs } from './installation.ts';
-import type { ObservedRevision } from './observed.ts';
 
 /** The user in the audit trail for actions of the system. */
-const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
-
-export async function newerEndedRevision(
-  { pool }: Postgres,
-  { identifier, namespace, revision, installation }: ObservedRevision,
-): Promise<number | null> {
-  const row = await queryOne<{ readonly revision: string }>(pool, newerStatement, [
-    identifier,
-    namespace,
-    revision,
-    installation,
-  ]);
-  return row === null ? null : Number(row.revision);
-}
-
-/** After an unadoption, the object is no longer ours to correct. */
-const newerStatement: Statement = {
-  name: 'newer_ended_revision',
-  text: `
-SELECT r.revision
-  FROM identifiers x
-  JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision
- WHERE x.identifier = $1 AND x.namespace = $2 AND x.last_revision > $3::bigint
-   AND r.status = 'SUCCESS' AND r.operation <> 'UNADOPT' AND ${isOurs('$4')}`,
-};
+export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
 
 export function reopenRevision(
   { pool }: Postgres,

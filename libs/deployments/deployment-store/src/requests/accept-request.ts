@@ -119,7 +119,8 @@ function inputRow(input: AcceptInput): InputRow {
   return {
     id: input.id,
     key: input.requestId,
-    user_id: input.actor.userId,
+    user_id: input.ownerId ?? input.actor.userId,
+    actor_id: input.actor.userId,
     role: input.actor.role,
     remote_address: input.actor.remoteAddress,
     identifier: input.identifier,
@@ -143,7 +144,7 @@ function acceptedRecord(
   return {
     id: input.id,
     requestId: input.requestId,
-    userId: input.actor.userId,
+    userId: input.ownerId ?? input.actor.userId,
     identifier: input.identifier,
     namespace: input.namespace,
     type: RequestType.Create,
@@ -174,7 +175,7 @@ const acceptStatement: Statement = {
   text: `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
-    id uuid, key text, user_id text, role text, remote_address text, identifier text,
+    id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, outbox_id uuid,
     operation text, adopted jsonb, traceparent text, ${quotaColumns})
 ), free AS MATERIALIZED (
@@ -218,14 +219,14 @@ WITH input AS MATERIALIZED (
 ), opened AS (
   INSERT INTO revisions
          (identifier, revision, request_id, operation, spec, traceparent, created_by)
-  SELECT identifier, revision, id, operation, spec, traceparent, user_id FROM accepted
+  SELECT identifier, revision, id, operation, spec, traceparent, actor_id FROM accepted
 ), wakes AS (
   INSERT INTO outbox (id, identifier, request_id, revision, traceparent)
   SELECT outbox_id, identifier, id, revision, traceparent FROM accepted
 ), audited AS (
   INSERT INTO audit_log
          (user_id, role, action, target, namespace, revision, outcome, remote_address)
-  SELECT user_id, role, 'request.' || lower(operation), identifier, namespace, revision,
+  SELECT actor_id, role, 'request.' || lower(operation), identifier, namespace, revision,
          'accepted', remote_address
     FROM accepted
 ), told AS (

@@ -72,7 +72,9 @@ it('never turns an unadoption into a deletion', async () => {
   expect(replayed).toMatchObject({ request: { operation: 'UNADOPT' } });
   await finish(db.store, identifier);
   const restored = { namespace: 'default', identifier, revision: 1, installation: null };
-  expect(await db.store.newerEndedRevision(restored)).toBeNull();
+  expect(await db.store.compareRevision({ ...restored, requestId: '' })).toEqual({
+    kind: 'expected',
+  });
 });
 
 it('counts nothing as applied after a second adoption has failed', async () => {

@@ -191,6 +191,8 @@ export type AcceptInput = {
   readonly spec: DeploymentSpec;
   /** Makes it an adoption. */
   readonly adopted?: Adopted;
+  /** For a takeover: who gets the deployment instead of the actor. Needs a new `requestId`, and no quota. */
+  readonly ownerId?: string;
   readonly quota: Quota;
   /** W3C traceparent to pass on, or null. */
   readonly traceparent: string | null;

@@ -133,6 +133,11 @@ WITH input AS MATERIALIZED (
    WHERE f.type = 'DELETE' AND f.status = 'SUCCESS'
      AND x.identifier = f.identifier AND x.request_id = f.id
   RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas
+), taken_over AS (
+  UPDATE identifiers x SET adopted = NULL
+    FROM ended e
+   WHERE e.operation = 'ADOPT' AND e.status = 'SUCCESS' AND x.identifier = e.identifier
+     AND x.adopted -> 'isNative' = 'true'
 ), users_used AS (
   UPDATE users u
      SET deployments = u.deployments - g.deployments, replicas = u.replicas - g.replicas

@@ -209,6 +209,8 @@ export async function reopen(
   observedRevision: number,
 ): Promise<boolean> {
   const observed = { namespace, identifier, revision: observedRevision, installation: null };
-  const ended = await store.newerEndedRevision(observed);
-  return ended !== null && (await store.reopenRevision(identifier, ended, observedRevision));
+  const standing = await store.compareRevision({ ...observed, requestId: '' });
+  return (
+    standing.kind === 'older' && store.reopenRevision(identifier, standing.ended, observedRevision)
+  );
 }

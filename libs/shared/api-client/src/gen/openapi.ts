@@ -347,6 +347,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/unknown-objects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the objects that have no record
+         * @description Deployments and databases of another installation, or from after the backup that was restored. Only for viewers and admins.
+         */
+        get: operations["listUnknownObjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/events": {
         parameters: {
             query?: never;
@@ -2922,6 +2942,26 @@ export interface components {
              * @enum {string}
              */
             from?: "helm" | "argocd" | "flux";
+            /** @description Only for admins: takes the Deployment over from the installation with this ID, whose records are lost. It keeps its owner, Service and Ingress. */
+            installation?: string;
+        };
+        /** @description Objects with the labels of Windlass, but no record. */
+        UnknownObjectList: {
+            /** @description At most 10,000. */
+            items: {
+                /**
+                 * @description What it is.
+                 * @enum {string}
+                 */
+                kind: "deployment" | "database";
+                namespace: string;
+                /** @description Its name in Kubernetes. */
+                name: string;
+                /** @description Its name in Windlass. */
+                identifier: string;
+                /** @description The installation that has created it; null for databases. */
+                installation: string | null;
+            }[];
         };
         /** @description A deployment, with its state in the cluster. */
         Deployment: {
@@ -6543,7 +6583,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6751,6 +6791,71 @@ export interface operations {
             };
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listUnknownObjects: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The objects. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UnknownObjectList"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: No valid user. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Not allowed. */
+            403: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,0 +1,58 @@
+/**
+ * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
+ * marks of the Deployment show this, so the usual case costs no query.
+ */
+import { isManaged } from '@windlass/base';
+import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
+import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
+import type { Deployment } from '@windlass/kube';
+import { FailureCode, nothingToDo, type TryOutcome } from './outcome.ts';
+
+export type RecordChecks = {
+  /** Ends the claimed revision, and records what runs instead. False if the claim is lost. */
+  readonly catchUp: (object: Deployment) => Promise<boolean>;
+  /** Whether there is no record of the request that wrote the object. */
+  readonly isUnknown: (object: Deployment) => Promise<boolean>;
+  /** Whether the revision was accepted before PostgreSQL was last restored or restarted. */
+  readonly mayBeFromBackup: () => Promise<boolean>;
+};
+
+/**
+ * Null if the revision may be applied.
+ *
+ * @param isUnwritten no attempt can have written this revision yet
+ */
+export async function checkRecords(
+  checks: RecordChecks,
+  claim: ClaimedRevision,
+  { deployment: live, isRevisionOurs }: DeploymentState,
+  isUnwritten: boolean,
+): Promise<TryOutcome | null> {
+  const { operation, applied, installation } = claim;
+  const isEnd = operation === 'DELETE' || operation === 'UNADOPT';
+  const isGone = live === null || !isManaged(live.metadata);
+  if (isGone && !isEnd && applied !== null && (await checks.mayBeFromBackup())) {
+    return failure(
+      FailureCode.ObjectMissing,
+      'The Deployment was deleted or unadopted, and this change is from before a restore or restart of PostgreSQL. If you still want it, send it again.',
+    );
+  }
+  if (live === null || !isRevisionOurs || isMadeElsewhere(live.metadata, claim)) return null;
+  const { requestId, revision } = readOwnership(live.metadata);
+  if (requestId === claim.request) {
+    const isReused = revision === claim.revision && isUnwritten && applied !== null;
+    if (revision <= claim.revision && !isReused) return null;
+    if (!(await checks.catchUp(live))) return nothingToDo;
+    return failure(FailureCode.RecordsOutdated, `The cluster already has revision ${revision}.`);
+  }
+  if (operation === 'ADOPT' || !(await checks.isUnknown(live))) return null;
+  if (isEnd) return nothingToDo;
+  return failure(
+    FailureCode.ForeignObject,
+    `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run: windlass takeover ${installation}`,
+  );
+}
+
+function failure(code: string, message: string): TryOutcome {
+  return { kind: 'final', error: { code, message } };
+}

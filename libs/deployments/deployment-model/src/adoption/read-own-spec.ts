@@ -1,0 +1,46 @@
+/** Reads the whole spec of a deployment that Windlass has written, but has no record of. */
+import { isObject } from '@windlass/base';
+import { type ClusterState, createdFor, type LiveDeployment } from '../changes/index.ts';
+import { itemsOf } from '../changes/merge-patch.ts';
+import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
+import { readSpec } from './read-spec.ts';
+
+/** Unlike `readSpec`, it has the Service, the Ingress, and what operations have set. */
+export function readOwnSpec(
+  live: LiveDeployment,
+  container: string,
+  others: Pick<ClusterState, 'service' | 'ingress'>,
+): DeploymentSpec {
+  const service = createdFor(live, others.service)?.spec;
+  const [rule] = itemsOf(createdFor(live, others.ingress)?.spec?.['rules']);
+  const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
+  const spec = {
+    ...readSpec(live, container),
+    ...(live.spec?.['paused'] === true && { paused: true }),
+    ...(restartedAt !== undefined && { restartedAt }),
+    ...(service && { service: readService(service) }),
+    ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule) }),
+  };
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
+  return spec as DeploymentSpec;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Without the defaults of Kubernetes. */
+function readService({ type, ports }: Fields): object {
+  return {
+    ...(type !== 'ClusterIP' && { type }),
+    ports: itemsOf(ports).map(({ name, port, targetPort, protocol }) => ({
+      ...(name !== undefined && { name }),
+      port,
+      ...(targetPort !== port && { targetPort }),
+      ...(protocol !== 'TCP' && { protocol }),
+    })),
+  };
+}
+
+function readRule({ host, http }: Fields): object {
+  const [{ path = '/' } = {}] = isObject(http) ? itemsOf(http['paths']) : [];
+  return { host, ...(path !== '/' && { path }) };
+}

@@ -1,0 +1,86 @@
+/**
+ * Updates the records of a deployment whose object is newer, because PostgreSQL has lost revisions.
+ * Fails the open revisions, which are based on an outdated spec, and adopts what runs as the next one.
+ */
+import { isDeleted, Operation, RequestType, withDatabasesOf } from '@windlass/deployment-model';
+import type { Postgres } from '@windlass/postgres';
+import {
+  catchUpActions,
+  inTransaction,
+  type Queryable,
+  query,
+  queryOne,
+  retryRaces,
+  type Statement,
+} from '@windlass/postgres/sql';
+import { claimAddress } from '../requests/addresses.ts';
+import { replaceAdopted } from '../requests/adopted.ts';
+import { lockRequest } from '../requests/locked-request.ts';
+import { openRevision } from '../requests/open-revision.ts';
+import type { NewerObject } from './observed.ts';
+import { system } from './reopen-revision.ts';
+
+export function catchUp({ pool }: Postgres, newer: NewerObject): Promise<boolean> {
+  return retryRaces(() => inTransaction(pool, (client) => adoptNewer(client, newer)));
+}
+
+async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
+  const { identifier, revision, claim, uid, podHash } = newer;
+  const everything = { userId: null };
+  const locked = await lockRequest(client, everything, { identifier });
+  if (locked?.record.id !== newer.requestId) return false;
+  const { record, base, adopted } = locked;
+  const isBehind =
+    claim === null
+      ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
+      : (await queryOne(client, claimStatement, [identifier, claim.revision, claim.attempt])) !==
+        null;
+  if (!isBehind) return false;
+  const spec = withDatabasesOf(newer.spec, [base]);
+  // If the records give the address to another deployment, this one still has its Ingress.
+  await claimAddress(client, everything, record.id, spec);
+  await query(client, skipStatement, [identifier, revision]);
+  if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
+  await openRevision(client, {
+    request: record,
+    type: RequestType.Create,
+    operation: Operation.Adopt,
+    spec,
+    patch: null,
+    actor: system,
+    action: catchUpActions.deployment,
+    outcome: `the cluster had revision ${revision}, which the records had lost`,
+    key: null,
+    traceparent: null,
+  });
+  return true;
+}
+
+/** While a revision is open, no later one is applied. So a later one in the cluster is a lost one. */
+const claimStatement: Statement = {
+  name: 'claim_is_held',
+  text: `
+SELECT FROM revisions WHERE identifier = $1 AND revision = $2 AND claims = $3 AND status = 'OPEN'`,
+};
+
+const skipStatement: Statement = {
+  name: 'skip_lost_revisions',
+  text: `
+WITH failed AS (
+  UPDATE revisions
+     SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
+         not_before = NULL, error_code = 'records-outdated',
+         error_message = 'The database of Windlass was restored, and the cluster is newer. ' ||
+           'Windlass has kept what runs. If this change is missing there, send it again.'
+   WHERE identifier = $1 AND status = 'OPEN'
+  RETURNING *
+), told AS (
+  INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+  SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
+         jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,
+                            'newest', false, 'deadLettered', false,
+                            'error', jsonb_build_object('code', f.error_code, 'message', f.error_message))
+    FROM failed f JOIN identifiers x ON x.identifier = $1
+)
+UPDATE identifiers SET last_revision = greatest(last_revision, $2) WHERE identifier = $1`,
+};
