@@ -38,7 +38,8 @@ export function readmeFindings(project: Project, tree: SourceTree): readonly Fin
  */
 export function testScriptFindings(project: Project, tree: SourceTree): readonly Finding[] {
   const hasTests = [...tree.keys()].some(
-    (path) => path.startsWith(`${project.folder}/`) && /(?<!\.integration|\.cluster)\.test\.ts$/.test(path),
+    (path) =>
+      path.startsWith(`${project.folder}/`) && /(?<!\.integration|\.cluster)\.test\.ts$/.test(path),
   );
   if (!hasTests || project.scripts.has('test')) return [];
   const message = 'has no script `test`, though there are tests';
