@@ -50,6 +50,8 @@ const forwards = new Set<AbortController>();
 export async function forward(namespace: string, service: string, port: number): Promise<number> {
   const [local = 0] = await freePorts(1);
   const args = ['-n', namespace, 'port-forward', `service/${service}`, `${local}:${port}`];
+  // Otherwise, kubectl settles for IPv6 if `isFree` holds the port at that moment.
+  args.push('--address=127.0.0.1');
   const stop = new AbortController();
   forwards.add(stop);
   const keepRunning = async ({ signal } = stop) => {
