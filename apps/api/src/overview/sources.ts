@@ -8,6 +8,7 @@ import type { Journal, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
+import { type RecoverySource, readRecoveryProblems } from './recovery.ts';
 import type { Overview, Part } from './schemas.ts';
 import { type Reading, timedReader } from './timed-reader.ts';
 import { replicationProblems, reportWindlass } from './windlass.ts';
@@ -25,6 +26,7 @@ export type OverviewSources = {
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
   readonly inspectNats: () => Promise<Replication>;
+  readonly recovery: RecoverySource;
   /** Also resolves if the API has no access to a cluster. */
   readonly pingKubernetes: () => Promise<void>;
   readonly nowMs: () => number;
@@ -55,7 +57,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     databases: timedReader(sources.databases.report, sources),
     locks: timedReader(locks.report, sources),
     streams: timedReader(streams.report, sources),
-    windlass: timedReader((scope) => readWindlass(sources, scope), sources),
+    windlass: timedReader((scope) => readWithRecovery(sources, scope), sources),
   };
   const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
   const inspectNats = timedReader(sources.inspectNats, sources);
@@ -108,6 +110,14 @@ async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): P
     { outbox, leader, hasDatabases: databases > 0, deadLetters, stalled },
     nowMs(),
   );
+}
+
+async function readWithRecovery(sources: OverviewSources, scope: Scope): Promise<PartReport> {
+  const [report, problems] = await Promise.all([
+    readWindlass(sources, scope),
+    scope.userId === null ? readRecoveryProblems(sources.recovery, sources.nowMs()) : [],
+  ]);
+  return { ...report, problems: [...report.problems, ...problems] };
 }
 
 async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {

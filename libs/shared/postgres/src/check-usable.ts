@@ -6,7 +6,7 @@ import { problems } from './problems.ts';
 import { queryOne, type Statement } from './query.ts';
 
 /** The last folder in prisma/migrations. A test compares them. */
-export const newestMigration = '20261226044000_audit_detail';
+export const newestMigration = '20261226103000_recovery';
 
 /** Without one of these privileges, changes can't be accepted or applied. */
 const appended = ['activity', 'audit_log', 'idempotency_keys'];
@@ -22,6 +22,7 @@ const changed = [
   'databases',
   'database_operations',
   'cluster_readings',
+  'recovery',
 ];
 const privileges = [
   ...[...appended, ...changed].flatMap((table) => [`'${table}', 'SELECT'`, `'${table}', 'INSERT'`]),
