@@ -5,7 +5,7 @@
 import { labelNames, managerName, pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import { annotationNames, readOwnership } from '@windlass/deployment-model';
-import { deployments, type KubeClient, KubeError } from '@windlass/kube';
+import { deployments, isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import type { RecoveryStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
@@ -79,7 +79,8 @@ async function listDatabases({ kube, log }: CheckDeps, signal: AbortSignal) {
       return await kube.listMetadata(resource, { namespace: null, labelSelector, signal });
     } catch (error) {
       if (signal.aborted || !(error instanceof KubeError)) throw error;
-      log.warn('databases_unseen', { kind: resource.kind, error });
+      // An installation without databases doesn't have the permission.
+      if (!isDenied(error)) log.warn('databases_unseen', { kind: resource.kind, error });
       return [];
     }
   });
