@@ -64,6 +64,12 @@ describe('statements of the hot paths', () => {
       await journal.readActivity({ userId: 'alice' }, {}, '1-0', 10);
     };
     await db.rows('VACUUM ANALYZE');
+    // Autovacuum would renew the plans too, within a minute.
+    const tables = await db.rows<{ name: string }>(
+      'SELECT relname AS name FROM pg_stat_user_tables',
+    );
+    for (const { name } of tables)
+      await db.rows(`ALTER TABLE ${name} SET (autovacuum_enabled = off)`);
     // From the sixth call on, PostgreSQL keeps a plan.
     for (let call = 0; call < 7; call += 1) await deploy();
     const burst = Array.from({ length: 5_000 }, (_, index) => `burst-${index}`);
