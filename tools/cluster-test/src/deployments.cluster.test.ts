@@ -43,7 +43,9 @@ async function deploy(
   timeout = `${deadlineMs / 1_000}s`,
 ) {
   const result = await windlass.apply({ deployment: name, ...spec }, '--timeout', timeout);
-  expect(result.exitCode, result.stderr + result.stdout).toBe(exitCode);
+  expect(`${result.exitCode} ${result.stderr}${result.stdout}`).toMatch(
+    new RegExp(`^${exitCode} `),
+  );
   return result.stderr;
 }
 
@@ -69,7 +71,7 @@ async function expectProblem(name: string, text: RegExp): Promise<void> {
   await poll(async () => {
     const [{ severity, summary }] = JSON.parse(await get(`why/${name}`)).items;
     expect(summary).toMatch(text);
-    expect(severity, summary).not.toBe('none');
+    expect(`${severity}: ${summary}`).not.toMatch(/^none/);
   });
   const line = new RegExp(`deployment ${name}: .*(?:${text.source})`);
   await poll(async () => expect(await print('status')).toMatch(line));
@@ -86,7 +88,8 @@ const remove = (name: string) => windlass.succeed('delete', name, '--yes', '--no
 
 describe.concurrent('a deployment', () => {
   it("is listed by status long before its deadline if it doesn't get ready", async () => {
-    await deploy('unready', { ...nginx, readinessProbe: missingPage }, 4, '5s');
+    const output = await deploy('unready', { ...nginx, readinessProbe: missingPage }, 4, '5s');
+    expect(output).toContain("isn't done after");
     await expectProblem('unready', /NotReady.*statuscode: 404/);
   });
 
@@ -138,7 +141,8 @@ describe.concurrent('a deployment', () => {
   it('is degraded if its pods keep being evicted', async () => {
     const volumes = [{ ...scratch, emptyDir: { sizeLimit: '1Mi' } }];
     const fill = shell('dd if=/dev/zero of=/scratch/file bs=1024 count=4096; sleep 3600');
-    await windlass.apply({ deployment: 'evicted', ...fill, volumes }, '--no-wait');
+    const accepted = await windlass.apply({ deployment: 'evicted', ...fill, volumes }, '--no-wait');
+    expect(accepted).toMatchObject({ exitCode: 0 });
     await expectProblem('evicted', /keep being evicted.*exceeds the limit/);
     await remove('evicted');
   });
@@ -147,7 +151,8 @@ describe.concurrent('a deployment', () => {
     const script = `[ -e /scratch/ran ] || { touch /scratch/ran; exit 1; }
       sleep 2; until [ -e /scratch/broken ]; do sleep 1; done; exit 3`;
     await deploy('replicas', { ...shell(script), replicas: 2, volumes: [scratch] }, 0);
-    const [{ name }] = await getPods('replicas');
+    const [{ name }, ...others] = await getPods('replicas');
+    expect(others).toHaveLength(1);
     await kubectl('-n', 'default', 'exec', name, '--', 'touch', '/scratch/broken');
     await expectProblem('replicas', /exit code 3/);
     await remove('replicas');
