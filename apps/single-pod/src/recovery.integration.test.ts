@@ -65,10 +65,7 @@ beforeAll(async () => {
     { metadata },
     { fieldManager: 'test' },
   );
-  await eventually(
-    async () => expect((await call('GET', 'me')).teams).toContain('shop'),
-    patiently,
-  );
+  await eventually(async () => (await call('GET', 'me')).teams.includes('shop'), patiently);
 
   await Promise.all([
     ...['web', 'queued', 'replaced', 'deleted'].map((name) => deploy(name, old)),
@@ -109,7 +106,7 @@ async function call(method: string, path: string, body?: object, user = 'alice')
 
 async function deploy(name: string, spec: object): Promise<Json> {
   const request = await call('PUT', `deployments/${name}?wait=applied`, spec);
-  expect(request, JSON.stringify(request)).toMatchObject({ status: 'SUCCESS' });
+  expect(request).toMatchObject({ status: 'SUCCESS' });
   return request;
 }
 
@@ -117,7 +114,7 @@ const remove = (name: string) => call('DELETE', `deployments/${name}?wait=applie
 
 async function putDatabase(name: string, spec: object): Promise<void> {
   const answer = await call('PUT', `databases/${name}`, { engine: 'postgres', ...spec });
-  expect(answer, JSON.stringify(answer)).toHaveProperty('operations');
+  expect(answer).toMatchObject({ operations: expect.any(Array) });
   await settledOperations(name);
 }
 
@@ -277,7 +274,8 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
   });
 
   it("doesn't delete a database that was created again with its data", async () => {
-    await databaseBecomes('kept', { status: 'present', healthStatus: 'healthy' });
+    const resource = await databaseBecomes('kept', { status: 'present', healthStatus: 'healthy' });
+    expect(resource.metadata.deletionTimestamp).toBeUndefined();
   });
 
   it('lists a later database, and creates no empty one with its name', async () => {

@@ -37,9 +37,9 @@ const get = (...args: readonly string[]) => kubectl('-n', 'default', 'get', ...a
 const podsAndServices = () => get('pods,services', '--output=jsonpath={.items[*].metadata.uid}');
 
 async function applyAsAlice(document: object): Promise<string> {
-  const { exitCode, stdout, stderr } = await alice.apply(document);
-  expect(exitCode, stderr).toBe(0);
-  return stdout;
+  const result = await alice.apply(document);
+  expect(result).toEqual({ ...result, exitCode: 0 });
+  return result.stdout;
 }
 
 /** Waits until `status` lists these Deployments, and returns the installation that it names. */

@@ -40,7 +40,7 @@ beforeAll(async () => {
 });
 
 it('passes helm test, and shares the shards', async () => {
-  await helm('test', release, '-n', 'windlass');
+  expect(await helm('test', release, '-n', 'windlass')).toContain('Succeeded');
   await expectShardsPerWorker([2, 2, 2]);
 });
 
