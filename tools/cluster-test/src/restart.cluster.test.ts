@@ -49,10 +49,9 @@ it("fails no request during a rolling restart, and restarts no user's pod", asyn
   );
 
   expect(failures).toEqual([]);
-  const grace = '--output=jsonpath={.items[0].spec.template.spec.terminationGracePeriodSeconds}';
-  const get = ['get', 'deployments', '--selector=windlass.dev/identifier=load', grace];
+  const grace = '--output=jsonpath={.spec.template.spec.terminationGracePeriodSeconds}';
   await eventually(async () => {
-    expect(await kubectl('-n', 'default', ...get)).toBe(String(changes));
+    expect(await kubectl('-n', 'default', 'get', 'deployment/load', grace)).toBe(String(changes));
   });
   expect(await userPods()).toBe(before);
 });
