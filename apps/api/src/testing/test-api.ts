@@ -3,6 +3,7 @@ import { required } from '@windlass/base';
 import { parseSettings } from '@windlass/config';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
 import { createDeploymentStores, type DeploymentStores } from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
 import { connectKube, type KubeClient } from '@windlass/kube';
 import { createHealth, type Scope } from '@windlass/lifecycle';
 import { type Bus, connectNats } from '@windlass/nats';
@@ -162,7 +163,7 @@ function busConnector(scope: Scope, url: string | null, log: Log, metrics: Metri
   let bus: Bus | null = null;
   scope.onStop('nats', async () => bus?.close());
   return async (): Promise<Bus> => {
-    if (url === null) throw new Error('no NATS in this test');
+    if (url === null) throw new WindlassError('unavailable', 'no NATS in this test');
     bus = await connectNats({
       url,
       tls: null,
