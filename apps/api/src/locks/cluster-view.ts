@@ -36,7 +36,8 @@ export function clusterViewOf(scope: ScopeName, statuses: readonly StatusRespons
   }
   const isStopped = all.some(({ suspended }) => suspended);
   // A learner never starts an election, so it doesn't notice that its leader is gone.
-  const leaderId = isStopped || best.role === 'learner' ? 0n : best.leaderId;
+  const isDeposed = best.role === 'learner' || (scope === 'REGIONAL' && lacksMajority(best));
+  const leaderId = isStopped || isDeposed ? 0n : best.leaderId;
   const state = isStopped ? 'stopped' : leaderId === 0n ? 'no-leader' : 'working';
   const nodes = nodesOf({ scope, region, all, best, leaderId });
   return {
@@ -52,6 +53,12 @@ export function clusterViewOf(scope: ScopeName, statuses: readonly StatusRespons
       ? { ...quorumOfNodes(state, nodes, best), regions: [] }
       : quorumOfRegions(state, best)),
   };
+}
+
+/** Such a leader grants nothing, and is about to step down. */
+function lacksMajority({ members }: StatusResponse): boolean {
+  const voters = members.filter(({ role }) => role === MemberRole.VOTER);
+  return voters.filter(({ active }) => active !== false).length < majorityOf(voters.length);
 }
 
 /** Voters that answer, and all voters. */

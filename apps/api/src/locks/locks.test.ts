@@ -61,6 +61,13 @@ function told(view: ClusterView) {
 }
 
 describe('the cluster', () => {
+  it("doesn't work while its leader hears from no majority", () => {
+    const cutOff = status(nodes, 1, leads, [[0, false], current, [0, false]]);
+    expect(clusterViewOf('REGIONAL', [cutOff]).summary).toBe(
+      'no leader: 1 of 3 answers, 2 are needed',
+    );
+  });
+
   it('names the nodes that are members of only one group', () => {
     const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => ({
       ...clusterViewOf(scope, [status(names, 1, leads)]),
