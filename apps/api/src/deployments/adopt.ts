@@ -110,9 +110,6 @@ function notLost({ id, identifier, status }: RequestRecord): WindlassError {
 
 /** Unlike a deletion, an unadoption can't remove the Deployment that the caller wants. */
 function heldByOther({ id, userId }: RequestRecord): WindlassError {
-  const detail = `The identifier belongs to request ${id} of the user ${userId}, who would get the Deployment. Unadopt it first, then adopt it again.`;
-  return new WindlassError('identifier-taken', detail, {
-    fields: [{ field: 'identifier', message: 'is taken' }],
-    extra: { request: id },
-  });
+  const detail = `The identifier belongs to request ${id} of the user ${userId}, who would get the Deployment. Unadopt that request first, then try again.`;
+  return new WindlassError('identifier-taken', detail, { extra: { request: id } });
 }

@@ -129,7 +129,10 @@ function lastKnownHealth(
       return {
         ...plain,
         severity: 'critical',
-        summary: `missing for ${age(since)}: its Deployment was deleted or relabelled outside of Windlass`,
+        summary: `missing for ${age(since)}: its Deployment was deleted or relabelled`,
+        causes: [
+          'If that was on purpose, or a restore of Windlass has brought back the record, delete or unadopt it.',
+        ],
         next: [{ action: 'restart', label: 'restart, to create it again' }],
       };
     case 'Deleting':

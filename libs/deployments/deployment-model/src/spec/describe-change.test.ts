@@ -32,7 +32,7 @@ it.each<[string, Partial<DeploymentSpec>, string]>([
   ],
   ['REPLAY', {}, 'the same spec again'],
   ['RESTART', {}, 'restarted'],
-  ['ADOPT', { image: 'nginx' }, 'adopted with nginx'],
+  ['ADOPT', { replicas: 3 }, 'adopted as it runs: replicas 1 -> 3'],
 ])('describes %s of %j', (operation, change, words) => {
   expect(describeRevision(operation, before, { ...before, ...change })).toBe(words);
 });

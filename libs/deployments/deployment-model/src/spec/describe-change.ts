@@ -40,7 +40,7 @@ export function describeRevision(
 ): string {
   const word = operationWords[operation];
   if (word !== undefined) return word;
-  if (before === null || operation === 'ADOPT') {
+  if (before === null) {
     return `${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`;
   }
   const phrases = specDifferences(before, after)
@@ -49,6 +49,7 @@ export function describeRevision(
   const more = phrases.length - fieldsNamedMax;
   const named = phrases.slice(0, fieldsNamedMax).join(', ') || 'the same spec again';
   const text = more > 0 ? `${named} and ${more} more` : named;
+  if (operation === 'ADOPT') return `adopted as it runs: ${text}`;
   return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
 }
 
