@@ -21,7 +21,12 @@ const settings = [
 
 /** Our locking relies on this level, and the server may have another default. */
 export const beginReadCommitted = 'BEGIN ISOLATION LEVEL READ COMMITTED';
-const beginPooled = [beginReadCommitted, ...settings.map((each) => `SET LOCAL ${each}`)].join(';');
+const beginPooled = [
+  beginReadCommitted,
+  ...settings.map((each) => `SET LOCAL ${each}`),
+  // Even without prepared statements, a session keeps the plans that check foreign keys.
+  'DISCARD PLANS',
+].join(';');
 const setUpDirect = [...settings, `default_transaction_isolation = 'read committed'`]
   .map((each) => `SET ${each}`)
   .join(';');
