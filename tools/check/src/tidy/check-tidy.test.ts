@@ -92,8 +92,22 @@ describe('tidy', () => {
     ]);
   });
 
-  it('finds unit tests that no script runs', () => {
-    expect(findings({ 'libs/base/src/a.integration.test.ts': '' })).toEqual([]);
+  it('finds a project that tests start, if Nx does not know about it', () => {
+    const inputs = [{ projects: ['lockmgr-node'], input: 'production' }];
+    const withNx = (nx: object) => ({
+      'libs/base/package.json': JSON.stringify({ scripts: { integration: '' }, nx }),
+      'libs/base/src/a.integration.test.ts': `await ${'startLockmgr'}({ nodes: 1 });`,
+    });
+    expect(findings(withNx({ targets: { integration: { inputs } } }))).toEqual([]);
+    expect(findings(withNx({}))).toEqual([
+      'libs/base/package.json: needs lockmgr-node in the inputs of `integration`, because its tests start it',
+    ]);
+  });
+
+  it('finds tests that no script runs', () => {
+    expect(findings({ 'libs/base/src/a.integration.test.ts': '' })).toEqual([
+      'libs/base/package.json: has no script `integration`, though there are tests',
+    ]);
     expect(findings({ 'libs/base/src/a.long.test.ts': '' })).toEqual([
       'libs/base/package.json: has no script `test`, though there are tests',
     ]);

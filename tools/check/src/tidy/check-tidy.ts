@@ -2,7 +2,12 @@
 import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 import { readWorkspace } from '../workspace.ts';
-import { lengthFindings, readmeFindings, testScriptFindings } from './file-rules.ts';
+import {
+  lengthFindings,
+  readmeFindings,
+  startedProjectFindings,
+  testScriptFindings,
+} from './file-rules.ts';
 import { lineFindings } from './line-rules.ts';
 import { namedCommandFindings } from './named-commands.ts';
 import { namedFileFindings } from './named-files.ts';
@@ -28,6 +33,7 @@ export function checkTidy(tree: SourceTree): readonly Finding[] {
     ...workspace.projects.flatMap((project) => [
       ...readmeFindings(project, tree),
       ...testScriptFindings(project, tree),
+      ...startedProjectFindings(project, tree),
     ]),
   ]);
 }

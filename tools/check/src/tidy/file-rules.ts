@@ -32,16 +32,42 @@ export function readmeFindings(project: Project, tree: SourceTree): readonly Fin
       ];
 }
 
-/**
- * `make test` runs the script `test` of each project. Without it, the tests would never run, and
- * nobody would notice.
- */
+/** Nx runs each kind of test with a script of the project. */
+const testFilesByScript = {
+  test: /(?<!\.integration|\.cluster)\.test\.ts$/,
+  integration: /\.integration\.test\.ts$/,
+};
+
+/** Without its script, Nx would leave out the tests of a project, and nobody would notice. */
 export function testScriptFindings(project: Project, tree: SourceTree): readonly Finding[] {
-  const hasTests = [...tree.keys()].some(
-    (path) =>
-      path.startsWith(`${project.folder}/`) && /(?<!\.integration|\.cluster)\.test\.ts$/.test(path),
-  );
-  if (!hasTests || project.scripts.has('test')) return [];
-  const message = 'has no script `test`, though there are tests';
-  return [{ path: `${project.folder}/package.json`, line: null, message }];
+  const paths = [...tree.keys()].filter((path) => path.startsWith(`${project.folder}/`));
+  return Object.entries(testFilesByScript)
+    .filter(([script, file]) => !project.scripts.has(script) && paths.some((it) => file.test(it)))
+    .map(([script]) => ({
+      path: `${project.folder}/package.json`,
+      line: null,
+      message: `has no script \`${script}\`, though there are tests`,
+    }));
+}
+
+/** The functions of testkit that start another project as a process, and its name in Nx. */
+const startedProjects = {
+  'lockmgr-node': /\bstart(?:Lockmgr|Regions)\(/,
+  'lease-consumer': /\bstartLeaseConsumer\(/,
+  'kubedb-stand-in': /\bkubedb: true|\bstartKubeDbStandIn\(/,
+};
+
+/** Nx sees only imports. Without such an entry, `nx affected` would miss tests that can break. */
+export function startedProjectFindings(project: Project, tree: SourceTree): readonly Finding[] {
+  if (!project.scripts.has('integration') || project.tags.includes('testkit')) return [];
+  const path = `${project.folder}/package.json`;
+  const texts = [...tree].filter(([file]) => file.startsWith(`${project.folder}/`));
+  return Object.entries(startedProjects)
+    .filter(([name]) => !project.folder.endsWith(name) && !tree.get(path)?.includes(`"${name}"`))
+    .filter(([, call]) => texts.some(([, text]) => call.test(text)))
+    .map(([name]) => ({
+      path,
+      line: null,
+      message: `needs ${name} in the inputs of \`integration\`, because its tests start it`,
+    }));
 }
