@@ -4,6 +4,7 @@
  * `vitest run <path>` runs what lies under a path, of any.
  */
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isMissing } from './libs/shared/testkit/src/installed-programs.ts';
 
 const excluded = [
@@ -53,8 +54,21 @@ const lacksServer =
   (postgres === 'debian' && isMissing('postgresql-15')) ||
   (postgres === 'pgbouncer' && isMissing('postgresql-15', 'pgbouncer'));
 
+/** These files take a minute or more. If one of them started late, the run would wait for it alone. */
+const slowTests =
+  /\/(?:console|two-groups|region-changes|region-faults|fan-out-reader|outages|examples|rules|apps)\.integration/;
+
+/** Without times from an earlier run, Vitest only orders files by their size. */
+class SlowTestsFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (slowTests.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((left, right) => rank(left) - rank(right));
+  }
+}
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: SlowTestsFirst },
     ...(lacksServer ? { testNamePattern: /(?!)/ } : {}),
     reporters:
       nxProject === undefined
@@ -80,6 +94,8 @@ export default defineConfig({
           exclude: [...excluded, ...(postgres === undefined ? [] : [ownPostgresTests])],
           // As above: a file takes a second of computing less.
           isolate: false,
+          // These tests mostly wait for timeouts and elections. It takes six to keep two cores busy.
+          maxWorkers: 6,
           sequence: { groupOrder: 1 },
           globalSetup: ['libs/shared/testkit/src/vitest-setup.ts'],
           // The first test that wants a control plane waits for its start.

@@ -63,9 +63,13 @@ const button = (where: Page | Locator, name: string | RegExp) =>
 const problem = (page: Page, name: string) =>
   page.getByRole('listitem').filter({ has: link(page, name) });
 
-describe.skipIf(isMissing('chromium'))('the console (needs Chromium)', { timeout: 300_000 }, () => {
+const isSkipped = isMissing('chromium-headless-shell');
+
+describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 }, () => {
   beforeAll(async () => {
-    [stack, browser] = await Promise.all([startStack(), chromium.launch({ executablePath })]);
+    // Emulating a GPU takes more CPU time than drawing without one.
+    const launching = chromium.launch({ executablePath, args: ['--disable-gpu'] });
+    [stack, browser] = await Promise.all([startStack(), launching]);
     failures = Promise.all([
       ...hands.map(({ hand }) => crash(stack, `checkout-${hand}`)),
       ...hands.map(({ hand }) => failOperation(stack, `orders-${hand}`)),

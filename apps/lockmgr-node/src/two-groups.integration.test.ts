@@ -137,7 +137,7 @@ it(
     await first.release();
 
     const connect = split();
-    for (const [region] of halves) await hasNoLeader(region);
+    for (const region of names) await hasNoLeader(region);
     listedBy = (region) => halves.find((half) => half.some((each) => each === region)) ?? [];
     await reset(names);
     await restart(names);
@@ -150,14 +150,18 @@ it(
     for (const region of ['west', 'north'] as const) await hasNoLeader(region);
     connectAll();
     const stopped = /GLOBAL locks are stopped.*two-groups\.md/;
-    for (const region of names) {
-      await eventually(async () => expect(await refusalIn(region)).toMatch(stopped), patiently);
-    }
+    // At the same time, because each call is retried for 10 s before it fails.
+    const expectAllStopped = async () => {
+      for (const message of await Promise.all(names.map(refusalIn))) {
+        expect(message).toMatch(stopped);
+      }
+    };
+    await eventually(expectAllStopped, patiently);
     expect(await operatorIn('east').status()).toMatchObject({ suspended: true });
     const connectAgain = split();
     listedBy = () => names;
     await restart(names);
-    for (const region of names) expect(await refusalIn(region)).toMatch(stopped);
+    await expectAllStopped();
     connectAgain();
 
     // As in docs/runbooks/two-groups.md.

@@ -6,7 +6,10 @@ import { delimiter, join } from 'node:path';
 export function findChromium(): string | null {
   const { CHROMIUM: given = '' } = process.env;
   // If it is wrong, the start fails, instead of the tests being skipped.
-  return given === '' ? (findProgram('chromium') ?? findProgram('chromium-browser')) : given;
+  if (given !== '') return given;
+  // The headless shell has no browser UI, and needs a third less CPU time.
+  const names = ['chromium-headless-shell', 'chromium', 'chromium-browser'];
+  return names.map(findProgram).find((file) => file !== null) ?? null;
 }
 
 /** The folder with the programs of the oldest version that we support. Unlike npm's, it has JIT. */
@@ -27,7 +30,7 @@ function findProgram(name: string): string | null {
 
 /** By the name of Debian's package. `.ci/run` installs them. */
 const finders = {
-  chromium: findChromium,
+  'chromium-headless-shell': findChromium,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
 };
