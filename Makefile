@@ -11,7 +11,7 @@ export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
 .PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test verify docs clean nemesis bench release \
-	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster
+	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage
 
 # `##@` starts a group, `##` describes a command.
 help:
@@ -51,6 +51,9 @@ test: ## Run everything that CI checks
 	$(node) tools/check/src/test.ts
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
+coverage: ## Run the tests, and write a coverage report to coverage/ (ARGS=libs/locks/raft: only this folder)
+	$(node) tools/infra/src/main.ts
+	@node_modules/.bin/node node_modules/.bin/vitest run --coverage $(ARGS) $(patsubst %,'--coverage.include=%/**/*.ts',$(ARGS:/=))
 run-api: ## Run the API in this terminal
 	$(do) run-api
 run-worker: ## Run the worker in this terminal

@@ -60,6 +60,12 @@ export default defineConfig({
       nxProject === undefined
         ? ['default']
         : ['default', ['json', { outputFile: `.windlass/test/${nxProject}.${nxTarget}.json` }]],
+    coverage: {
+      include: ['{apps,libs}/**/src/**/*.ts'],
+      exclude: ['**/{gen,generated,testing,testkit}/**', '**/*.test-support.ts'],
+      reporter: ['text-summary', 'html'],
+      reportOnFailure: true,
+    },
     // Servers stop within their deadlines; the run must not be cut off before.
     teardownTimeout: 60_000,
     projects: [
