@@ -19,11 +19,7 @@ type Check = {
 const checks: Readonly<Record<string, Check>> = {
   boundaries: {
     help: 'import rules between projects, pure packages, readers of the environment',
-    run: () => {
-      const { findings, projects, modules, imports } = checkBoundaries(readSourceTree(root));
-      console.log(`${projects} projects, ${modules} modules, ${imports} imports`);
-      return findings;
-    },
+    run: () => checkBoundaries(root),
   },
   tidy: {
     help: 'file lengths, open marks, hosts and paths, READMEs',

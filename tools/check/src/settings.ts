@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { type AnySettings, type SettingsDefinition, settingsTable } from '@windlass/config';
-import { Kind, kindOf } from './boundaries/import-rule.ts';
+import { Kind, kindOf } from './boundaries/import-rules.ts';
 import { chartTable, placeSchema } from './chart-settings.ts';
 import { type Finding, sortFindings } from './finding.ts';
 import { parseJson } from './json.ts';

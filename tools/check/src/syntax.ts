@@ -11,9 +11,7 @@ export function isModulePath(path: string): boolean {
 }
 
 /** Tests, their support code, and scripts of a project. None of it runs in production. */
-export function isDevelopmentPath(path: string): boolean {
-  return /\.test(?:-support)?\.ts$|\/testing\/|^(?!.*\/src\/).*\/scripts\//.test(path);
-}
+export const developmentPaths = /\.test(?:-support)?\.ts$|\/testing\/|^(?!.*\/src\/).*\/scripts\//;
 
 export function parseModule(path: string, text: string): ParsedModule {
   return { path, source: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true) };

@@ -13,14 +13,10 @@ export type Project = {
   /** Versions by package name. */
   readonly dependencies: ReadonlyMap<string, string>;
   readonly devDependencies: ReadonlyMap<string, string>;
-  /** Subpaths that others can import: `.`, `./migrate`. */
-  readonly exports: readonly string[];
 };
 
 export type Workspace = {
   readonly projects: readonly Project[];
-  /** The root's devDependencies: tools that all tests can import. */
-  readonly tools: ReadonlySet<string>;
   /** The root's scripts. */
   readonly scripts: ReadonlySet<string>;
 };
@@ -35,7 +31,6 @@ export function readWorkspace(tree: SourceTree): Workspace {
     .toSorted();
   return {
     projects: folders.map((folder) => readProject(tree, folder)),
-    tools: new Set(textEntries(root['devDependencies']).keys()),
     scripts: new Set(textEntries(root['scripts']).keys()),
   };
 }
@@ -50,7 +45,6 @@ function readProject(tree: SourceTree, folder: string): Project {
     scripts: new Set(textEntries(manifest['scripts']).keys()),
     dependencies: textEntries(manifest['dependencies']),
     devDependencies: textEntries(manifest['devDependencies']),
-    exports: isRecord(manifest['exports']) ? Object.keys(manifest['exports']) : [],
   };
 }
 

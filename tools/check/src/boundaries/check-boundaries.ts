@@ -1,76 +1,94 @@
 /**
- * Checks the import rules of the workspace, using the projects' declarations and the actual imports
- * of their modules. It also reports if there was nothing to check, because such a check would
- * always pass.
+ * Checks the boundaries between projects. dependency-cruiser applies the import rules. The other
+ * rules are about our own conventions, so no library has them.
  */
+import { cruise } from 'dependency-cruiser';
+import ts from 'typescript';
 import { type Finding, sortFindings } from '../finding.ts';
-import { isGenerated, type SourceTree } from '../source-tree.ts';
-import { isDevelopmentPath, isModulePath, type ParsedModule, parseModule } from '../syntax.ts';
-import { type Project, readWorkspace, type Workspace } from '../workspace.ts';
-import { browserFindings } from './browser.ts';
-import { circularImports } from './circular-imports.ts';
+import { isGenerated, readSourceTree, type SourceTree } from '../source-tree.ts';
+import {
+  developmentPaths,
+  isModulePath,
+  lineOf,
+  nodesOf,
+  type ParsedModule,
+  parseModule,
+} from '../syntax.ts';
+import { type Project, readWorkspace } from '../workspace.ts';
 import { declarationFindings } from './declarations.ts';
 import { environmentFindings } from './environment.ts';
-import { Kind, kindOf } from './import-rule.ts';
-import { importFindings } from './imports.ts';
+import { getImportRules, Kind, kindOf } from './import-rules.ts';
 import { purityFindings } from './purity.ts';
 
-export type BoundaryReport = {
-  readonly findings: readonly Finding[];
-  readonly projects: number;
-  readonly modules: number;
-  readonly imports: number;
-};
-
-export function checkBoundaries(tree: SourceTree): BoundaryReport {
-  const workspace = readWorkspace(tree);
-  const reports = workspace.projects.map((project) => projectReport(project, tree, workspace));
-  const modules = sum(reports.map((report) => report.modules));
-  const imports = sum(reports.map((report) => report.imports));
-  const findings = [
-    ...declarationFindings(workspace.projects),
-    ...reports.flatMap((report) => report.findings),
-    ...emptinessFindings(modules, imports),
-  ];
-  return {
-    findings: sortFindings(findings),
-    projects: workspace.projects.length,
-    modules,
-    imports,
-  };
+export async function checkBoundaries(root: string): Promise<readonly Finding[]> {
+  const tree = readSourceTree(root);
+  const { projects } = readWorkspace(tree);
+  const paths = projects.flatMap((project) => findModules(project, tree));
+  return sortFindings([
+    ...declarationFindings(projects),
+    ...(await importFindings(root, paths, projects)),
+    ...projects.flatMap((project) => codeFindings(project, tree)),
+  ]);
 }
 
-type ProjectReport = {
-  readonly findings: readonly Finding[];
-  readonly modules: number;
-  readonly imports: number;
-};
-
-function projectReport(project: Project, tree: SourceTree, workspace: Workspace): ProjectReport {
-  const modules = [...tree]
-    .filter(([path]) => isModulePath(path) && path.startsWith(`${project.folder}/`))
-    .map(([path, text]) => parseModule(path, text));
-  const imports = importFindings(project, modules, workspace);
-  const product = modules.filter(({ path }) => !isDevelopmentPath(path) && !isGenerated(path));
-  return {
-    findings: [
-      ...imports.findings,
-      ...circularImports(modules.filter(({ path }) => !isGenerated(path))),
-      ...(kindOf(project) === Kind.Pure ? product.flatMap(purityFindings) : []),
-      ...product.flatMap((module: ParsedModule) => environmentFindings(project, module)),
-      ...product.flatMap((module) => browserFindings(module, workspace)),
-    ],
-    modules: modules.length,
-    imports: imports.importsSeen,
-  };
+function findModules({ folder }: Project, tree: SourceTree): string[] {
+  return [...tree.keys()].filter((path) => isModulePath(path) && path.startsWith(`${folder}/`));
 }
 
-function emptinessFindings(modules: number, imports: number): readonly Finding[] {
-  if (modules > 0 && imports > 0) return [];
-  const message = `no ${modules === 0 ? 'modules' : 'imports'} found: nothing was checked`;
-  return [{ path: 'package.json', line: null, message }];
+async function importFindings(
+  root: string,
+  paths: string[],
+  projects: readonly Project[],
+): Promise<readonly Finding[]> {
+  const { output } = await cruise(
+    paths,
+    {
+      baseDir: root,
+      validate: true,
+      ruleSet: { forbidden: getImportRules(projects) },
+      doNotFollow: 'node_modules',
+      tsPreCompilationDeps: true,
+      skipAnalysisNotInRules: true,
+    },
+    {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'types'],
+    },
+  );
+  if (typeof output === 'string') throw new Error(`dependency-cruiser returned text: ${output}`);
+  // Without a TypeScript version that it supports, dependency-cruiser finds nothing, and passes.
+  if (!output.modules.some((each) => each.source.endsWith('.ts') && each.dependencies.length > 0)) {
+    const message =
+      'dependency-cruiser found no TypeScript modules with imports: nothing was checked';
+    return [{ path: 'package.json', line: null, message }];
+  }
+  return output.summary.violations.map(({ from, to, rule }) => ({
+    path: from,
+    line: null,
+    message: `${rule.name} (${to})`,
+  }));
 }
 
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
+/** These rules apply to handwritten code that runs in production. */
+function codeFindings(project: Project, tree: SourceTree): readonly Finding[] {
+  const kind = kindOf(project);
+  if (kind === Kind.Tool || kind === Kind.Testkit) return [];
+  return findModules(project, tree)
+    .filter((path) => !developmentPaths.test(path) && !isGenerated(path))
+    .map((path) => parseModule(path, tree.get(path) ?? ''))
+    .flatMap((module) => [
+      ...(kind === Kind.Pure ? purityFindings(module) : []),
+      ...environmentFindings(project, module),
+      ...computedImportFindings(module),
+    ]);
+}
+
+/** Such an import would bypass the import rules, and be missing from the bundle. */
+function computedImportFindings(module: ParsedModule): readonly Finding[] {
+  const message = 'has an import that is only known at run time';
+  return [...nodesOf(module)]
+    .filter(ts.isCallExpression)
+    .filter(({ expression }) => expression.kind === ts.SyntaxKind.ImportKeyword)
+    .filter((call) => !call.arguments.some(ts.isStringLiteralLike))
+    .map((call) => ({ path: module.path, line: lineOf(module, call), message }));
 }

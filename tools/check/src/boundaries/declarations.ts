@@ -1,29 +1,27 @@
-/** Checks the package.json files: the import rule, versions, and no circular dependencies. */
+/** Checks the package.json files: tags, folders, versions, and no circular dependencies. */
 import type { Finding } from '../finding.ts';
 import type { Project } from '../workspace.ts';
-import { importProblem, placeProblem } from './import-rule.ts';
+import { Kind, kindOf, libraryFolders } from './import-rules.ts';
 
 export function declarationFindings(projects: readonly Project[]): readonly Finding[] {
   const byName = new Map(projects.map((project) => [project.name, project]));
   return [
-    ...projects.flatMap((project) => projectFindings(project, byName)),
+    ...projects.flatMap(placeFindings),
     ...versionFindings(projects),
     ...circleFindings(projects, byName),
   ];
 }
 
-function projectFindings(
-  project: Project,
-  byName: ReadonlyMap<string, Project>,
-): readonly Finding[] {
-  const report = (message: string): Finding => ({ path: manifestOf(project), line: null, message });
-  const misplaced = placeProblem(project);
-  if (misplaced !== null) return [report(misplaced)];
-  return [...project.dependencies.keys()].flatMap((name) => {
-    const target = byName.get(name);
-    const problem = target && importProblem(project, target, false);
-    return problem ? [report(problem)] : [];
-  });
+/** The import rules depend on a project's tag and folder. */
+function placeFindings(project: Project): readonly Finding[] {
+  const report = (message: string) => [{ path: manifestOf(project), line: null, message }];
+  if (kindOf(project) === null) {
+    return report(`needs exactly one of these tags: ${Object.values(Kind).join(', ')}`);
+  }
+  const [top, job = ''] = project.folder.split('/');
+  return top !== 'libs' || libraryFolders.includes(job)
+    ? []
+    : report(`belongs in one of these folders of libs: ${libraryFolders.join(', ')}`);
 }
 
 /**
@@ -74,6 +72,6 @@ export function reachableFrom(
   return reached;
 }
 
-export function manifestOf(project: Project): string {
+function manifestOf(project: Project): string {
   return `${project.folder}/package.json`;
 }

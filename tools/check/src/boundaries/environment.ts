@@ -6,7 +6,7 @@ import ts from 'typescript';
 import type { Finding } from '../finding.ts';
 import { lineOf, nodesOf, type ParsedModule } from '../syntax.ts';
 import type { Project } from '../workspace.ts';
-import { Kind, kindOf } from './import-rule.ts';
+import { Kind, kindOf } from './import-rules.ts';
 
 /** Files that can read variables. */
 const readerPaths = /(?:^|\/)src\/(?:[a-z-]+\/)*config\.ts$/;
@@ -15,7 +15,6 @@ const starterPaths = /(?:^|\/)src\/(?:[a-z-]+\/)*main\.ts$/;
 
 export function environmentFindings(project: Project, module: ParsedModule): readonly Finding[] {
   const kind = kindOf(project);
-  if (kind === Kind.Tool || kind === Kind.Testkit) return [];
   const findings: Finding[] = [];
   for (const node of nodesOf(module)) {
     if (!readsEnvironment(node) || mayRead(node, module.path, kind)) continue;

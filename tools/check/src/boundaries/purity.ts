@@ -1,8 +1,6 @@
 /** A pure package has no I/O, clock, randomness or waiting. Its results depend only on its inputs. */
-import { isBuiltin } from 'node:module';
 import ts from 'typescript';
 import type { Finding } from '../finding.ts';
-import { importsOf } from '../imports.ts';
 import { lineOf, nodesOf, type ParsedModule } from '../syntax.ts';
 import { isReference } from './references.ts';
 
@@ -33,14 +31,6 @@ export function purityFindings(module: ParsedModule): readonly Finding[] {
       const message = `a pure package may not use ${what}`;
       findings.push({ path: module.path, line: lineOf(module, node), message });
     }
-  }
-  for (const { specifier, line } of importsOf(module)) {
-    if (specifier === null || !isBuiltin(specifier)) continue;
-    findings.push({
-      path: module.path,
-      line,
-      message: `a pure package may not import ${specifier}`,
-    });
   }
   return findings;
 }

@@ -1,0 +1,51 @@
+/**
+ * knip finds most entry points itself: in package.json, in the tests, and in `new URL('…',
+ * import.meta.url)`. These are the others. A final `!` marks production code: only that may be the
+ * reason for `dependencies`.
+ */
+import type { KnipConfig } from 'knip';
+
+const project = ['**/*.{ts,tsx,mjs}!', '!**/*.test-support.ts!', '!**/testing/**!', '!scripts/**!'];
+/** Each program starts in a file with this name. */
+const main = '**/main.{ts,mjs}!';
+/** Other programs use the exports of a published package. */
+const published = { project, includeEntryExports: false };
+
+export default {
+  includeEntryExports: true,
+  // Programs such as kubectl and go don't come from npm.
+  exclude: ['binaries'],
+  ignoreIssues: { '**/gen/**': ['exports', 'types'] },
+  workspaces: {
+    '.': {
+      // We start the first two as programs. `overrides` names the third.
+      ignoreDependencies: ['node!', 'tsdown', 'openapi-typescript'],
+    },
+    '{apps,tools}/*': { project, entry: [main] },
+    'apps/console': { project, entry: ['src/main.tsx!', 'scripts/build.ts!'] },
+    'apps/lockmgr-node': { project, entry: [main, 'src/testing/check-{breaks,faults}.ts'] },
+    deploy: { project, entry: [main] },
+    'libs/*/*': { project },
+    'libs/locks/lock-client': { ...published, entry: ['examples/typescript/locks.ts'] },
+    'libs/locks/wal': { project, entry: ['src/testing/measure.ts'] },
+    'libs/shared/api-client': published,
+    // Only generated code imports it, which Git and knip ignore.
+    'libs/shared/postgres': {
+      project: [...project, 'prisma/*.prisma'],
+      entry: [main],
+      ignoreDependencies: ['@prisma/client!'],
+    },
+    // It starts these as programs.
+    'libs/shared/testkit': { project, ignoreDependencies: ['dynalite', 'kinesis-local'] },
+    'libs/streams/kinesis-consumer': published,
+    'tools/bench': {
+      project,
+      entry: [main, 'src/load/{backlog-server,bare-node,count-records,lock-*,plain-loop}.ts!'],
+    },
+    'tools/cluster-test': { project, entry: [main, 'src/clients/*-load.ts!'] },
+    'tools/streams': {
+      project,
+      entry: [main, 'commands/{metadata,monitor,reshard-*,test-*,tour}.ts!'],
+    },
+  },
+} satisfies KnipConfig;
