@@ -65,13 +65,6 @@ export function sqlStateOf(error: unknown): string | null {
     : null;
 }
 
-/** The name of the violated constraint, or null. */
-export function constraintOf(error: unknown): string | null {
-  const name: unknown =
-    error instanceof Error && 'constraint' in error ? error.constraint : undefined;
-  return typeof name === 'string' ? name : null;
-}
-
 /** The error to throw: `unavailable` with the cause if it is temporary, else the same error. */
 export function passingError(error: unknown): unknown {
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
