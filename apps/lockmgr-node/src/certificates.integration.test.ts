@@ -18,13 +18,13 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
-const [first, second] = [testAuthority('first'), testAuthority('second')];
+const [first, second] = [await testAuthority('first'), await testAuthority('second')];
 const both = first.certificate + second.certificate;
 const folder = temporaryFolder();
 const file = (name: string) => join(folder.path, name);
 
 const { cleanUp, cluster } = testCluster(async () => {
-  await renewNodes(first.issue('lockmgr', ['127.0.0.1']));
+  await renewNodes(await first.issue('lockmgr', ['127.0.0.1']));
   await renew('ca.crt', first.certificate);
   const env = {
     GRPC_TLS_CERT_FILE: file('tls.crt'),
@@ -97,7 +97,7 @@ async function reloaded(change: () => Promise<void>): Promise<void> {
 
 describe('mutual TLS', () => {
   it('identifies operators to the leader, whichever node they call', async () => {
-    const [appCertificate, opsCertificate] = [first.issue('app'), first.issue('ops')];
+    const [appCertificate, opsCertificate] = [await first.issue('app'), await first.issue('ops')];
     const forged = {
       metadata: { authorization: 'Bearer of-bad-news-here', 'windlass-forwarded': '1' },
     };
@@ -126,18 +126,19 @@ describe('mutual TLS', () => {
 
   it('can change to certificates of another CA under load, without a restart', async () => {
     await reloaded(() => renew('ca.crt', both));
-    const own = second.issue('app');
+    const own = await second.issue('app');
     const { addresses } = cluster();
     const users = useLocks({ addresses, tls: { ca: both, ...own } });
     cleanUp(users.end);
     await users.goOn();
-    await reloaded(() => renewNodes(second.issue('lockmgr', ['127.0.0.1'])));
+    const renewed = await second.issue('lockmgr', ['127.0.0.1']);
+    await reloaded(() => renewNodes(renewed));
     await users.goOn();
     await reloaded(() => renew('ca.crt', second.certificate));
     await users.goOn();
     for (const node of cluster().nodes) expect(await issuerAt(node, own)).toBe('second');
     await expect(
-      locksOf(addresses[0] ?? '', both, first.issue('app')).get({ key: 'a' }, patiently),
+      locksOf(addresses[0] ?? '', both, await first.issue('app')).get({ key: 'a' }, patiently),
     ).rejects.toMatchObject({ code: status.UNAVAILABLE });
     // It trusts only the second authority, so the others need their new certificates to reach it.
     const { leader, followers } = await cluster().roles();

@@ -216,7 +216,7 @@ function warmGoCache() {
   if (wasBuiltOnce()) return null;
   // Compiles, but does not link.
   const list = ['list', '-export', '-deps', '-f', '', ...compilerFlags];
-  const go = spawn('go', [...list, NATS, './certificates', './kubernetes'], {
+  const go = spawn('go', [...list, NATS, './kubernetes'], {
     cwd: 'tools/infra',
     env: { ...compilerEnvironment, ...process.env },
     stdio: 'ignore',

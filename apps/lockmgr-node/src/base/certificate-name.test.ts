@@ -8,7 +8,8 @@ it("names the node's address if its certificate isn't valid for it", async () =>
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
   const tlsCertFile = join(folder.path, 'tls.crt');
-  writeFileSync(tlsCertFile, testAuthority('ca').issue('lockmgr', ['*.east.svc']).certificate);
+  const authority = await testAuthority('ca');
+  writeFileSync(tlsCertFile, (await authority.issue('lockmgr', ['*.east.svc'])).certificate);
   const check = (host: string) =>
     requireCertificateName({ nodeName: 'a', peers: [`a=${host}:9090`], tlsCertFile });
   await check('a.east.svc');

@@ -172,8 +172,8 @@ async function clusterIdAt(address: string): Promise<bigint> {
 
 it('makes backups over TLS with only a CA file, and over an HTTP proxy', async () => {
   const [port = 0, nobodysPort] = await freePorts(2);
-  const authority = testAuthority('first');
-  const { certificate, key } = authority.issue('lockmgr', ['127.0.0.1']);
+  const authority = await testAuthority('first');
+  const { certificate, key } = await authority.issue('lockmgr', ['127.0.0.1']);
   const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
   for (const [name, pem] of Object.entries(files)) await writeFile(join(folder.path, name), pem);
   await cluster('secret', [port], {

@@ -16,8 +16,8 @@ export type ImageWebhook = {
 };
 
 export async function startImageWebhook(namespace: string): Promise<ImageWebhook> {
-  const authority = testAuthority('webhook');
-  const { certificate: cert, key } = authority.issue('webhook', ['127.0.0.1']);
+  const authority = await testAuthority('webhook');
+  const { certificate: cert, key } = await authority.issue('webhook', ['127.0.0.1']);
   const actions: (() => Promise<unknown>)[] = [];
   const admit = async (request: IncomingMessage, response: ServerResponse) => {
     const review = await text(request);

@@ -16,14 +16,15 @@ import type { TlsOptions } from './transport.ts';
 vi.setConfig({ testTimeout: 240_000 });
 const waitMs = 60_000;
 
-const authority = testAuthority('windlass test');
-const app = { ...authority.issue('billing'), ca: authority.certificate };
+const authority = await testAuthority('windlass test');
+const other = await testAuthority('somebody else');
+const app = { ...(await authority.issue('billing')), ca: authority.certificate };
 const folder = temporaryFolder();
 const clients: LockClient[] = [];
 let cluster: LockmgrCluster;
 
 beforeAll(async () => {
-  const node = authority.issue('lockmgr', ['127.0.0.1']);
+  const node = await authority.issue('lockmgr', ['127.0.0.1']);
   const files = {
     'tls.crt': node.certificate,
     'tls.key': node.key,
@@ -101,7 +102,6 @@ describe('under mutual TLS the client', () => {
     await leader.start();
   });
 
-  const other = testAuthority('somebody else');
   it.each([
     ['without a certificate', { ca: authority.certificate }, 'certificate required'],
     ['without the authority', own(app), 'self-signed certificate in certificate chain'],

@@ -210,7 +210,7 @@ async function ensurePrograms(
     throw badKubeconfig(stack, kubeconfig, 'there is no such file');
   }
   const parts: InfraPart[] = [];
-  if (natsUrl === null || kubeconfig === null) parts.push('nats');
+  if (natsUrl === null) parts.push('nats');
   if (kubeconfig !== null && !hasOwnKubectl()) parts.push('kubernetes');
   try {
     await ensureParts(parts, { output: process.stdout });

@@ -1,13 +1,8 @@
-/**
- * Creates certificates for servers on this machine, with the pinned program `certificates`. Node
- * can read X.509 certificates, but not create them.
- */
-import { execFile } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+/** Writes certificates for servers on this machine, and for their clients. */
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { locateServers } from './binaries.ts';
+import { type IssuedCertificate, testAuthority } from './test-authority.ts';
 import type { ServerTls } from './types.ts';
 
 export type CertificateRequest = {
@@ -26,10 +21,17 @@ export type CertificateRequest = {
  * they expire.
  */
 const renewBeforeMs = 30 * 24 * 3600 * 1000;
-const deadlineMs = 60_000;
+const serverHosts = [
+  '127.0.0.1',
+  '::1',
+  'localhost',
+  'kubernetes',
+  'kubernetes.default',
+  'kubernetes.default.svc',
+];
 
 /**
- * Writes a CA (ca.crt, ca.key) and the requested files into a folder, unless it already has valid
+ * Writes a CA (ca.crt) and the requested files into a folder, unless it already has valid
  * ones. Only the current user can read the private keys.
  */
 export async function writeCertificates(dir: string, request: CertificateRequest): Promise<void> {
@@ -37,14 +39,25 @@ export async function writeCertificates(dir: string, request: CertificateRequest
   const newDir = `${dir}.new`;
   rmSync(newDir, { recursive: true, force: true });
   mkdirSync(newDir, { recursive: true, mode: 0o700 });
-  const clients = Object.entries(request.clients).map(
-    ([name, { user, group }]) => `${name}=${user}${group === undefined ? '' : `,${group}`}`,
-  );
-  const args = ['-dir', newDir];
-  for (const name of request.servers) args.push('-server', name);
-  for (const client of clients) args.push('-client', client);
-  for (const name of request.keyPairs ?? []) args.push('-key-pair', name);
-  await promisify(execFile)(locateServers().path('certificates'), args, { timeout: deadlineMs });
+  const write = (file: string, pem: string) =>
+    writeFileSync(join(newDir, file), pem, { mode: file.endsWith('.key') ? 0o600 : 0o644 });
+  const writeIssued = (name: string, { certificate, key }: IssuedCertificate) => {
+    write(`${name}.crt`, certificate);
+    write(`${name}.key`, key);
+  };
+  const authority = await testAuthority('windlass local authority');
+  write('ca.crt', authority.certificate);
+  for (const name of request.servers) {
+    writeIssued(name, await authority.issue('windlass local server', serverHosts));
+  }
+  for (const [name, { user, group }] of Object.entries(request.clients)) {
+    writeIssued(name, await authority.issue(user, [], group));
+  }
+  for (const name of request.keyPairs ?? []) {
+    const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    write(`${name}.key`, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
+    write(`${name}.pub`, publicKey.export({ type: 'spki', format: 'pem' }).toString());
+  }
   rmSync(dir, { recursive: true, force: true });
   renameSync(newDir, dir);
 }

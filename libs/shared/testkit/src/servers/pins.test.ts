@@ -20,14 +20,7 @@ afterEach(() => {
 describe('pinsHash', () => {
   it('only changes with a pin, a checksum or a source file', () => {
     const copy = newFolder();
-    for (const name of [
-      'go.mod',
-      'go.sum',
-      'go-flags.mjs',
-      'kubernetes',
-      'certificates',
-      'tools.go',
-    ]) {
+    for (const name of ['go.mod', 'go.sum', 'go-flags.mjs', 'kubernetes', 'tools.go']) {
       cpSync(join(infraModuleDir, name), join(copy, name), { recursive: true });
     }
     expect(pinsHash(copy)).toBe(pinsHash());

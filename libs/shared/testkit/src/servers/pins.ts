@@ -27,8 +27,6 @@ const controlPlane = { part: 'kubernetes', goPackage: './kubernetes' } as const;
 
 const programs = {
   'nats-server': { part: 'nats', goPackage: 'github.com/nats-io/nats-server/v2' },
-  // In this part, because clients may need credentials before there is a cluster.
-  certificates: { part: 'nats', goPackage: './certificates' },
   etcd: controlPlane,
   'kube-apiserver': controlPlane,
   'kube-controller-manager': controlPlane,

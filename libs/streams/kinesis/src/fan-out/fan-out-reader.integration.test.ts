@@ -80,13 +80,13 @@ describe('reading', () => {
   });
 
   it('uses HTTP/2 for subscriptions if the endpoint has TLS, and HTTP/1.1 for all other calls', async () => {
-    const authority = testAuthority('authority');
+    const authority = await testAuthority('authority');
     const usual = getCACertificates('default');
     setDefaultCACertificates([authority.certificate]);
     onTestFinished(() => setDefaultCACertificates(usual));
     const proxy = await startFaultProxy(
       harness().server().url,
-      authority.issue('kinesis', ['127.0.0.1']),
+      await authority.issue('kinesis', ['127.0.0.1']),
     );
     const connection = connectKinesis({
       region: harness().server().region,
