@@ -118,7 +118,7 @@ describe('ensureParts', () => {
   it('deletes the leftovers of a killed build, and builds again', async () => {
     workingGo();
     mkdirSync(`${infraDir('kubernetes', env)}.building-99999999/bin`, { recursive: true });
-    writeFileSync(`${infraDir('kubernetes', env)}.lock`, '99999999 1234');
+    writeFileSync(`${infraDir('kubernetes', env)}.lock`, '{"pid":99999999,"startTime":"1"}');
     await ensureParts(parts, { output, env });
     expect(readdirSync(dirname(infraDir('kubernetes', env)))).toHaveLength(1);
   });

@@ -3,24 +3,29 @@
  *
  * A build uses a temporary folder next to the final one, which is renamed at the end. So the final
  * folder is either absent or complete. A lock prevents two builds of the same part. If the lock
- * fails (see lock.ts), the first build to rename its folder wins, and the other one is discarded.
+ * fails, the first build to rename its folder wins, and the other one is discarded.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type InfraPart,
   infraDir,
   infraParts,
   locateServers,
+  ownIdentity,
   packagesOf,
+  releaseLock,
   ServersMissingError,
+  takeLock,
 } from '@windlass/testkit';
 import { type Build, buildPart } from './build.ts';
-import { withLock } from './lock.ts';
 import { createProgress, type Output } from './progress.ts';
 import { markUsed, removeUnused } from './unused.ts';
 
 export { BuildError } from './build.ts';
+
+const lockPollMs = 500;
 
 export type BuildOptions = {
   /** Where progress is shown. If nothing is missing, there is no output. */
@@ -75,20 +80,23 @@ export async function buildOnce(
 ): Promise<void> {
   mkdirSync(dirname(folder), { recursive: true });
   const progress = createProgress(options.output);
+  const [lockFile, own] = [`${folder}.lock`, ownIdentity()];
+  for (let holder = takeLock(lockFile, own); holder !== null; holder = takeLock(lockFile, own)) {
+    progress.show(`waiting for process ${holder.pid}, which prepares ${name}`);
+    await sleep(lockPollMs, undefined, { signal: options.signal });
+  }
   try {
-    const lock = { progress, signal: options.signal };
-    await withLock(`${folder}.lock`, lock, async () => {
-      if (existsSync(folder)) return;
-      const startedMs = performance.now();
-      await buildInto(folder, (building) =>
-        fill({ folder: building, env: options.env, progress, signal: options.signal }),
-      );
-      progress.clear();
-      const seconds = Math.round((performance.now() - startedMs) / 1_000);
-      options.output.write(`compiled ${name} in ${seconds} s\n`);
-    });
+    if (existsSync(folder)) return;
+    const startedMs = performance.now();
+    await buildInto(folder, (building) =>
+      fill({ folder: building, env: options.env, progress, signal: options.signal }),
+    );
+    progress.clear();
+    const seconds = Math.round((performance.now() - startedMs) / 1_000);
+    options.output.write(`compiled ${name} in ${seconds} s\n`);
   } finally {
     progress.clear();
+    releaseLock(lockFile, own);
   }
 }
 

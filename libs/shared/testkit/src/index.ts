@@ -40,6 +40,7 @@ export { startKubeDbStandIn } from './servers/kubedb.ts';
 export { prepareCredentials } from './servers/kubernetes/credentials.ts';
 export { startKubernetes } from './servers/kubernetes/kubernetes.ts';
 export { endLeftovers } from './servers/leftovers.ts';
+export { releaseLock, takeLock } from './servers/lock-file.ts';
 export {
   type LockmgrCluster,
   type LockmgrNode,
@@ -59,7 +60,6 @@ export {
   liveHolder,
   ownIdentity,
   type ProcessIdentity,
-  processStart,
   readIdentity,
 } from './servers/process-identity.ts';
 export { processTree } from './servers/process-tree.ts';

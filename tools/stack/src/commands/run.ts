@@ -6,7 +6,14 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
-import { type InfraPart, liveHolder, ownIdentity, type ProcessIdentity } from '@windlass/testkit';
+import {
+  type InfraPart,
+  liveHolder,
+  ownIdentity,
+  type ProcessIdentity,
+  releaseLock,
+  takeLock,
+} from '@windlass/testkit';
 import { BuildError, ensureCloudNativePg, ensureParts } from '@windlass/tool-infra';
 import { lockClusterOf } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
@@ -16,7 +23,6 @@ import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
 import { logFileOf, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { setInfrastructureOnly } from '../state/holds.ts';
-import { releaseLock, takeLock } from '../state/lock.ts';
 import { readLockCluster, writeLockCluster } from '../state/lock-cluster.ts';
 import { portsOfOthers } from '../state/other-stacks.ts';
 import {

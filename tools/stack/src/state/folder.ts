@@ -16,7 +16,7 @@ export type StackFolder = {
   readonly path: string;
   /** What is running. Only the supervisor writes it (state/state-file.ts). */
   readonly stateFile: string;
-  /** Held by the stack's only supervisor (state/lock.ts). */
+  /** Held by the stack's only supervisor. */
   readonly lockFile: string;
   /** Held by the command that starts the supervisor. */
   readonly startLockFile: string;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { liveHolder, ownIdentity, type ProcessIdentity, readIdentity } from '@windlass/testkit';
+import { ownIdentity, type ProcessIdentity, takeLock } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { stackFolder } from './folder.ts';
 import {
@@ -11,7 +11,6 @@ import {
   setInfrastructureOnly,
   writeHold,
 } from './holds.ts';
-import { releaseLock, takeLock } from './lock.ts';
 import { readLockCluster, writeLockCluster } from './lock-cluster.ts';
 import { portsOfOthers } from './other-stacks.ts';
 import {
@@ -31,7 +30,6 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const own = ownIdentity();
 const dead: ProcessIdentity = { pid: process.pid, startTime: 'long ago' };
-const parent: ProcessIdentity = { pid: own.pid + 1, startTime: 'somebody' };
 
 const state: StackState = {
   version: stateVersion,
@@ -129,42 +127,6 @@ describe('the state file', () => {
     writeFileSync(path, '{}');
     expect(readKnownState(path)).toBeNull();
     expect(() => readState(path)).toThrow(/make restart/);
-  });
-});
-
-/** The lock file in the folder of this test. */
-function lock(): string {
-  return join(folder, 'supervisor.lock');
-}
-
-describe('the lock', () => {
-  it('has only one holder', () => {
-    expect(takeLock(lock(), own)).toBeNull();
-    expect(takeLock(lock(), parent)).toEqual(own);
-    expect(liveHolder(lock())).toEqual(own);
-  });
-
-  it('is taken over from a dead holder, and leaves no other file', () => {
-    expect(takeLock(lock(), dead)).toBeNull();
-    expect(liveHolder(lock())).toBeNull();
-    expect(takeLock(lock(), own)).toBeNull();
-    expect(readIdentity(lock())).toEqual(own);
-    expect(readdirSync(folder)).toEqual(['supervisor.lock']);
-  });
-
-  it('is free if a crash of the machine has left an empty file', () => {
-    writeFileSync(lock(), '');
-    expect(liveHolder(lock())).toBeNull();
-    expect(takeLock(lock(), own)).toBeNull();
-    expect(readIdentity(lock())).toEqual(own);
-  });
-
-  it('can only be released by its holder', () => {
-    takeLock(lock(), own);
-    releaseLock(lock(), parent);
-    expect(readIdentity(lock())).toEqual(own);
-    releaseLock(lock(), own);
-    expect(readIdentity(lock())).toBeNull();
   });
 });
 

@@ -7,12 +7,11 @@
  */
 import { appendFileSync, writeSync } from 'node:fs';
 import { required, systemClock, systemRandom } from '@windlass/base';
-import { ownIdentity } from '@windlass/testkit';
+import { ownIdentity, releaseLock, takeLock } from '@windlass/testkit';
 import { appComponents } from '../components/apps.ts';
 import { infrastructure } from '../components/infrastructure.ts';
 import { streamsComponents } from '../components/streams.ts';
 import { makeStackFolder, stackFolder } from '../state/folder.ts';
-import { releaseLock, takeLock } from '../state/lock.ts';
 import type { StackPlan } from '../state/plan.ts';
 import { type ComponentStatus, stateVersion, writeState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';

@@ -1,10 +1,10 @@
 /**
- * Allows only one supervisor per stack. The lock names its holder, so that it can be taken over
- * from a dead one.
+ * A lock between processes, such as supervisors of one stack, or builds of one program. The file
+ * names its holder, so that it can be taken over from a dead one.
  */
 import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { isAlive, type ProcessIdentity, readIdentity } from '@windlass/testkit';
-import { errorCode } from '../system-errors.ts';
+import { isAlive, type ProcessIdentity, readIdentity } from './process-identity.ts';
+import { errorCode } from './system-error.ts';
 
 /**
  * Attempts to take the lock of a dead holder. Others may try too, and one of them wins each time.
