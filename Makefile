@@ -86,5 +86,5 @@ bench: ## Run a benchmark (ARGS=locks)
 nemesis: ## Cause faults for 10 minutes, and check that nothing is lost
 	$(node) tools/nemesis/src/main.ts $(ARGS)
 test-upgrade: ## Upgrade from the last release under load, and go back (FROM=v0.1.0: from this tag or commit)
-	$(node) tools/infra/src/main.ts nats kubernetes
+	$(node) tools/infra/src/main.ts nats kubernetes kwok
 	@node_modules/.bin/node tools/nemesis/src/upgrade/main.ts $(FROM)

@@ -34,5 +34,25 @@ export const compilerFlags = [
   ...WITHOUT_INLINING.map((pattern) => `-gcflags=${pattern}=${PLAIN} -l`),
 ];
 
+/**
+ * Without optimizations, for KWOK and promtool. They link the types and clients of all Kubernetes
+ * APIs, but run almost none of this code. etcd needs none of these packages.
+ */
+const UNOPTIMIZED = [
+  'github.com/antlr4-go/...',
+  'github.com/google/cel-go/...',
+  'github.com/google/gnostic-models/...',
+  'k8s.io/api/...',
+  'k8s.io/apiserver/...',
+  'k8s.io/client-go/...',
+  'k8s.io/cri-api/...',
+  'k8s.io/kube-openapi/...',
+];
+
+export const quickCompilerFlags = [
+  ...compilerFlags,
+  ...UNOPTIMIZED.map((pattern) => `-gcflags=${pattern}=${PLAIN} -l -N`),
+];
+
 /** Fewer garbage collections in the compiler. This saves a fifth of the time. */
 export const compilerEnvironment = { GOGC: '400' };

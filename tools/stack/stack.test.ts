@@ -6,6 +6,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -27,7 +28,7 @@ let checkout: string;
 let bin: string;
 beforeEach(() => {
   checkout = mkdtempSync(join(tmpdir(), 'stack-sh-'));
-  const infra = ['tools/infra/go.mod', 'tools/infra/go-flags.mjs'];
+  const infra = ['tools/infra/go.mod', 'tools/infra/go-flags.mjs', 'tools/infra/micromamba.mjs'];
   const stack = ['tools/stack/stack.sh', 'tools/stack/bootstrap'];
   for (const path of [...stack, ...infra, 'libs/shared/testkit/src/servers']) {
     cpSync(join(repository, path), join(checkout, path), { recursive: true });
@@ -125,6 +126,21 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     const { exitCode, said } = await make('run');
     expect(exitCode).toBe(1);
     expect(said).toContain('npm is missing: it comes with Node.js');
+  });
+});
+
+describe('the first make run', { timeout }, () => {
+  it('downloads with micromamba and compiles with Go while npm runs', async () => {
+    symlinkSync(process.execPath, join(bin, 'node'));
+    program('micromamba', `[ $1 != create ] || echo "$*" > ${checkout}/download`);
+    program('go', `[ $1 != list ] || echo "$*" > ${checkout}/compile`);
+    program('npm', 'until [ -s download ] && [ -s compile ]; do /bin/sleep 0.02; done');
+    const { said } = await make('run');
+    const read = (name: string) => readFileSync(join(checkout, name), 'utf8');
+    expect(read('download')).toContain('--download-only');
+    expect(read('compile')).toMatch(/cmd\/kwok\n$/);
+    // This npm installs nothing, as on a platform without the optional package.
+    expect(said).toContain("npm didn't install Node.js 24 for");
   });
 });
 

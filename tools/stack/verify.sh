@@ -31,9 +31,9 @@ at_least() {
 check() {
   label=$1 need=$2 want=$3 hint=$4
   shift 4
-  # The programs in tools/bin are compiled when they first run, which takes minutes.
+  # The programs in tools/bin are installed or compiled when they first run, which can take minutes.
   if [ "$(command -v "$1")" -ef tools/bin/kubectl ]; then
-    printf '  ok       %-9s in tools/bin\n' "$label"
+    printf '  ok       %-10s in tools/bin\n' "$label"
     return 0
   fi
   if ! command -v "$1" >/dev/null 2>&1; then
@@ -43,19 +43,19 @@ check() {
     have=$(number "$said")
     if [ -z "$have" ]; then
       state="found, but \`$*\` prints no version"
-      [ "$want" = any ] && { printf '  ok       %-9s %s\n' "$label" "$state"; return 0; }
+      [ "$want" = any ] && { printf '  ok       %-10s %s\n' "$label" "$state"; return 0; }
     elif [ "$want" != any ] && ! at_least "$have" "$want"; then
       state="$have is too old"
     else
-      printf '  ok       %-9s %s\n' "$label" "$have"
+      printf '  ok       %-10s %s\n' "$label" "$have"
       return 0
     fi
   fi
   if [ "$need" = needed ]; then
     missing=$((missing + 1))
-    printf '  MISSING  %-9s %s: %s\n' "$label" "$state" "$hint"
+    printf '  MISSING  %-10s %s: %s\n' "$label" "$state" "$hint"
   else
-    printf '  -        %-9s %s: %s\n' "$label" "$state" "$hint"
+    printf '  -        %-10s %s: %s\n' "$label" "$state" "$hint"
   fi
   return 1
 }
@@ -67,7 +67,8 @@ check make needed 3.81 "install GNU make, with your system's package manager" ma
 check node "$stack" 20 "install Node.js 20 or later; the project then installs its own version 24" node --version
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
-check go "$stack" 1.21 "install Go $go_wanted or later; the first start compiles the local servers" go version
+check go "$stack" 1.21 "install Go $go_wanted or later; the first start compiles some of the local servers" go version
+check micromamba optional any "with it, the first start downloads Kubernetes, and takes half as long" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/cluster.md). The local stack doesn't need these:"
 check docker "$cluster" any "install Docker to build images, or Podman with the command docker" docker version --format '{{.Client.Version}}'

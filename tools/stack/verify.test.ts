@@ -47,9 +47,10 @@ describe('make verify', () => {
     installNeeded();
     const { exitCode, lines } = await verify();
     expect(exitCode).toBe(0);
-    expect(lines).toContain('  ok       node      20.20.2');
-    expect(lines).toContain('  ok       go        1.26.8');
+    expect(lines).toContain('  ok       node       20.20.2');
+    expect(lines).toContain('  ok       go         1.26.8');
     expect(lines.some((line) => /^ {2}- {8}docker +missing: install/.test(line))).toBe(true);
+    expect(lines.join()).toContain('-        micromamba missing: with it, the first start');
   });
 
   it('explains how to install what is missing, and fails', async () => {
@@ -68,7 +69,7 @@ describe('make verify', () => {
     const { exitCode, lines } = await verify(bin, 'cluster');
     expect(exitCode).toBe(1);
     expect(lines.filter((line) => line.includes('MISSING'))).toEqual([
-      '  MISSING  kubectl   missing: install it, or use tools/bin/kubectl',
+      '  MISSING  kubectl    missing: install it, or use tools/bin/kubectl',
     ]);
     program('kubectl', 'Client Version: v1.32.4');
     expect((await verify(bin, 'cluster')).exitCode).toBe(0);
@@ -77,8 +78,8 @@ describe('make verify', () => {
   it("doesn't run the programs in tools/bin, which would compile them", async () => {
     installNeeded();
     const { lines } = await verify(`${bin}:${join(import.meta.dirname, '../bin')}`);
-    expect(lines).toContain('  ok       kubectl   in tools/bin');
-    expect(lines).toContain('  ok       helm      in tools/bin');
+    expect(lines).toContain('  ok       kubectl    in tools/bin');
+    expect(lines).toContain('  ok       helm       in tools/bin');
   });
 
   it('says what is too old', async () => {
@@ -86,7 +87,7 @@ describe('make verify', () => {
     program('node', 'v18.9.0');
     const { exitCode, lines } = await verify();
     expect(exitCode).toBe(1);
-    expect(lines.some((line) => line.startsWith('  MISSING  node      18.9.0 is too old'))).toBe(
+    expect(lines.some((line) => line.startsWith('  MISSING  node       18.9.0 is too old'))).toBe(
       true,
     );
   });

@@ -9,8 +9,8 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import type { ProcessExit } from '@windlass/testkit';
-import { ensureCloudNativePg } from '@windlass/tool-infra';
+import { infraDir, locateServers, type ProcessExit } from '@windlass/testkit';
+import { ensureParts } from '@windlass/tool-infra';
 import { createServers } from '@windlass/tool-kubedb-stand-in';
 import { createDatabases } from './databases.ts';
 import { installDefinitions, installWebhooks } from './definitions.ts';
@@ -41,10 +41,12 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
   mkdirSync(folder, { recursive: true });
   const ending = new AbortController();
   const signal = AbortSignal.any([options.signal, ending.signal]);
-  const build = await ensureCloudNativePg({ output: process.stderr, signal });
-  await installDefinitions(kube, build.definitionsDir, signal);
-  const operator = await startOperator({ manager: build.manager, kubeconfigPath, folder, signal });
-  const removeWebhooks = await installWebhooks(kube, build.webhooksFile, {
+  await ensureParts(['cnpg'], { output: process.stderr, signal });
+  const build = infraDir('cnpg');
+  const manager = locateServers().path('manager');
+  await installDefinitions(kube, join(build, 'definitions'), signal);
+  const operator = await startOperator({ manager, kubeconfigPath, folder, signal });
+  const removeWebhooks = await installWebhooks(kube, join(build, 'webhooks/manifests.yaml'), {
     port: operator.webhookPort,
     authority: operator.authority,
   }).catch(async (error: unknown) => {

@@ -1,6 +1,5 @@
-// Command kubernetes is a Kubernetes control plane and kubectl in one binary. etcd, the API server,
-// the controllers, the scheduler and KWOK share most of their packages, so these are compiled and
-// linked only once.
+// Command kubernetes is a Kubernetes control plane and kubectl in one binary. The API server, the
+// controllers, the scheduler and kubectl share most of their packages, so these are linked only once.
 //
 // The name of the link that starts it selects the program, such as kubectl.
 package main
@@ -12,7 +11,6 @@ import (
 	"sort"
 	"strings"
 
-	"go.etcd.io/etcd/server/v3/etcdmain"
 	"k8s.io/component-base/cli"
 	kubectl "k8s.io/kubectl/pkg/cmd"
 	"k8s.io/kubectl/pkg/cmd/util"
@@ -28,12 +26,10 @@ import (
 
 // programs maps the name of each link to a main function, which reads os.Args and returns the exit code.
 var programs = map[string]func() int{
-	"etcd":                    func() int { etcdmain.Main(os.Args); return 0 },
 	"kube-apiserver":          func() int { return cli.Run(apiserver.NewAPIServerCommand()) },
 	"kube-controller-manager": func() int { return cli.Run(controllermanager.NewControllerManagerCommand()) },
 	"kube-scheduler":          func() int { return cli.Run(scheduler.NewSchedulerCommand()) },
 	"kubectl":                 runKubectl,
-	"kwok":                    runKwok,
 }
 
 func main() {

@@ -1,8 +1,9 @@
-/** Compiles pinned programs with Go into a folder: `bin/`, and KWOK's `stages/` for Kubernetes. */
+/** Compiles pinned programs with Go into a folder: `bin/`, and the YAML files that they need. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
   chmodSync,
   cpSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -14,13 +15,15 @@ import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  type GoSource,
   type InfraPart,
+  infraDir,
   infraModuleDir,
-  kwokStageDirs,
   linkerFlags,
-  packagesOf,
+  listPrograms,
+  pinnedParts,
 } from '@windlass/testkit';
-import { compilerEnvironment, compilerFlags } from '../go-flags.mjs';
+import { compilerEnvironment, compilerFlags, quickCompilerFlags } from '../go-flags.mjs';
 import { createEstimate } from './estimate.ts';
 import type { Progress } from './progress.ts';
 
@@ -28,18 +31,17 @@ export class BuildError extends Error {
   override readonly name = 'BuildError';
 }
 
-export type Build = {
-  /** What is compiled, for messages. */
-  readonly name: string;
-  /** The folder of the go.mod that pins it. */
-  readonly moduleDir: string;
-  /** Go's build tags. */
-  readonly tags?: readonly string[];
-  /** Created by the build. */
-  readonly folder: string;
+export type BuildContext = {
   readonly env: NodeJS.ProcessEnv;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
+};
+
+type Build = BuildContext & {
+  /** The folder of the go.mod that pins it. */
+  readonly moduleDir: string;
+  /** For `go build` and `go list`. */
+  readonly flags: readonly string[];
 };
 
 /** The last lines of a failed build contain the reason. */
@@ -61,43 +63,39 @@ const dependencyBytes = 220;
 /** @throws BuildError if Go is missing or a package doesn't compile */
 export async function buildPart(
   part: InfraPart,
-  options: Omit<Build, 'name' | 'moduleDir'>,
+  folder: string,
+  context: BuildContext,
 ): Promise<void> {
-  const build = { ...options, name: part, moduleDir: infraModuleDir };
-  const ldflags = linkerFlags(readFileSync(join(infraModuleDir, 'go.mod'), 'utf8'));
-  await compile(build, packagesOf(part), ldflags);
-  if (part === 'kubernetes') await copyStages(build);
-}
-
-/**
- * Compiles Go packages into `bin/`. Each gets the names of its programs.
- *
- * @throws BuildError if Go is missing or a package doesn't compile
- */
-export async function compile(
-  build: Build,
-  packages: ReadonlyMap<string, readonly string[]>,
-  ldflags: string,
-): Promise<void> {
-  const { name: subject, progress } = build;
+  const { go } = pinnedParts[part];
+  if (go === undefined) throw new Error(`${part} can't be compiled`);
+  const moduleDir = join(infraModuleDir, go.ownModule ?? '');
+  const tags = go.tags === undefined ? [] : [`-tags=${go.tags.join()}`];
+  const build = { ...context, moduleDir, flags: [...chooseFlags(part, context.env), ...tags] };
   await checkGo(build);
-  const binDir = join(build.folder, 'bin');
+  const packages = [...new Set(go.packages)];
+  const estimate = createEstimate(await costsOf(build, packages));
+  const binDir = join(folder, 'bin');
   mkdirSync(binDir, { recursive: true });
-  const estimate = createEstimate(await costsOf(build, [...packages.keys()]));
-  for (const [goPackage, names] of packages) {
-    const [only = subject, ...others] = names;
-    const binary = others.length === 0 ? only : basename(goPackage);
-    const output = ['-ldflags', ldflags, '-o', join(binDir, binary)];
-    await runGo(build, ['build', '-v', ...flagsOf(build), ...output, goPackage], (line) => {
-      estimate.begins(line);
-      progress.show(`compiling ${subject}: ${estimate.describe()}`);
-    });
-    if (binary !== only) for (const name of names) symlinkSync(binary, join(binDir, name));
+  const goMod = readFileSync(join(moduleDir, 'go.mod'), 'utf8');
+  const ldflags = go.ownModule === undefined ? linkerFlags(goMod) : '-s -w';
+  const args = ['build', '-v', ...build.flags, '-ldflags', ldflags, '-o', binDir, ...packages];
+  await runGo(build, args, (line) => {
+    estimate.begins(line);
+    build.progress.show(`compiling ${part}: ${estimate.describe()}`);
+  });
+  for (const [index, name] of listPrograms(part).entries()) {
+    // Go names a binary after its package, without the major version.
+    const binary = basename(go.packages[index]?.replace(/\/v\d+$/, '') ?? name);
+    if (binary !== name) symlinkSync(binary, join(binDir, name));
   }
+  if (go.yaml !== undefined) await copyYaml(build, go.yaml, folder);
 }
 
-function flagsOf({ tags }: Build): readonly string[] {
-  return tags === undefined ? compilerFlags : [...compilerFlags, `-tags=${tags.join()}`];
+/** If Kubernetes was compiled, Go's cache has most of KWOK's packages, but only with its flags. */
+function chooseFlags(part: InfraPart, env: NodeJS.ProcessEnv): readonly string[] {
+  const isQuick =
+    part === 'promtool' || (part === 'kwok' && !existsSync(infraDir('kubernetes', env)));
+  return isQuick ? quickCompilerFlags : compilerFlags;
 }
 
 /** The packages that must be compiled, with their relative cost. */
@@ -105,7 +103,7 @@ async function costsOf(build: Build, goPackages: readonly string[]): Promise<Map
   build.progress.show('downloading sources');
   const format =
     '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}{{range .GoFiles}}\t{{$.Dir}}/{{.}}{{end}}{{end}}';
-  const args = ['list', '-deps', ...flagsOf(build), '-f', format, ...goPackages];
+  const args = ['list', '-deps', ...build.flags, '-f', format, ...goPackages];
   const listed = await runGo(build, args, (line) => {
     if (line.startsWith('go: downloading')) build.progress.show(line.slice('go: '.length));
   });
@@ -124,16 +122,20 @@ function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** KWOK's stages are needed at run time, when Go and its module cache may be gone. */
-async function copyStages(build: Build): Promise<void> {
-  const moduleDir = await sourceDir(build, 'sigs.k8s.io/kwok');
-  for (const folder of kwokStageDirs) {
-    const source = join(moduleDir, 'kustomize/stage', folder);
-    const target = join(build.folder, 'stages', folder);
+/** These files are needed at run time, when Go and its module cache may be gone. */
+async function copyYaml(
+  build: Build,
+  { module, folders }: NonNullable<GoSource['yaml']>,
+  into: string,
+): Promise<void> {
+  const sources = await runGo(build, ['list', '-m', '-f', '{{.Dir}}', module], () => {});
+  for (const [name, folder] of Object.entries(folders)) {
+    const source = join(sources.trim(), folder);
+    const target = join(into, name);
     const files = readdirSync(source).filter(
       (file) => file.endsWith('.yaml') && file !== 'kustomization.yaml',
     );
-    if (files.length === 0) throw new BuildError(`kwok has no stages in ${folder} any more`);
+    if (files.length === 0) throw new BuildError(`${module} has no YAML in ${folder} any more`);
     mkdirSync(target, { recursive: true });
     for (const file of files) {
       cpSync(join(source, file), join(target, file));
@@ -141,11 +143,6 @@ async function copyStages(build: Build): Promise<void> {
       chmodSync(join(target, file), 0o644);
     }
   }
-}
-
-/** The folder of a module in the module cache. Its files are read-only. */
-export async function sourceDir(build: Build, module: string): Promise<string> {
-  return (await runGo(build, ['list', '-m', '-f', '{{.Dir}}', module], () => {})).trim();
 }
 
 /** This also downloads the Go version that go.mod requires. */

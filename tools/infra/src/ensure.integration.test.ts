@@ -7,16 +7,25 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { infraDir, locateServers } from '@windlass/testkit';
+import {
+  condaFile,
+  condaPrefix,
+  findOnPath,
+  infraDir,
+  locateServers,
+  ownIdentity,
+  takeLock,
+} from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ensureParts } from './ensure.ts';
 
-const parts = ['kubernetes'] as const;
+const parts = ['kwok'] as const;
 
 let folder: string;
 let env: NodeJS.ProcessEnv;
@@ -28,19 +37,27 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'windlass-ensure-'));
   mkdirSync(join(folder, 'tools'));
   mkdirSync(join(folder, 'kwok'));
-  env = { XDG_CACHE_HOME: join(folder, 'cache'), PATH: `${join(folder, 'tools')}:/usr/bin:/bin` };
+  env = { XDG_CACHE_HOME: join(folder, 'cache'), PATH: join(folder, 'tools') };
+  // Not all of /usr/bin, which may have Go or micromamba.
+  for (const name of ['sleep', 'touch', 'mkdir']) {
+    symlinkSync(findOnPath(name, process.env) ?? name, join(folder, 'tools', name));
+  }
 });
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** A fake `go` that runs the script, because the real one takes minutes. */
 function fakeGo(script: string): void {
-  const file = join(folder, 'tools/go');
+  fakeProgram('go', script);
+}
+
+function fakeProgram(name: string, script: string): void {
+  const file = join(folder, 'tools', name);
   writeFileSync(file, `#!/bin/sh\n${script}\n`);
   chmodSync(file, 0o755);
 }
 
-/** Lists two packages, "compiles" into the file after -o, and provides stages. */
+/** Lists two packages, "compiles" into the folder after -o, and provides stages. */
 function workingGo(): void {
   for (const stages of ['node/fast', 'node/heartbeat-with-lease', 'pod/chaos', 'pod/general']) {
     const dir = join(folder, 'kwok/kustomize/stage', stages);
@@ -53,7 +70,7 @@ function workingGo(): void {
       "list -m") echo ${folder}/kwok ;;
       "list -deps") echo "go: downloading a v1" >&2; printf 'a\\t3\\nb\\t3\\n' ;;
       build*) echo a >&2; sleep 0.05
-        while [ "$1" != -o ]; do shift; done; printf x > "$2" ;;
+        while [ "$1" != -o ]; do shift; done; touch "$2/server" "$2/kwok" "$2/helm" ;;
     esac`);
 }
 
@@ -62,9 +79,9 @@ describe('ensureParts', () => {
     workingGo();
     await ensureParts(parts, { output, env });
     const { path, stagesDir } = locateServers(env);
-    expect(existsSync(path('kube-apiserver'))).toBe(true);
+    expect(existsSync(path('etcd'))).toBe(true);
     expect(readdirSync(join(stagesDir(), 'pod/general'))).toEqual(['stage.yaml']);
-    expect(written.join('')).toMatch(/^downloading.*compiled kubernetes in \d+ s\n$/s);
+    expect(written.join('')).toMatch(/^downloading.*compiled kwok in \d+ s\n$/s);
     rmSync(join(folder, 'tools/go'));
     await ensureParts(parts, { output, env });
     expect(written.join('').match(/compiled/g)).toHaveLength(1);
@@ -72,23 +89,23 @@ describe('ensureParts', () => {
 
   it('deletes the builds of other pins after two weeks without use', async () => {
     workingGo();
-    const old = join(dirname(infraDir('kubernetes', env)), `infra-${'0'.repeat(16)}`);
+    const old = join(dirname(infraDir('kwok', env)), `infra-${'0'.repeat(16)}`);
     mkdirSync(join(old, 'bin'), { recursive: true });
     await ensureParts(parts, { output, env });
     expect(existsSync(old)).toBe(true);
     utimesSync(old, 0, 0);
-    utimesSync(infraDir('kubernetes', env), 0, 0);
+    utimesSync(infraDir('kwok', env), 0, 0);
     await ensureParts(parts, { output, env });
     expect(existsSync(old)).toBe(false);
     expect(written.at(-1)).toContain(`removed ${old}`);
-    expect(statSync(infraDir('kubernetes', env)).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
+    expect(statSync(infraDir('kwok', env)).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
   });
 
   it('builds only once if two callers ask at the same time', async () => {
     workingGo();
     await Promise.all([ensureParts(parts, { output, env }), ensureParts(parts, { output, env })]);
-    expect(written.join('').match(/compiled kubernetes/g)).toHaveLength(1);
-    expect(readdirSync(dirname(infraDir('kubernetes', env)))).toHaveLength(1);
+    expect(written.join('').match(/compiled kwok/g)).toHaveLength(1);
+    expect(readdirSync(dirname(infraDir('kwok', env)))).toHaveLength(1);
   });
 
   it('deletes a failed build, and reports the reason', async () => {
@@ -99,7 +116,7 @@ describe('ensureParts', () => {
     await expect(ensureParts(parts, { output, env })).rejects.toThrow(
       'go build ended with code 1:\nkubernetes/main.go:1: broken',
     );
-    expect(readdirSync(dirname(infraDir('kubernetes', env)))).toEqual([]);
+    expect(readdirSync(dirname(infraDir('kwok', env)))).toEqual([]);
   });
 
   it('repeats a failed download', async () => {
@@ -112,15 +129,15 @@ describe('ensureParts', () => {
       fi
       ${go}`);
     await ensureParts(parts, { output, env });
-    expect(written.join('')).toContain('compiled kubernetes');
+    expect(written.join('')).toContain('compiled kwok');
   });
 
   it('deletes the leftovers of a killed build, and builds again', async () => {
     workingGo();
-    mkdirSync(`${infraDir('kubernetes', env)}.building-99999999/bin`, { recursive: true });
-    writeFileSync(`${infraDir('kubernetes', env)}.lock`, '{"pid":99999999,"startTime":"1"}');
+    mkdirSync(`${infraDir('kwok', env)}.building-99999999/bin`, { recursive: true });
+    writeFileSync(`${infraDir('kwok', env)}.lock`, '{"pid":99999999,"startTime":"1"}');
     await ensureParts(parts, { output, env });
-    expect(readdirSync(dirname(infraDir('kubernetes', env)))).toHaveLength(1);
+    expect(readdirSync(dirname(infraDir('kwok', env)))).toHaveLength(1);
   });
 
   it('ends the compiler when it is interrupted', async () => {
@@ -129,11 +146,21 @@ describe('ensureParts', () => {
     await expect(ensureParts(parts, { output, env, signal })).rejects.toMatchObject({
       name: 'TimeoutError',
     });
-    expect(readdirSync(dirname(infraDir('kubernetes', env)))).toEqual([]);
+    expect(readdirSync(dirname(infraDir('kwok', env)))).toEqual([]);
+  });
+
+  it('names the process that it waits for, and stops waiting when it is interrupted', async () => {
+    mkdirSync(dirname(infraDir('kwok', env)), { recursive: true });
+    takeLock(`${infraDir('kwok', env)}.lock`, ownIdentity());
+    const signal = AbortSignal.abort();
+    await expect(ensureParts(parts, { output, env, signal })).rejects.toMatchObject({
+      name: 'AbortError',
+    });
+    expect(written.join('')).toContain(`waiting for process ${process.pid}`);
+    expect(existsSync(`${infraDir('kwok', env)}.lock`)).toBe(true);
   });
 
   it('says what to do without Go', async () => {
-    env['PATH'] = join(folder, 'tools');
     await expect(ensureParts(parts, { output, env })).rejects.toThrow(
       /Go 1\.\d+\.\d+ or later is needed.*Install Go, or put the servers on the PATH/s,
     );
@@ -142,5 +169,58 @@ describe('ensureParts', () => {
   it('builds nothing if the PATH must be used', async () => {
     const onPath = { ...env, WINDLASS_INFRA: 'path' };
     await expect(ensureParts(parts, { output, env: onPath })).rejects.toThrow(/the PATH has no/);
+  });
+});
+
+describe('ensureParts, for programs from conda-forge', () => {
+  const readCalls = () => readFileSync(join(folder, 'mamba-calls'), 'utf8').trim().split('\n');
+  const getPrefix = () => condaPrefix(condaFile, env);
+
+  /** Fills the environment, and then runs the script. */
+  function fakeMicromamba(script = ''): void {
+    const fill = `mkdir -p ${getPrefix()}/bin && touch ${getPrefix()}/bin/helm`;
+    fakeProgram('micromamba', `echo "$*" >> ${folder}/mamba-calls; ${fill}; ${script}`);
+  }
+
+  it('installs them once, from no other channel, and needs no Go', async () => {
+    fakeMicromamba();
+    await Promise.all([
+      ensureParts(['helm'], { output, env }),
+      ensureParts(['postgres', 'kubernetes'], { output, env }),
+    ]);
+    expect(readCalls()).toEqual([
+      expect.stringContaining('--override-channels --channel=conda-forge'),
+    ]);
+    expect(locateServers(env).path('helm')).toBe(join(getPrefix(), 'bin/helm'));
+  });
+
+  it('compiles them without micromamba, and says how to get a faster start', async () => {
+    workingGo();
+    await ensureParts(['helm'], { output, env });
+    expect(written.join('')).toMatch(/^For a faster start, put micromamba.*compiled helm/s);
+  });
+
+  it("compiles them if micromamba fails, and doesn't try again until the log is deleted", async () => {
+    workingGo();
+    fakeMicromamba('echo no network >&2; exit 1');
+    await ensureParts(['helm'], { output, env });
+    await ensureParts(['helm', 'postgres'], { output, env });
+    expect(readCalls()).toHaveLength(1);
+    expect(locateServers(env).path('helm')).toBe(join(infraDir('helm', env), 'bin/helm'));
+    const log = /read and delete (.*)/.exec(written.join(''))?.[1] ?? '';
+    expect(readFileSync(log, 'utf8')).toContain('no network');
+    rmSync(log);
+    await ensureParts(['helm'], { output, env });
+    expect(readCalls()).toHaveLength(2);
+  });
+
+  it("doesn't use an interrupted installation, and starts it again", async () => {
+    fakeMicromamba(`touch ${getPrefix()}/leftover; kill -INT $$`);
+    await expect(ensureParts(['helm'], { output, env })).rejects.toThrow('interrupted');
+    expect(locateServers(env).has('helm')).toBe(false);
+    fakeMicromamba();
+    await ensureParts(['helm'], { output, env });
+    expect(locateServers(env).has('helm')).toBe(true);
+    expect(existsSync(join(getPrefix(), 'leftover'))).toBe(false);
   });
 });

@@ -1,31 +1,29 @@
 /**
- * Builds parts of the pinned programs if they are missing, once per machine and set of pins.
+ * Gets the pinned programs, once per machine and set of pins: from conda-forge if possible, and
+ * otherwise with the Go compiler.
  *
  * A build uses a temporary folder next to the final one, which is renamed at the end. So the final
- * folder is either absent or complete. A lock prevents two builds of the same part. If the lock
- * fails, the first build to rename its folder wins, and the other one is discarded.
+ * folder is either absent or complete. A lock prevents two processes from filling the same folder.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  condaPrefix,
   type InfraPart,
   infraDir,
   infraParts,
+  listPrograms,
   locateServers,
   ownIdentity,
-  packagesOf,
+  pinnedParts,
   releaseLock,
-  ServersMissingError,
   takeLock,
 } from '@windlass/testkit';
-import { type Build, buildPart } from './build.ts';
+import { type BuildContext, buildPart } from './build.ts';
+import { describeFasterStart, install, shouldInstall } from './conda.ts';
 import { createProgress, type Output } from './progress.ts';
 import { markUsed, removeUnused } from './unused.ts';
-
-export { BuildError } from './build.ts';
-
-const lockPollMs = 500;
 
 export type BuildOptions = {
   /** Where progress is shown. If nothing is missing, there is no output. */
@@ -34,19 +32,53 @@ export type BuildOptions = {
   readonly signal?: AbortSignal;
 };
 
-/** @throws BuildError with instructions */
+const lockPollMs = 500;
+
+/** @throws BuildError or ServersMissingError with instructions */
 export async function ensureParts(
   parts: readonly InfraPart[],
-  options: BuildOptions,
+  { output, env = process.env, signal }: BuildOptions,
 ): Promise<void> {
-  const env = options.env ?? process.env;
-  const missing = parts.filter((part) => !isThere(part, env));
-  for (const part of missing) await build(part, { ...options, env });
-  const present = infraParts.map((part) => infraDir(part, env)).filter((each) => existsSync(each));
-  if (present.length > 0) keepCacheSmall(present, options.output);
+  const context = { env, signal, progress: createProgress(output) };
+  const say = (line: string) => {
+    context.progress.clear();
+    output.write(`${line}\n`);
+  };
+  const servers = locateServers(env);
+  let hint: string | null = null;
+  for (const part of parts) {
+    const { conda, go } = pinnedParts[part];
+    if (conda !== undefined && shouldInstall(conda, env)) {
+      await withLock(condaPrefix(conda, env), context, async () => {
+        if (!shouldInstall(conda, env)) return;
+        context.progress.show('installing programs from conda-forge');
+        say(await install(conda, context));
+      });
+    }
+    const mayCompile = go !== undefined && (env['WINDLASS_INFRA'] !== 'path' || part === 'cnpg');
+    if (mayCompile && !servers.has(part)) {
+      if (conda !== undefined && hint === null) {
+        hint = describeFasterStart(conda, env);
+        if (hint !== null) say(hint);
+      }
+      await withLock(infraDir(part, env), context, async () => {
+        if (!servers.has(part)) say(await build(part, context));
+      });
+    }
+    // Throws with instructions if one is still missing.
+    for (const name of listPrograms(part)) servers.path(name);
+  }
+  keepCacheSmall(env, output);
 }
 
-function keepCacheSmall(used: readonly string[], output: Output): void {
+function keepCacheSmall(env: NodeJS.ProcessEnv, output: Output): void {
+  const used = infraParts
+    .flatMap((part) => {
+      const { conda } = pinnedParts[part];
+      return [infraDir(part, env), ...(conda === undefined ? [] : [condaPrefix(conda, env)])];
+    })
+    .filter((folder) => existsSync(folder));
+  if (used.length === 0) return;
   const nowMs = Date.now();
   for (const folder of used) markUsed(folder, nowMs);
   for (const removed of removeUnused(used, nowMs)) {
@@ -54,61 +86,43 @@ function keepCacheSmall(used: readonly string[], output: Output): void {
   }
 }
 
-function isThere(part: InfraPart, env: NodeJS.ProcessEnv): boolean {
-  const { path } = locateServers(env);
-  try {
-    for (const names of packagesOf(part).values()) names.forEach(path);
-    return true;
-  } catch (error) {
-    if (env['WINDLASS_INFRA'] !== 'path' && error instanceof ServersMissingError) return false;
-    throw error;
-  }
-}
-
-type BuildContext = BuildOptions & { readonly env: NodeJS.ProcessEnv };
-
-function build(part: InfraPart, options: BuildContext): Promise<void> {
-  return buildOnce(infraDir(part, options.env), part, options, (into) => buildPart(part, into));
-}
-
-/** Fills a folder of the cache, unless another build has done it in the meantime. */
-export async function buildOnce(
+/** Waits as long as another live process holds the lock of the folder. */
+async function withLock(
   folder: string,
-  name: string,
-  options: BuildContext,
-  fill: (into: Omit<Build, 'name' | 'moduleDir'>) => Promise<void>,
+  { progress, signal }: BuildContext,
+  work: () => Promise<void>,
 ): Promise<void> {
   mkdirSync(dirname(folder), { recursive: true });
-  const progress = createProgress(options.output);
-  const [lockFile, own] = [`${folder}.lock`, ownIdentity()];
-  for (let holder = takeLock(lockFile, own); holder !== null; holder = takeLock(lockFile, own)) {
-    progress.show(`waiting for process ${holder.pid}, which prepares ${name}`);
-    await sleep(lockPollMs, undefined, { signal: options.signal });
-  }
+  const [file, own] = [`${folder}.lock`, ownIdentity()];
   try {
-    if (existsSync(folder)) return;
-    const startedMs = performance.now();
-    await buildInto(folder, (building) =>
-      fill({ folder: building, env: options.env, progress, signal: options.signal }),
-    );
-    progress.clear();
-    const seconds = Math.round((performance.now() - startedMs) / 1_000);
-    options.output.write(`compiled ${name} in ${seconds} s\n`);
+    for (let holder = takeLock(file, own); holder !== null; holder = takeLock(file, own)) {
+      progress.show(`waiting for process ${holder.pid}, which prepares ${basename(folder)}`);
+      await sleep(lockPollMs, undefined, { signal });
+    }
   } finally {
     progress.clear();
-    releaseLock(lockFile, own);
+  }
+  try {
+    await work();
+  } finally {
+    progress.clear();
+    releaseLock(file, own);
   }
 }
 
-async function buildInto(folder: string, fill: (building: string) => Promise<void>): Promise<void> {
+/** Returns the line for the user. */
+async function build(part: InfraPart, context: BuildContext): Promise<string> {
+  const startedMs = performance.now();
+  const folder = infraDir(part, context.env);
   removeUnfinished(folder);
   const building = `${folder}.building-${process.pid}`;
   try {
-    await fill(building);
+    await buildPart(part, building, context);
     if (!existsSync(folder)) renameSync(building, folder);
   } finally {
     rmSync(building, { recursive: true, force: true });
   }
+  return `compiled ${part} in ${Math.round((performance.now() - startedMs) / 1_000)} s`;
 }
 
 /** Deletes what interrupted builds left behind. Only call it while holding the lock. */

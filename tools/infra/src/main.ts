@@ -1,22 +1,19 @@
 /**
- * Builds the pinned programs if they are missing: node tools/infra/src/main.ts
+ * Installs or compiles the pinned programs if they are missing: node tools/infra/src/main.ts
  *
- *   (nothing)      builds what `make test` needs: all parts, and promtool
- *   PART…          builds these parts (nats, kubernetes, grpcurl, helm, helm3)
- *   cloudnative-pg builds the CloudNativePG operator, which is not one of the parts
- *   path PROGRAM   builds the part of a program, and prints the program's path; for tools/bin
+ *   (nothing)      gets what `make test` needs: all parts except cnpg
+ *   PART…          gets these parts
+ *   path PROGRAM   gets the part of a program, and prints the program's path; for tools/bin
  */
 import {
   infraParts,
-  isProgram,
+  listPrograms,
   locateServers,
   partOf,
-  programNames,
   ServersMissingError,
 } from '@windlass/testkit';
-import { ensureCloudNativePg } from './cloudnative-pg.ts';
-import { BuildError, ensureParts } from './ensure.ts';
-import { ensurePromtool } from './promtool.ts';
+import { BuildError } from './build.ts';
+import { ensureParts } from './ensure.ts';
 
 /** Exit code for an invalid command line. */
 const exitUsage = 2;
@@ -36,27 +33,20 @@ try {
 
 async function run(words: readonly string[]): Promise<number> {
   if (words[0] === 'path') return printPath(words.slice(1));
-  if (words[0] === 'cloudnative-pg' && words.length === 1) {
-    await ensureCloudNativePg(options);
-    return 0;
-  }
-  const parts = infraParts.filter((part) => words.length === 0 || words.includes(part));
+  const parts = infraParts.filter((part) =>
+    words.length === 0 ? part !== 'cnpg' : words.includes(part),
+  );
   if (words.length > parts.length) {
-    return usage(`[path PROGRAM | cloudnative-pg | PART…]; parts: ${infraParts.join(', ')}`);
+    return usage(`[path PROGRAM | PART…]; parts: ${infraParts.join(', ')}`);
   }
   await ensureParts(parts, options);
-  if (words.length === 0) await ensurePromtool(options);
   return 0;
 }
 
-async function printPath([name = '', ...more]: readonly string[]): Promise<number> {
-  if (name === 'promtool' && more.length === 0) {
-    process.stdout.write(`${await ensurePromtool(options)}\n`);
-    return 0;
-  }
-  if (!isProgram(name) || more.length > 0) {
-    return usage(`path PROGRAM; programs: ${programNames.join(', ')}, promtool`);
-  }
+async function printPath(words: readonly string[]): Promise<number> {
+  const programs = infraParts.flatMap(listPrograms);
+  const name = programs.find((each) => each === words.join(' '));
+  if (name === undefined) return usage(`path PROGRAM; programs: ${programs.join(', ')}`);
   await ensureParts([partOf(name)], options);
   process.stdout.write(`${locateServers().path(name)}\n`);
   return 0;

@@ -1,7 +1,7 @@
 /**
  * Prepares the checkout for a command of the stack: installs npm packages and generates code, if
  * needed. Runs on Node 20 or later. During the first install, Go already compiles packages of the
- * pinned servers, which makes the later build faster.
+ * pinned servers, and micromamba downloads the others.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -10,10 +10,10 @@ import { constants, homedir, setPriority } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
 
-// By its path, because npm hasn't installed the packages yet.
-const { compilerEnvironment, compilerFlags } = await import(
-  String(new URL('../../infra/go-flags.mjs', import.meta.url))
-);
+// By their paths, because npm hasn't installed the packages yet.
+const fromInfra = (file) => import(String(new URL(`../../infra/${file}`, import.meta.url)));
+const { compilerEnvironment, compilerFlags, quickCompilerFlags } = await fromInfra('go-flags.mjs');
+const { micromambaArguments } = await fromInfra('micromamba.mjs');
 
 /** How often progress is printed if the output isn't a terminal. */
 const PROGRESS_INTERVAL_MS = 10_000;
@@ -35,6 +35,9 @@ const NEEDS_PACKAGES = new Set([
 /** The command before tests and benchmarks, which also need the `devDependencies`. */
 const NEEDS_TOOLS = 'prepare';
 const NATS = 'github.com/nats-io/nats-server/v2';
+const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
+/** What micromamba hasn't downloaded by then, it downloads when it installs the programs. */
+const DOWNLOAD_DEADLINE_MS = 120_000;
 /** Go 1.21 and later download the version that go.mod requires. */
 const GO_MINOR_MIN = 21;
 const PINNED_NODE = 'node_modules/.bin/node';
@@ -66,8 +69,15 @@ async function prepare() {
   if (needsPackages || command === NEEDS_TOOLS) {
     const tools = command === NEEDS_TOOLS || hasTools(installedLock());
     const why = whyNotAsLocked(tools);
-    if (why !== null) await install(why, tools);
-    await generate();
+    const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
+    const caches = isFirstStart ? warmCaches() : null;
+    try {
+      if (why !== null) await install(why, tools);
+      await generate();
+      await caches?.finishDownload();
+    } finally {
+      await caches?.stop();
+    }
   } else if (!existsSync(PINNED_NODE)) {
     // Nothing can be running, unless the packages were removed after a start.
     if (lockedStacks().length > 0) await install('the pinned Node is missing', false);
@@ -103,7 +113,7 @@ function checkGo() {
   const dotEnv = readOrNull('.env') ?? '';
   if (others.some((name) => process.env[name] || dotEnv.includes(name)) || wasBuiltOnce()) return;
   const problem = whyNoGo();
-  if (problem === null || isThere('kube-apiserver')) return;
+  if (problem === null) return;
   const wanted = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
     `${problem}: install Go ${wanted} or later, which builds the servers at the first start; ` +
@@ -133,7 +143,6 @@ async function install(why, tools) {
     );
   }
   const startedMs = Date.now();
-  const compiler = command === 'run' || command === 'setup' ? warmGoCache() : null;
   const wanted = wantedFolders(wantedLock(), tools);
   const progress = showProgress(() => {
     const done = wanted.filter((path) => existsSync(join(path, 'package.json'))).length;
@@ -141,12 +150,18 @@ async function install(why, tools) {
   });
   try {
     // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
-    // comes from an install script, so these must run even if the user's npm ignores them.
+    // is linked by a script, so these must run even if the user's npm ignores them.
     const options = ['--no-save', '--prefer-offline', '--loglevel=error', '--ignore-scripts=false'];
     await execute('npm', ['install', ...options, ...(tools ? [] : ['--omit=dev'])]);
   } finally {
     progress.end();
-    await compiler?.stop();
+  }
+  if (!existsSync(PINNED_NODE)) {
+    throw new Failure(
+      `npm didn't install Node.js 24 for ${process.platform}-${process.arch}. It is an optional ` +
+        'dependency for Linux and macOS on x64 and arm64. Check that npm can download it, and ' +
+        "doesn't omit optional dependencies. Then run the command again.",
+    );
   }
   const still = whyNotAsLocked(tools);
   if (still !== null) {
@@ -209,30 +224,52 @@ function lockFileOf(name) {
 }
 
 /**
- * Compiles packages of the servers into Go's cache for the later builds, NATS first. This is only
- * done before the very first build, and stops when npm is finished.
+ * Before the very first start, fills the caches of Go and micromamba while npm runs. If one of them
+ * is missing or fails, tools/infra reports the reason later.
  */
-function warmGoCache() {
-  if (wasBuiltOnce()) return null;
+function warmCaches() {
+  const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isThere('micromamba');
   // Compiles, but does not link.
-  const list = ['list', '-export', '-deps', '-f', '', ...compilerFlags];
-  const go = spawn('go', [...list, NATS, './kubernetes'], {
-    cwd: 'tools/infra',
+  const list = ['list', '-export', '-deps', '-f', ''];
+  const packages = usesConda
+    ? [...quickCompilerFlags, NATS, ...ETCD_AND_KWOK]
+    : [...compilerFlags, NATS, './kubernetes'];
+  const go = startInBackground('go', [...list, ...packages], {
     env: { ...compilerEnvironment, ...process.env },
-    stdio: 'ignore',
-  });
-  // If Go is missing or fails, the later build reports the reason.
-  const ended = new Promise((resolve) => {
-    go.once('error', resolve);
-    go.once('close', resolve);
   });
   if (go.pid !== undefined) setPriority(go.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  const unusedPrefix = join(process.cwd(), '.windlass', 'conda');
+  const args = [...micromambaArguments('environment.yml', unusedPrefix), '--download-only'];
+  const download = usesConda
+    ? startInBackground('micromamba', args, { timeout: DOWNLOAD_DEADLINE_MS })
+    : null;
   return {
-    stop: async () => {
-      go.kill('SIGTERM');
-      await ended;
+    finishDownload: async () => {
+      if (download === null) return;
+      const progress = showProgress(() => 'downloading programs from conda-forge');
+      await download.ended;
+      progress.end();
     },
+    stop: () => Promise.all([go.stop(), download?.stop()]),
   };
+}
+
+function startInBackground(program, args, options) {
+  const child = spawn(program, args, {
+    cwd: 'tools/infra',
+    stdio: 'ignore',
+    killSignal: 'SIGKILL',
+    ...options,
+  });
+  const ended = new Promise((resolve) => {
+    child.once('error', resolve);
+    child.once('close', resolve);
+  });
+  const stop = async () => {
+    child.kill('SIGTERM');
+    await ended;
+  };
+  return { pid: child.pid, ended, stop };
 }
 
 /** Whether the cache contains servers of any version. */

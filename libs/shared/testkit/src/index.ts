@@ -29,7 +29,12 @@ export {
 } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { type Handler, runScripts } from './scripts/run-scripts.ts';
-export { locateServers, type ServerBinaries, ServersMissingError } from './servers/binaries.ts';
+export {
+  findOnPath,
+  locateServers,
+  type ServerBinaries,
+  ServersMissingError,
+} from './servers/binaries.ts';
 export { type CertificateRequest, tlsOf, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type DynamodbOptions, type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';

@@ -1,6 +1,7 @@
 /** Finds the programs that some tests need from the machine. Nothing is downloaded. */
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { findOnPath } from './servers/binaries.ts';
 
 /** The program in `CHROMIUM`, or else Chromium on the PATH. Null if there is none. */
 export function findChromium(): string | null {
@@ -9,7 +10,7 @@ export function findChromium(): string | null {
   return given === '' ? (findProgram('chromium') ?? findProgram('chromium-browser')) : given;
 }
 
-/** The folder with the programs of the oldest version that we support. Unlike npm's, it has JIT. */
+/** The folder with the programs of the oldest version that we support. Unlike the pinned one, it has JIT. */
 export function findDebianPostgres(): string | null {
   const folder = '/usr/lib/postgresql/15/bin';
   return existsSync(join(folder, 'postgres')) ? folder : null;
@@ -21,8 +22,7 @@ export function findPgBouncer(): string | null {
 
 /** Debian puts servers into /usr/sbin, which is only on root's PATH. */
 function findProgram(name: string): string | null {
-  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
-  return folders.map((folder) => join(folder, name)).find((file) => existsSync(file)) ?? null;
+  return findOnPath(name, { PATH: `${process.env['PATH'] ?? ''}${delimiter}/usr/sbin` });
 }
 
 /** By the name of Debian's package. `.ci/run` installs them. */

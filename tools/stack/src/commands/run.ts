@@ -12,9 +12,10 @@ import {
   ownIdentity,
   type ProcessIdentity,
   releaseLock,
+  ServersMissingError,
   takeLock,
 } from '@windlass/testkit';
-import { BuildError, ensureCloudNativePg, ensureParts } from '@windlass/tool-infra';
+import { BuildError, ensureParts } from '@windlass/tool-infra';
 import { lockClusterOf } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
@@ -204,27 +205,27 @@ function operatorOf({ operator, stack }: StackSettings, last: StackState | null)
 }
 
 /**
- * Builds missing programs that a start needs immediately. This takes a minute, once. Kubernetes is
- * compiled later, while the rest already runs.
+ * Gets missing programs that a start needs immediately. This takes a minute, once. The rest of the
+ * cluster is compiled later, while everything else already runs.
  */
 async function ensurePrograms(
-  { natsUrl, kubeconfig, stack }: StackSettings,
+  { databaseUrl, natsUrl, kubeconfig, stack }: StackSettings,
   operator: OperatorName,
 ): Promise<void> {
   // Otherwise Kubernetes might be compiled first, only to run kubectl.
   if (kubeconfig !== null && !kubeconfig.split(delimiter).some((file) => existsSync(file))) {
     throw badKubeconfig(stack, kubeconfig, 'there is no such file');
   }
-  const parts: InfraPart[] = [];
-  if (natsUrl === null) parts.push('nats');
-  if (kubeconfig !== null && !hasOwnKubectl()) parts.push('kubernetes');
+  const compiled: InfraPart[] = natsUrl === null ? ['nats'] : [];
+  if (kubeconfig === null && operator === 'cloudnative-pg') compiled.push('cnpg');
+  // With micromamba, PostgreSQL comes together with Kubernetes.
+  const installed: InfraPart[] = databaseUrl === null || kubeconfig === null ? ['postgres'] : [];
+  if (kubeconfig !== null && !hasOwnKubectl()) installed.push('kubernetes');
+  const options = { output: process.stdout };
   try {
-    await ensureParts(parts, { output: process.stdout });
-    if (kubeconfig === null && operator === 'cloudnative-pg') {
-      await ensureCloudNativePg({ output: process.stdout });
-    }
+    await Promise.all([ensureParts(installed, options), ensureParts(compiled, options)]);
   } catch (error) {
-    if (!(error instanceof BuildError)) throw error;
+    if (!(error instanceof BuildError || error instanceof ServersMissingError)) throw error;
     throw new CommandFailure(error.message);
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Waits for a start. The first start on a machine compiles Kubernetes, which takes ten minutes.
- * Everything that works without a cluster is ready long before that, and the user sees how to try
- * it.
+ * Waits for a start. The first start on a machine compiles servers of the cluster for minutes.
+ * Everything that works without a cluster is ready before that, and the user sees how to try it.
  */
-import { createProgress } from '@windlass/tool-infra';
+import { condaFile, locateServers } from '@windlass/testkit';
+import { createProgress, describeFasterStart } from '@windlass/tool-infra';
 import { buildName } from '../components/kubernetes.ts';
 import { loopbackHost } from '../ports/probe.ts';
 import { say } from '../print.ts';
@@ -60,6 +60,8 @@ async function untilBuilt(folder: StackFolder, shown: Set<string>): Promise<void
 /** Explains what already works without a cluster, with a command for each. */
 function invitation(stack: string, state: StackState): string[] {
   const { lockmgr } = state.plan.ports;
+  const hasKubernetes = locateServers().has('kubernetes');
+  const hint = hasKubernetes ? null : describeFasterStart(condaFile, process.env);
   return [
     '',
     'The API and the locks work already. Try them in a second terminal, in this folder:',
@@ -68,8 +70,11 @@ function invitation(stack: string, state: StackState): string[] {
     '',
     `  tools/bin/node libs/locks/lock-client/examples/typescript/locks.ts ${loopbackHost}:${lockmgr}`,
     '',
-    'Kubernetes is being compiled. This takes about 10 minutes on two cores, only once.',
+    hasKubernetes
+      ? 'etcd and KWOK are being compiled. This takes about 2 minutes on two cores, only once.'
+      : 'Kubernetes is being compiled. This takes about 10 minutes on two cores, only once.',
     'Then your deployment is applied, and everything else starts.',
+    ...(hint === null ? [] : [hint]),
     '',
   ];
 }

@@ -10,7 +10,6 @@ import {
   locateServers,
   prepareCredentials,
   type RunningKubernetes,
-  ServersMissingError,
   startKubernetes,
 } from '@windlass/testkit';
 import { tailOfFile } from '../logs/tail.ts';
@@ -27,6 +26,7 @@ export const apiServer: KubernetesComponent = 'kube-apiserver';
 
 /** Compiles the programs, once per machine. */
 export const buildName = 'build';
+const clusterParts = ['kubernetes', 'kwok'] as const;
 
 /** Two slow and busy cores take half an hour. */
 const buildDeadlineMs = 3_600_000;
@@ -67,7 +67,7 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
     return instanceOf(await cluster.start(name, signal));
   };
 
-  const builds = isBuilt() ? [] : [build(folder)];
+  const builds = clusterParts.every(locateServers().has) ? [] : [build(folder)];
   const components = kubernetesComponents.map((name): Component => {
     const isApiServer = name === apiServer;
     const first = builds.map((each) => each.name);
@@ -87,16 +87,6 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
   };
 }
 
-function isBuilt(): boolean {
-  try {
-    locateServers().path(apiServer);
-    return true;
-  } catch (error) {
-    if (error instanceof ServersMissingError) return false;
-    throw error;
-  }
-}
-
 function build(folder: StackFolder): Component {
   const logFile = logFileOf(folder, buildName);
   return {
@@ -106,7 +96,7 @@ function build(folder: StackFolder): Component {
     launch: () =>
       spawnInstance({
         command: process.execPath,
-        args: [join('tools', 'infra', 'src', 'main.ts'), 'kubernetes'],
+        args: [join('tools', 'infra', 'src', 'main.ts'), ...clusterParts],
         cwd: repositoryDir,
         env: process.env,
         logFile,

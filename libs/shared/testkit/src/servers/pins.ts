@@ -1,68 +1,103 @@
 /**
- * The pinned programs, and the folders for them. tools/infra builds into these folders, and
+ * The pinned programs, where they come from, and their folders. tools/infra fills these folders, and
  * binaries.ts looks for the programs there.
  */
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { required } from '@windlass/base';
 
 /** The Go module that pins the programs. */
 export const infraModuleDir = fileURLToPath(
   new URL('../../../../../tools/infra/', import.meta.url),
 );
 
-/**
- * Each part is built separately, into its own folder. A start needs NATS within a minute,
- * Kubernetes takes ten minutes, and most users never need the others.
- */
-export const infraParts = ['nats', 'kubernetes', 'grpcurl', 'helm', 'helm3'] as const;
-export type InfraPart = (typeof infraParts)[number];
-
-/**
- * Programs of one package share a binary. It decides by the name of its link which program it is.
- */
-const controlPlane = { part: 'kubernetes', goPackage: './kubernetes' } as const;
-
+/** A part is a group of programs that are installed or compiled together, when they are needed. */
 const programs = {
-  'nats-server': { part: 'nats', goPackage: 'github.com/nats-io/nats-server/v2' },
-  etcd: controlPlane,
-  'kube-apiserver': controlPlane,
-  'kube-controller-manager': controlPlane,
-  'kube-scheduler': controlPlane,
-  kubectl: controlPlane,
-  kwok: controlPlane,
-  grpcurl: { part: 'grpcurl', goPackage: 'github.com/fullstorydev/grpcurl/cmd/grpcurl' },
-  helm: { part: 'helm', goPackage: 'helm.sh/helm/v4/cmd/helm' },
-  helm3: { part: 'helm3', goPackage: 'helm.sh/helm/v3/cmd/helm' },
-} as const satisfies Record<string, { readonly part: InfraPart; readonly goPackage: string }>;
+  nats: ['nats-server'],
+  postgres: ['postgres', 'initdb'],
+  kubernetes: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'],
+  // After Kubernetes: if that is compiled too, most packages of these two are compiled already.
+  kwok: ['etcd', 'kwok'],
+  grpcurl: ['grpcurl'],
+  helm: ['helm'],
+  helm3: ['helm3'],
+  promtool: ['promtool'],
+  cnpg: ['manager'],
+} as const;
 
-export type ProgramName = keyof typeof programs;
+export type InfraPart = keyof typeof programs;
+export type ProgramName = (typeof programs)[InfraPart][number];
 
-export const programNames = Object.keys(programs).filter(isProgram);
+export type GoSource = {
+  /** The main package of each program. Programs with the same package share a binary. */
+  readonly packages: readonly string[];
+  /** The folder of its go.mod in tools/infra, if it needs other versions than the main module. */
+  readonly ownModule?: string;
+  readonly tags?: readonly string[];
+  /** YAML files that are needed at run time: target folders, each with its folder in the module. */
+  readonly yaml?: { readonly module: string; readonly folders: Readonly<Record<string, string>> };
+};
 
-export function isProgram(name: string): name is ProgramName {
-  return Object.hasOwn(programs, name);
+/** The file in tools/infra that pins the programs from conda-forge. */
+export const condaFile = 'environment.yml';
+
+const kwokStages = ['node/fast', 'node/heartbeat-with-lease', 'pod/chaos', 'pod/general'];
+
+export const pinnedParts: Readonly<
+  Record<InfraPart, { readonly conda?: string; readonly go?: GoSource }>
+> = {
+  nats: { go: { packages: ['github.com/nats-io/nats-server/v2'] } },
+  postgres: { conda: condaFile },
+  kubernetes: { conda: condaFile, go: { packages: programs.kubernetes.map(() => './kubernetes') } },
+  kwok: {
+    go: {
+      packages: ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'],
+      yaml: {
+        module: 'sigs.k8s.io/kwok',
+        folders: Object.fromEntries(
+          kwokStages.map((stage) => [`stages/${stage}`, `kustomize/stage/${stage}`]),
+        ),
+      },
+    },
+  },
+  grpcurl: { conda: condaFile, go: { packages: ['github.com/fullstorydev/grpcurl/cmd/grpcurl'] } },
+  helm: { conda: condaFile, go: { packages: ['helm.sh/helm/v4/cmd/helm'] } },
+  helm3: { conda: 'environment-helm3.yml', go: { packages: ['helm.sh/helm/v3/cmd/helm'] } },
+  promtool: {
+    go: {
+      packages: ['github.com/prometheus/prometheus/cmd/promtool'],
+      ownModule: 'promtool',
+      // Leaves out service discovery, with the clients of many cloud providers.
+      tags: ['remove_all_sd'],
+    },
+  },
+  cnpg: {
+    go: {
+      packages: ['github.com/cloudnative-pg/cloudnative-pg/cmd/manager'],
+      ownModule: 'cloudnative-pg',
+      yaml: {
+        module: 'github.com/cloudnative-pg/cloudnative-pg',
+        folders: { definitions: 'config/crd/bases', webhooks: 'config/webhook' },
+      },
+    },
+  },
+};
+
+export const infraParts = Object.keys(programs) as readonly InfraPart[];
+
+export function listPrograms(part: InfraPart): readonly ProgramName[] {
+  return programs[part];
 }
 
 export function partOf(program: ProgramName): InfraPart {
-  return programs[program].part;
+  return required(
+    infraParts.find((part) => listPrograms(part).includes(program)),
+    `the part of ${program}`,
+  );
 }
-
-/** The Go packages of a part, with the programs in each. */
-export function packagesOf(part: InfraPart): ReadonlyMap<string, readonly ProgramName[]> {
-  const own = programNames.filter((name) => partOf(name) === part);
-  return Map.groupBy(own, (name) => programs[name].goPackage);
-}
-
-/** KWOK's stages to copy next to the programs, from kustomize/stage in its module. */
-export const kwokStageDirs = [
-  'node/fast',
-  'node/heartbeat-with-lease',
-  'pod/chaos',
-  'pod/general',
-] as const;
 
 /** The version of a module in go.mod. Ignores `replace` directives. */
 export function pinnedVersion(goMod: string, module: string): string {
@@ -92,21 +127,24 @@ export function linkerFlags(goMod: string): string {
   );
 }
 
-/** A hash of everything that the built programs depend on. If it changes, they are built again. */
-export function pinsHash(moduleDir: string = infraModuleDir): string {
-  const goFiles = readdirSync(moduleDir, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.go') && !file.includes('node_modules'))
-    .sort();
-  const hash = createHash('sha256');
-  for (const file of ['go.mod', 'go.sum', 'go-flags.mjs', ...goFiles]) {
-    hash
-      .update(`${file}\0`)
-      .update(readFileSync(join(moduleDir, file)))
-      .update('\0');
-  }
-  hash.update(linkerFlags(readFileSync(join(moduleDir, 'go.mod'), 'utf8')));
-  hash.update([JSON.stringify(programs), ...kwokStageDirs, process.platform, process.arch].join());
-  return hash.digest('hex').slice(0, 16);
+/** A hash of everything that the build of a part depends on. If it changes, it is built again. */
+export function pinsHash(part: InfraPart, infraFolder: string = infraModuleDir): string {
+  const { go } = pinnedParts[part];
+  const read = (...path: readonly string[]) => readFileSync(join(infraFolder, ...path), 'utf8');
+  const module = go?.ownModule ?? '';
+  return hash([
+    JSON.stringify(go ?? null),
+    read(module, 'go.mod'),
+    read(module, 'go.sum'),
+    read('go-flags.mjs'),
+    module === '' ? linkerFlags(read('go.mod')) : '',
+    part === 'kubernetes' ? read('kubernetes/main.go') : '',
+  ]);
+}
+
+function hash(texts: readonly string[]): string {
+  const all = [...texts, process.platform, process.arch].join('\0');
+  return createHash('sha256').update(all).digest('hex').slice(0, 16);
 }
 
 /**
@@ -120,10 +158,19 @@ export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
   return join(base, 'windlass');
 }
 
-/**
- * The folder of a part, even if it isn't built yet. It contains `bin/`, and `stages/` for
- * Kubernetes.
- */
+/** The folder of a compiled part, even if it isn't built yet. It contains `bin/`. */
 export function infraDir(part: InfraPart, env: NodeJS.ProcessEnv = process.env): string {
-  return join(cacheDir(env), `infra-${part}-${pinsHash()}`);
+  return join(cacheDir(env), `infra-${part}-${pinsHash(part)}`);
 }
+
+/**
+ * The folder of a conda environment, even if it isn't installed yet. An environment only works
+ * where it was created, so a cache that was moved gets a new one.
+ */
+export function condaPrefix(file: string, env: NodeJS.ProcessEnv = process.env): string {
+  const pins = readFileSync(join(infraModuleDir, file), 'utf8');
+  return join(cacheDir(env), `infra-conda-${hash([pins, cacheDir(env)])}`);
+}
+
+/** An environment is complete if it has this file. */
+export const condaMarker = 'complete';

@@ -1,0 +1,1 @@
+export function micromambaArguments(file: string, prefix: string): string[];
