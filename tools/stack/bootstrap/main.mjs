@@ -4,9 +4,9 @@
  * pinned servers, and micromamba downloads the others.
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { constants, homedir, setPriority } from 'node:os';
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, homedir, setPriority, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
 
@@ -238,10 +238,14 @@ function warmCaches() {
     env: { ...compilerEnvironment, ...process.env },
   });
   if (go.pid !== undefined) setPriority(go.pid, constants.priority.PRIORITY_BELOW_NORMAL);
-  const unusedPrefix = join(process.cwd(), '.windlass', 'conda');
+  // micromamba creates an empty environment even if it only downloads.
+  const unusedPrefix = join(tmpdir(), `windlass-conda-${randomUUID()}`);
   const args = [...micromambaArguments('environment.yml', unusedPrefix), '--download-only'];
   const download = usesConda
-    ? startInBackground('micromamba', args, { timeout: DOWNLOAD_DEADLINE_MS })
+    ? startInBackground('micromamba', args, {
+        timeout: DOWNLOAD_DEADLINE_MS,
+        env: { ...process.env, MAMBA_REGISTER_ENVS: 'false' },
+      })
     : null;
   return {
     finishDownload: async () => {
@@ -250,7 +254,10 @@ function warmCaches() {
       await download.ended;
       progress.end();
     },
-    stop: () => Promise.all([go.stop(), download?.stop()]),
+    stop: async () => {
+      await Promise.all([go.stop(), download?.stop()]);
+      rmSync(unusedPrefix, { recursive: true, force: true });
+    },
   };
 }
 
