@@ -133,12 +133,14 @@ describe('the first make run', { timeout }, () => {
   it('downloads with micromamba and compiles with Go while npm runs', async () => {
     symlinkSync(process.execPath, join(bin, 'node'));
     program('micromamba', `[ $1 != create ] || echo "$*" > ${checkout}/download`);
-    program('go', `[ $1 != list ] || echo "$*" > ${checkout}/compile`);
-    program('npm', 'until [ -s download ] && [ -s compile ]; do /bin/sleep 0.02; done');
+    program('go', `case "$*" in *-export*kwok) echo "$*" > ${checkout}/compile ;; esac`);
+    // The loop also ends when the checkout is deleted.
+    const isDone = '[ -s download ] && [ -s compile ] || [ ! -e package.json ]';
+    program('npm', `until ${isDone}; do /bin/sleep 0.02; done`);
     const { said } = await make('run');
     const read = (name: string) => readFileSync(join(checkout, name), 'utf8');
     expect(read('download')).toContain('--download-only');
-    expect(read('compile')).toMatch(/cmd\/kwok\n$/);
+    expect(read('compile')).not.toContain('./kubernetes');
     // This npm installs nothing, as on a platform without the optional package.
     expect(said).toContain("npm didn't install Node.js 24 for");
   });

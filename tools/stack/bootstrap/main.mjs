@@ -36,8 +36,8 @@ const NEEDS_PACKAGES = new Set([
 const NEEDS_TOOLS = 'prepare';
 const NATS = 'github.com/nats-io/nats-server/v2';
 const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
-/** What micromamba hasn't downloaded by then, it downloads when it installs the programs. */
-const DOWNLOAD_DEADLINE_MS = 120_000;
+/** What Go and micromamba haven't done by then, tools/infra does later, and shows the progress. */
+const WARM_UP_DEADLINE_MS = 180_000;
 /** Go 1.21 and later download the version that go.mod requires. */
 const GO_MINOR_MIN = 21;
 const PINNED_NODE = 'node_modules/.bin/node';
@@ -74,7 +74,7 @@ async function prepare() {
     try {
       if (why !== null) await install(why, tools);
       await generate();
-      await caches?.finishDownload();
+      await caches?.waitForFirst();
     } finally {
       await caches?.stop();
     }
@@ -229,54 +229,52 @@ function lockFileOf(name) {
  */
 function warmCaches() {
   const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isThere('micromamba');
-  // Compiles, but does not link.
-  const list = ['list', '-export', '-deps', '-f', ''];
-  const packages = usesConda
-    ? [...quickCompilerFlags, NATS, ...ETCD_AND_KWOK]
-    : [...compilerFlags, NATS, './kubernetes'];
-  const go = startInBackground('go', [...list, ...packages], {
-    env: { ...compilerEnvironment, ...process.env },
-  });
-  if (go.pid !== undefined) setPriority(go.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  const stopping = new AbortController();
+  setTimeout(() => stopping.abort(), WARM_UP_DEADLINE_MS).unref();
+  const start = (program, args) => runInBackground(program, args, stopping.signal);
+  const [flags, cluster] = usesConda
+    ? [quickCompilerFlags, ETCD_AND_KWOK]
+    : [compilerFlags, ['./kubernetes']];
+  // With -export, Go compiles, but doesn't link. It starts only when it has all sources, so the
+  // many sources of the cluster are downloaded by another process.
+  const list = ['list', '-deps', '-f', '', ...flags];
+  const nats = start('go', [...list, '-export', NATS]);
+  const sources = start('go', [...list, ...cluster]);
+  const compiled = nats.then(() => start('go', [...list, '-export', ...cluster]));
   // micromamba creates an empty environment even if it only downloads.
   const unusedPrefix = join(tmpdir(), `windlass-conda-${randomUUID()}`);
   const args = [...micromambaArguments('environment.yml', unusedPrefix), '--download-only'];
-  const download = usesConda
-    ? startInBackground('micromamba', args, {
-        timeout: DOWNLOAD_DEADLINE_MS,
-        env: { ...process.env, MAMBA_REGISTER_ENVS: 'false' },
-      })
-    : null;
+  const download = usesConda ? start('micromamba', args) : null;
   return {
-    finishDownload: async () => {
-      if (download === null) return;
-      const progress = showProgress(() => 'downloading programs from conda-forge');
-      await download.ended;
+    /** Waits for what the stack needs first. Stopping it would lose the work in progress. */
+    waitForFirst: async () => {
+      const what = usesConda ? ', and downloading programs from conda-forge' : '';
+      const progress = showProgress(() => `compiling NATS${what}`);
+      await Promise.all([nats, download]);
       progress.end();
     },
     stop: async () => {
-      await Promise.all([go.stop(), download?.stop()]);
+      stopping.abort();
+      await Promise.all([sources, compiled, download]);
       rmSync(unusedPrefix, { recursive: true, force: true });
     },
   };
 }
 
-function startInBackground(program, args, options) {
+/** Resolves when the program has ended, in whatever way. */
+async function runInBackground(program, args, signal) {
+  if (signal.aborted) return;
   const child = spawn(program, args, {
     cwd: 'tools/infra',
+    env: { ...compilerEnvironment, ...process.env, MAMBA_REGISTER_ENVS: 'false' },
     stdio: 'ignore',
+    signal,
     killSignal: 'SIGKILL',
-    ...options,
   });
-  const ended = new Promise((resolve) => {
-    child.once('error', resolve);
-    child.once('close', resolve);
+  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  await new Promise((resolve) => {
+    child.on('error', () => {}).once('close', resolve);
   });
-  const stop = async () => {
-    child.kill('SIGTERM');
-    await ended;
-  };
-  return { pid: child.pid, ended, stop };
 }
 
 /** Whether the cache contains servers of any version. */
