@@ -4,7 +4,7 @@
  * An environment contains its own path, so it can't be renamed when it is complete. Instead, a
  * marker file is written last, and an environment without one is deleted and installed again.
  */
-import { type ExecFileException, execFile } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -52,13 +52,14 @@ export async function install(file: string, { env, signal }: BuildContext): Prom
     await promisify(execFile)('micromamba', args, options);
   } catch (error) {
     signal?.throwIfAborted();
-    const { killed, signal: endedBy } = error as ExecFileException;
+    const endedBy = error instanceof Error && 'signal' in error ? error.signal : null;
     // Ctrl+C reaches micromamba too. That isn't a failure to remember.
     if (endedBy === 'SIGINT') throw new BuildError('micromamba was interrupted');
     rmSync(prefix, { recursive: true, force: true });
     mkdirSync(prefix);
     const log = getFailureLog(file, env);
-    writeFileSync(log, `${killed ? `Timed out after ${deadlineMs / 1_000} s. ` : ''}${error}\n`);
+    const cause = endedBy === 'SIGKILL' ? `Killed; the limit is ${deadlineMs / 1_000} s. ` : '';
+    writeFileSync(log, `${cause}${String(error)}\n`);
     return `micromamba failed, so Windlass continues without it: see ${log}`;
   }
   writeFileSync(join(prefix, condaMarker), '');

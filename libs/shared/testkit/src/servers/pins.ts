@@ -86,7 +86,9 @@ export const pinnedParts: Readonly<
   },
 };
 
-export const infraParts = Object.keys(programs) as readonly InfraPart[];
+export const infraParts = Object.keys(programs).filter(
+  (name): name is InfraPart => name in programs,
+);
 
 export function listPrograms(part: InfraPart): readonly ProgramName[] {
   return programs[part];
