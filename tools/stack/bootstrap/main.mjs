@@ -1,19 +1,19 @@
 /**
  * Prepares the checkout for a command of the stack: installs npm packages and generates code, if
  * needed. Runs on Node 20 or later. During the first install, Go already compiles packages of the
- * pinned servers, which makes the later build faster.
+ * pinned servers, and micromamba downloads the others.
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { constants, homedir, setPriority } from 'node:os';
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, homedir, setPriority, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
 
-// By its path, because npm hasn't installed the packages yet.
-const { compilerEnvironment, compilerFlags } = await import(
-  String(new URL('../../infra/go-flags.mjs', import.meta.url))
-);
+// By their paths, because npm hasn't installed the packages yet.
+const fromInfra = (file) => import(String(new URL(`../../infra/${file}`, import.meta.url)));
+const { compilerEnvironment, compilerFlags, quickCompilerFlags } = await fromInfra('go-flags.mjs');
+const { micromambaArguments } = await fromInfra('micromamba.mjs');
 
 /** How often progress is printed if the output isn't a terminal. */
 const PROGRESS_INTERVAL_MS = 10_000;
@@ -35,6 +35,9 @@ const NEEDS_PACKAGES = new Set([
 /** The command before tests and benchmarks, which also need the `devDependencies`. */
 const NEEDS_TOOLS = 'prepare';
 const NATS = 'github.com/nats-io/nats-server/v2';
+const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
+/** What Go and micromamba haven't done by then, tools/infra does later, and shows the progress. */
+const WARM_UP_DEADLINE_MS = 180_000;
 /** Go 1.21 and later download the version that go.mod requires. */
 const GO_MINOR_MIN = 21;
 const PINNED_NODE = 'node_modules/.bin/node';
@@ -66,8 +69,15 @@ async function prepare() {
   if (needsPackages || command === NEEDS_TOOLS) {
     const tools = command === NEEDS_TOOLS || hasTools(installedLock());
     const why = whyNotAsLocked(tools);
-    if (why !== null) await install(why, tools);
-    await generate();
+    const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
+    const caches = isFirstStart ? warmCaches() : null;
+    try {
+      if (why !== null) await install(why, tools);
+      await generate();
+      await caches?.waitForFirst();
+    } finally {
+      await caches?.stop();
+    }
   } else if (!existsSync(PINNED_NODE)) {
     // Nothing can be running, unless the packages were removed after a start.
     if (lockedStacks().length > 0) await install('the pinned Node is missing', false);
@@ -103,7 +113,7 @@ function checkGo() {
   const dotEnv = readOrNull('.env') ?? '';
   if (others.some((name) => process.env[name] || dotEnv.includes(name)) || wasBuiltOnce()) return;
   const problem = whyNoGo();
-  if (problem === null || isThere('kube-apiserver')) return;
+  if (problem === null) return;
   const wanted = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
     `${problem}: install Go ${wanted} or later, which builds the servers at the first start; ` +
@@ -133,7 +143,6 @@ async function install(why, tools) {
     );
   }
   const startedMs = Date.now();
-  const compiler = command === 'run' || command === 'setup' ? warmGoCache() : null;
   const wanted = wantedFolders(wantedLock(), tools);
   const progress = showProgress(() => {
     const done = wanted.filter((path) => existsSync(join(path, 'package.json'))).length;
@@ -141,12 +150,18 @@ async function install(why, tools) {
   });
   try {
     // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
-    // comes from an install script, so these must run even if the user's npm ignores them.
+    // is linked by a script, so these must run even if the user's npm ignores them.
     const options = ['--no-save', '--prefer-offline', '--loglevel=error', '--ignore-scripts=false'];
     await execute('npm', ['install', ...options, ...(tools ? [] : ['--omit=dev'])]);
   } finally {
     progress.end();
-    await compiler?.stop();
+  }
+  if (!existsSync(PINNED_NODE)) {
+    throw new Failure(
+      `npm didn't install Node.js 24 for ${process.platform}-${process.arch}. It is an optional ` +
+        'dependency for Linux and macOS on x64 and arm64. Check that npm can download it, and ' +
+        "doesn't omit optional dependencies. Then run the command again.",
+    );
   }
   const still = whyNotAsLocked(tools);
   if (still !== null) {
@@ -209,30 +224,57 @@ function lockFileOf(name) {
 }
 
 /**
- * Compiles packages of the servers into Go's cache for the later builds, NATS first. This is only
- * done before the very first build, and stops when npm is finished.
+ * Before the very first start, fills the caches of Go and micromamba while npm runs. If one of them
+ * is missing or fails, tools/infra reports the reason later.
  */
-function warmGoCache() {
-  if (wasBuiltOnce()) return null;
-  // Compiles, but does not link.
-  const list = ['list', '-export', '-deps', '-f', '', ...compilerFlags];
-  const go = spawn('go', [...list, NATS, './certificates', './kubernetes'], {
-    cwd: 'tools/infra',
-    env: { ...compilerEnvironment, ...process.env },
-    stdio: 'ignore',
-  });
-  // If Go is missing or fails, the later build reports the reason.
-  const ended = new Promise((resolve) => {
-    go.once('error', resolve);
-    go.once('close', resolve);
-  });
-  if (go.pid !== undefined) setPriority(go.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+function warmCaches() {
+  const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isThere('micromamba');
+  const stopping = new AbortController();
+  setTimeout(() => stopping.abort(), WARM_UP_DEADLINE_MS).unref();
+  const start = (program, args) => runInBackground(program, args, stopping.signal);
+  const [flags, cluster] = usesConda
+    ? [quickCompilerFlags, ETCD_AND_KWOK]
+    : [compilerFlags, ['./kubernetes']];
+  // With -export, Go compiles, but doesn't link. It starts only when it has all sources, so the
+  // many sources of the cluster are downloaded by another process.
+  const list = ['list', '-deps', '-f', '', ...flags];
+  const nats = start('go', [...list, '-export', NATS]);
+  const sources = start('go', [...list, ...cluster]);
+  const compiled = nats.then(() => start('go', [...list, '-export', ...cluster]));
+  // micromamba creates an empty environment even if it only downloads.
+  const unusedPrefix = join(tmpdir(), `windlass-conda-${randomUUID()}`);
+  const args = [...micromambaArguments('environment.yml', unusedPrefix), '--download-only'];
+  const download = usesConda ? start('micromamba', args) : null;
   return {
+    /** Waits for what the stack needs first. Stopping it would lose the work in progress. */
+    waitForFirst: async () => {
+      const what = usesConda ? ', and downloading programs from conda-forge' : '';
+      const progress = showProgress(() => `compiling NATS${what}`);
+      await Promise.all([nats, download]);
+      progress.end();
+    },
     stop: async () => {
-      go.kill('SIGTERM');
-      await ended;
+      stopping.abort();
+      await Promise.all([sources, compiled, download]);
+      rmSync(unusedPrefix, { recursive: true, force: true });
     },
   };
+}
+
+/** Resolves when the program has ended, in whatever way. */
+async function runInBackground(program, args, signal) {
+  if (signal.aborted) return;
+  const child = spawn(program, args, {
+    cwd: 'tools/infra',
+    env: { ...compilerEnvironment, ...process.env, MAMBA_REGISTER_ENVS: 'false' },
+    stdio: 'ignore',
+    signal,
+    killSignal: 'SIGKILL',
+  });
+  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  await new Promise((resolve) => {
+    child.on('error', () => {}).once('close', resolve);
+  });
 }
 
 /** Whether the cache contains servers of any version. */

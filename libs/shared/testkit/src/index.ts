@@ -29,7 +29,12 @@ export {
 } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { type Handler, runScripts } from './scripts/run-scripts.ts';
-export { locateServers, type ServerBinaries, ServersMissingError } from './servers/binaries.ts';
+export {
+  findOnPath,
+  locateServers,
+  type ServerBinaries,
+  ServersMissingError,
+} from './servers/binaries.ts';
 export { type CertificateRequest, tlsOf, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type DynamodbOptions, type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
@@ -40,6 +45,7 @@ export { startKubeDbStandIn } from './servers/kubedb.ts';
 export { prepareCredentials } from './servers/kubernetes/credentials.ts';
 export { startKubernetes } from './servers/kubernetes/kubernetes.ts';
 export { endLeftovers } from './servers/leftovers.ts';
+export { releaseLock, takeLock } from './servers/lock-file.ts';
 export {
   type LockmgrCluster,
   type LockmgrNode,
@@ -59,7 +65,6 @@ export {
   liveHolder,
   ownIdentity,
   type ProcessIdentity,
-  processStart,
   readIdentity,
 } from './servers/process-identity.ts';
 export { processTree } from './servers/process-tree.ts';
