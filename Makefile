@@ -30,6 +30,8 @@ verify: ## Check that the required programs are installed
 	$(do) verify
 
 ##@ Deploy to a cluster for development (CLUSTER=kind, minikube or current; NAMESPACE=dep-manager)
+setup: ## Start the cluster, build and deploy (without CLUSTER: same as make run)
+	$(do) setup
 build: ## Build the images with Docker
 	$(do) build
 deploy: ## Deploy Windlass and its servers
@@ -77,8 +79,6 @@ test-workers: ## Change the number of consumers (N=5)
 	$(do) test-workers
 test-all: ## Test four combinations of shards and consumers
 	$(do) test-all
-setup: ## Same as make run
-	$(do) setup
 
 ##@ Benchmarks and fault tests
 bench: ## Run a benchmark (ARGS=locks)

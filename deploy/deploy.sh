@@ -1,8 +1,8 @@
 #!/bin/sh
 # Deploys Windlass to a cluster for development: the single pod, lease consumers, and their servers. For production, use the charts.
-#   make build|deploy|restart|clean
+#   make setup|build|deploy|restart|clean
 # NAMESPACE  namespace to use; default: dep-manager
-# CLUSTER    current (default): the current cluster of kubectl; kind or minikube: `build` also loads the images
+# CLUSTER    current (default): the current cluster of kubectl; kind or minikube: `setup` also starts it, and `build` loads the images
 # APP        `restart` only restarts this Deployment or StatefulSet
 # DATA       delete: `clean` also deletes the volumes
 # tools/stack/place.sh chooses the place, and runs this script.
@@ -41,8 +41,22 @@ image() {
   images="$images $1"
 }
 
+# Starts the cluster, unless it is running. Calico enforces the NetworkPolicies of the servers.
+start() {
+  installed docker
+  case $cluster in
+    kind) installed kind; kind get clusters | grep -qxF "${context#kind-}" || kind create cluster ;;
+    minikube) installed minikube; minikube status >/dev/null || minikube start --cpus=4 --memory=6g --cni=calico ;;
+  esac
+}
+
+installed() {
+  command -v "$1" >/dev/null || { echo "$1 is missing. Install it, or use \`make run\`, which needs no cluster" >&2; exit 1; }
+}
+
 # All images that the charts and the manifests name, except public ones.
 build() {
+  installed docker
   echo "Building the images for $place"
   images=
   version=${migrations#*:}
@@ -85,7 +99,7 @@ deploy() {
   echo "To use the API: kubectl -n $namespace port-forward service/kubedb-dbaas 8000"
 }
 
-# Three lease consumers, with stand-ins for Kinesis and DynamoDB.
+# The lease consumers, with stand-ins for Kinesis and DynamoDB. place.sh has read their stream from values.yaml.
 deploy_streams() {
   chart=deploy/charts/lease-consumer
   helm=$(command -v helm || echo tools/bin/helm)
@@ -93,6 +107,8 @@ deploy_streams() {
   # The annotation restarts the pods, because a new image has the same name.
   in_namespace "$chart/values-kds-test.yaml" |
     "$helm" ${context:+--kube-context "$context"} -n "$namespace" upgrade --install kds-consumer "$chart" -f - \
+      ${STREAM_NAME:+--set-string "consumer.stream.name=$STREAM_NAME"} \
+      ${INITIAL_SHARDS:+--set "consumer.stream.initialShardCount=$INITIAL_SHARDS"} \
       --labels "$label" --set "commonLabels.windlass\.dev/deployed-by=make" \
       --set-string "podAnnotations.windlass\.dev/deployed-at=$(date +%s)" --wait --timeout=5m
 }
@@ -123,6 +139,6 @@ clean() {
 }
 
 case ${1-} in
-  build | deploy | restart | clean) "$1" ;;
+  start | build | deploy | restart | clean) "$1" ;;
   *) sed -n 's/^#   //p' "$0" >&2; exit 2 ;;
 esac

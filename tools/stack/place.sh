@@ -17,6 +17,11 @@ done
 # Standard output of `make metadata FORMAT=json` is for scripts.
 say() { if [ "${FORMAT-}" = json ]; then echo "$1" >&2; else echo "$1"; fi; }
 
+# The first value with this key in the lease consumer's values.yaml. Nothing if it is "" or 0.
+chart_value() {
+  sed -n "s/^ *$1: *[\"']*\([^\"' #]*\).*/\1/p" deploy/charts/lease-consumer/values.yaml | sed -e 's/^0$//' -e q
+}
+
 # `make deploy` writes its namespace, context and KUBECONFIG into this file, and `make run` deletes it. There is one for
 # each stack, so that `make clean STACK=b` doesn't delete what was deployed without STACK=b.
 last=.windlass/${STACK:-default}.deployed
@@ -51,18 +56,34 @@ case ${CLUSTER:-local} in
     exec sh tools/stack/stack.sh "$command"
     ;;
   # By its name, which stays the same while the command runs.
-  current) context=${context:-$(kubectl config current-context 2>/dev/null || true)} ;;
+  current)
+    context=${context:-$(kubectl config current-context 2>/dev/null || true)}
+    # These clusters only find the images that `make build` has loaded into them.
+    case $context in
+      kind-*) export CLUSTER=kind KIND_CLUSTER_NAME="${context#kind-}" ;;
+      minikube) export CLUSTER=minikube MINIKUBE_PROFILE=minikube ;;
+    esac
+    ;;
   kind) context=kind-${KIND_CLUSTER_NAME:-kind} ;;
   minikube) context=${MINIKUBE_PROFILE:-minikube} ;;
   *) echo "CLUSTER=$CLUSTER: must be current, kind, minikube or local" >&2; exit 2 ;;
 esac
 # The namespace of the last `make deploy` is only meant in its cluster.
 if [ "$context" != "$last_context" ]; then last_namespace=; fi
-export NAMESPACE="${NAMESPACE:-${last_namespace:-dep-manager}}" KUBE_CONTEXT="$context"
+namespace=${NAMESPACE:-${last_namespace:-$(chart_value namespace)}}
+export NAMESPACE="${namespace:-dep-manager}" KUBE_CONTEXT="$context"
+# `make deploy` and the commands for streams must mean the same stream. Empty: test-stream with 30 shards.
+export STREAM_NAME="${STREAM_NAME:-$(chart_value name)}" INITIAL_SHARDS="${INITIAL_SHARDS:-$(chart_value initialShardCount)}"
+case $command in test-*) export INITIAL_REPLICAS="${INITIAL_REPLICAS:-$(chart_value replicaCount)}" ;; esac
 # Also if it's empty: the last `make deploy` may have worked without the KUBECONFIG that .env names now.
 export KUBECONFIG="${KUBECONFIG-}"
 export PLACE="the namespace $NAMESPACE of ${context:-the current cluster}"
 
+if [ "$command" = setup ]; then
+  sh deploy/deploy.sh start
+  sh deploy/deploy.sh build
+  command=deploy
+fi
 if [ "$command" = deploy ]; then
   # If no cluster answers, the other commands keep working where they did.
   kubectl ${context:+--context "$context"} version >/dev/null
@@ -77,5 +98,6 @@ case $command in
   status | logs | leader) exec sh deploy/inspect.sh "$command" ;;
   metadata | monitor | test-*) exec sh tools/stack/stack.sh "deployed-$command" ;;
   verify) exec sh tools/stack/verify.sh cluster ;;
+  run) echo '`make run` only works on this machine: add CLUSTER=local. For a cluster, use `make setup`' >&2; exit 1 ;;
   *) echo "\`make $command\` only works on this machine: add CLUSTER=local" >&2; exit 1 ;;
 esac

@@ -1,12 +1,21 @@
 /** Where a command of the Makefile works. Programs that print how they are called stand for the commands. */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 const commands = ['tools/stack/stack.sh', 'deploy/deploy.sh', 'deploy/inspect.sh'];
 const prints = 'echo "${0##*/} $1 ${KUBE_CONTEXT-} ${NAMESPACE-} ${KUBECONFIG-}"';
+const values = 'deploy/charts/lease-consumer/values.yaml';
 
 let checkout: string;
 beforeEach(() => {
@@ -16,10 +25,15 @@ beforeEach(() => {
     'bin/kubectl',
     'if [ "$1" = config ]; then echo "$CURRENT"; else [ "$CURRENT" != away ]; fi',
   );
-  const place = 'tools/stack/place.sh';
-  cpSync(join(import.meta.dirname, 'place.sh'), join(checkout, place));
+  copy('tools/stack/place.sh', values);
 });
 afterEach(() => rmSync(checkout, { recursive: true, force: true }));
+
+function copy(...paths: readonly string[]): void {
+  for (const path of paths) {
+    cpSync(join(import.meta.dirname, '../..', path), join(checkout, path), { recursive: true });
+  }
+}
 
 function script(path: string, text: string): void {
   mkdirSync(dirname(join(checkout, path)), { recursive: true });
@@ -137,5 +151,48 @@ describe('after make deploy', () => {
     expect(existsSync(join(checkout, '.windlass/default.deployed'))).toBe(true);
     expect(await make('run', { NAMESPACE: 'x' })).toContain('stack.sh run');
     expect(await make('status')).toContain('stack.sh status');
+  });
+});
+
+describe('with the real deploy.sh', () => {
+  beforeEach(() => {
+    copy('deploy/deploy.sh', 'deploy/kubernetes', values.replace('.yaml', '-kds-test.yaml'));
+    script('bin/docker', '');
+    script('bin/helm', 'echo "helm $*"; cat');
+    script('bin/kind', 'echo "${RUNNING-}"; echo "kind $1 ${KIND_CLUSTER_NAME-}"');
+    script('bin/minikube', 'echo "minikube $1"; [ "$1" != status ] || [ -n "${RUNNING-}" ]');
+  });
+
+  it.each([
+    ['minikube', 'minikube start'],
+    ['kind', 'kind create'],
+  ])('make setup starts %s if needed, then builds and deploys', async (CLUSTER, start) => {
+    const steps = new RegExp(`${start}.*Building.*${CLUSTER} (image|load).*helm .*upgrade`, 's');
+    expect(await make('setup', { CLUSTER })).toMatch(steps);
+    expect(await make('status')).toContain(`inspect.sh status ${CLUSTER}`);
+    expect(await make('setup', { CLUSTER, RUNNING: 'kind' })).not.toContain(start);
+  });
+
+  it.each([
+    ['minikube', 'minikube image'],
+    ['kind-mine', 'kind load mine'],
+  ])('make build loads the images if the current context is %s', async (CURRENT, load) => {
+    expect(await make('build', { CURRENT })).toContain(load);
+  });
+
+  it("make deploy and the commands for streams follow the consumer's values.yaml", async () => {
+    const unchanged = await make('deploy');
+    expect(unchanged).not.toMatch(/consumer\.stream|replicaCount|enableDynamicMaxLeases/);
+    const edited = readFileSync(join(checkout, values), 'utf8')
+      .replace('namespace: ""', 'namespace: kds-test')
+      .replace('replicaCount: 3', 'replicaCount: 4')
+      .replace('name: ""', 'name: "orders" # mine')
+      .replace('initialShardCount: 0', 'initialShardCount: 12');
+    writeFileSync(join(checkout, values), edited);
+    expect(await make('deploy')).toMatch(
+      /-n kds-test upgrade .*consumer.stream.name=orders .*initialShardCount=12 /,
+    );
+    script('tools/stack/stack.sh', 'echo "$STREAM_NAME $INITIAL_SHARDS $INITIAL_REPLICAS"');
+    expect(await make('test-shards')).toMatch(/kds-test of shared\norders 12 4$/);
   });
 });

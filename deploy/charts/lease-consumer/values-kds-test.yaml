@@ -1,16 +1,14 @@
-# Three workers for a stream with 30 shards, in a test cluster without AWS. First run: kubectl apply -f
+# Workers for a stream with 30 shards, in a test cluster without AWS. First run: kubectl apply -f
 # deploy/kubernetes/nats/ -f deploy/kubernetes/aws/
 #   helm upgrade --install kds-consumer deploy/charts/lease-consumer -n kds-test -f deploy/charts/lease-consumer/values-kds-test.yaml
+# `make deploy` uses this file too, but prefers a namespace and a stream that you set in values.yaml.
 namespace: kds-test
 # Name of the StatefulSet: kubectl -n kds-test scale statefulset kds-consumer --replicas=5
 fullnameOverride: kds-consumer
 consumer:
-  replicaCount: 3
   stream:
     name: test-stream
     initialShardCount: 30
-  app:
-    enableDynamicMaxLeases: true
 settings:
   APPLICATION_NAME: kds-consumer
   AWS_REGION: us-east-1
