@@ -11,6 +11,8 @@ import { BuildError, ensureCloudNativePg, ensureParts } from '@windlass/tool-inf
 import { lockClusterOf } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
+import { describeOtherServers } from '../ports/other-servers.ts';
+import { answers } from '../ports/probe.ts';
 import { good, makeCommand, say, warn } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
@@ -134,6 +136,9 @@ async function startAnew(
   await ensurePrograms(settings, operator);
   const plan = await planStart(folder, { ...settings, operator }, last);
   announce(plan);
+  const ofStacks = portsOfOthers(folder);
+  const hasServer = async (port: number) => !ofStacks.has(port) && (await answers(port));
+  for (const line of await describeOtherServers(settings, hasServer)) say(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
   startSupervisor(folder, plan);
   const until = performance.now() + supervisorDeadlineMs;
@@ -142,8 +147,8 @@ async function startAnew(
 }
 
 /**
- * Warns about settings that only take effect at a start: ports, the user's cluster, and the number
- * of copies.
+ * Warns about settings that only take effect at a start: ports, the user's servers and cluster,
+ * and the number of copies.
  */
 function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void {
   const state = runningState(folder);
@@ -153,6 +158,13 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   for (const { explicit, name, preferred, variable } of portWishes(settings)) {
     if (!explicit || plan.ports[name] === preferred) continue;
     warn(`${variable}=${preferred} needs a restart: run ${restart} with the same settings`);
+  }
+  for (const [variable, url, { kind }] of [
+    ['DATABASE_URL', settings.databaseUrl, plan.postgres],
+    ['NATS_URL', settings.natsUrl, plan.nats],
+  ] as const) {
+    if (url === null || kind === 'external') continue;
+    warn(`${variable} needs a restart: run ${restart} with the same settings`);
   }
   if (settings.kubeconfig === null && plan.kubernetes.kind === 'external') {
     const { shown } = plan.kubernetes;

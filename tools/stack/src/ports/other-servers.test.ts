@@ -1,0 +1,18 @@
+import { loadSettings } from '@windlass/config';
+import { expect, it } from 'vitest';
+import { stackSettings } from '../settings.ts';
+import { describeOtherServers } from './other-servers.ts';
+
+it.each([
+  { ports: [], env: {}, wanted: [] },
+  { ports: [5432, 4222], env: {}, wanted: ['DATABASE_URL', 'NATS_URL', 'KUBECONFIG'] },
+  { ports: [4222], env: { KUBECONFIG: '/x' }, wanted: ['NATS_URL'] },
+  { ports: [5432, 4222], env: { POSTGRES_PORT: '6000', NATS_URL: 'nats://n:4222' }, wanted: [] },
+])('suggests $wanted for servers on $ports, with $env', async ({ ports, env, wanted }) => {
+  const settings = loadSettings(stackSettings, { argv: [], env });
+  const listening = new Set<number>(ports);
+  const lines = await describeOtherServers(settings, (port) =>
+    Promise.resolve(listening.has(port)),
+  );
+  expect(lines.flatMap((line) => /^ +(\w+)=/.exec(line)?.[1] ?? [])).toEqual(wanted);
+});
