@@ -283,3 +283,13 @@ describe('docs/setup.md', () => {
     expect(rows.slice(begin, begin + wanted.length)).toEqual(wanted);
   });
 });
+
+describe('.env.example', () => {
+  it('has the settings of the single pod, with their defaults', () => {
+    const read = (path: string) => readFileSync(join(repositoryDir, path), 'utf8');
+    const rows = [...read('docs/single-pod.md').matchAll(/^\| `(\w+)` +\| `(\d+)`/gm)];
+    expect(rows).toHaveLength(3);
+    for (const [, name, value] of rows)
+      expect(read('.env.example')).toContain(`${name}=${value}\n`);
+  });
+});
