@@ -70,6 +70,15 @@ describe('the metadata', () => {
     for (const line of [first, second]) expect(line.slice(at, at + 2)).toBe('20');
     expect(metadataLines({ coordinator: null, workers: [] })).toHaveLength(1);
   });
+
+  it('explains why workers exceed the maximum, if there are too many shards', () => {
+    const notes = (shardCount: number) => {
+      const coordinator = { ...metadata.coordinator, shardCount, maxLeasesPerWorker: 80 };
+      return metadataLines({ coordinator, workers: [] }).slice(2).join(' ');
+    };
+    expect(notes(240)).toBe('');
+    expect(notes(300)).toMatch(/240 of 300 shards: scale to 4 workers.*strict leaves 60 unread/);
+  });
 });
 
 describe('leaseCounts', () => {

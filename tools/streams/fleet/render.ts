@@ -5,6 +5,7 @@ import {
   type CoordinatorRow,
   currentOwner,
   type Lease,
+  recommendedReplicas,
   type WorkerRow,
 } from '@windlass/stream-model';
 import { type ConsumerRow } from '@windlass/tool-stack';
@@ -69,7 +70,20 @@ const columns = [
 export function metadataLines(metadata: Metadata): readonly string[] {
   const rows = metadataRows(metadata);
   if (rows.length === 0) return ['no worker has written anything yet'];
-  return table([columns, ...rows.map((row) => columns.map((name) => String(row[name] ?? '-')))]);
+  const cells = rows.map((row) => columns.map((name) => String(row[name] ?? '-')));
+  return [...table([columns, ...cells]), ...describeOverCapacity(metadata)];
+}
+
+/** Why workers hold more leases than their maximum. Empty if the maximum covers all shards. */
+function describeOverCapacity({ coordinator }: Metadata): readonly string[] {
+  if (coordinator === null) return [];
+  const { maxLeasesPerWorker: max, shardCount, workerCount } = coordinator;
+  const covered = max * workerCount;
+  if (max === 0 || covered >= shardCount) return [];
+  return [
+    `The maximum of ${max} covers only ${covered} of ${shardCount} shards: scale to ${recommendedReplicas(shardCount, max)} workers.`,
+    `Until then, workers exceed it, so that all shards are read. LEASE_POLICY=strict leaves ${shardCount - covered} unread instead.`,
+  ];
 }
 
 /** Number of unfinished leases by owner. '-' means no owner. Leases at SHARD_END are finished. */
