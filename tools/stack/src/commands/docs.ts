@@ -9,6 +9,7 @@ import { apiUrlOf } from './addresses.ts';
 
 const documentPaths = [
   ['README.md', 'what it is, and the first five minutes'],
+  ['docs/differences.md', 'what differs from the original specifications'],
   ['docs/setup.md', 'run it on this machine'],
   ['docs/local-stack.md', 'ports, several stacks, your own servers'],
   ['docs/make.md', 'all commands, and a cluster for development'],
