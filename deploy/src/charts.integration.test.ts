@@ -265,6 +265,17 @@ it('the commands in the documentation fit the charts', async () => {
   expect(manifests).not.toMatch(/kubedb-dbaas|(?<!windlass\/)single-pod/);
 });
 
+it('the README installs the lock manager in two regions', async () => {
+  const example = shellExamples('README.md').find((each) => each.includes('helm install')) ?? '';
+  const script = example.replaceAll('helm install', 'helm template').replaceAll(' $cluster', '');
+  const manifests = parseManifests(await runExample(script, { cwd: repositoryDir }));
+  const sets = manifests.filter(({ kind }) => kind === 'StatefulSet');
+  expect(sets.map(({ metadata }) => metadata.namespace)).toEqual([
+    'lockmgr-us-east',
+    'lockmgr-us-west',
+  ]);
+});
+
 describe('the single pod', () => {
   const file = join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml');
   const plain = parseManifests(readFileSync(file, 'utf8'));

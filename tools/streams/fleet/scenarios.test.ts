@@ -1,5 +1,6 @@
 import { parseSettings } from '@windlass/config';
 import { maxLeasesPerWorker, type WorkerRow } from '@windlass/stream-model';
+import { shellExamples } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { disagreement, scenarios, targetOf } from './scenarios.ts';
 import { type StreamsSettings, streamsSettings } from './settings.ts';
@@ -56,4 +57,14 @@ describe('the scenarios', () => {
     const leaving = [worker(0, 30), worker(1, 30), { ...worker(2, 20), state: 'leaving' as const }];
     expect(disagreement({ coordinator, workers: leaving }, 60, 2)).toBeNull();
   });
+});
+
+it('the README has all scenarios, each with its command', () => {
+  const example = shellExamples('README.md').find((each) => each.startsWith('make metadata'));
+  const lines = scenarios.map(({ shards, workers, expected }) => {
+    const change = workers === 3 ? `test-shards N=${shards}` : `test-workers N=${workers}`;
+    const command = expected === scenarios[0].expected ? 'metadata' : change;
+    return `make ${command} # ${shards} shards, ${workers} workers: ${expected}\n`;
+  });
+  expect(example?.replaceAll(/ +/g, ' ')).toBe(lines.join(''));
 });
