@@ -2,7 +2,7 @@ import { parseSettings } from '@windlass/config';
 import { maxLeasesPerWorker, type WorkerRow } from '@windlass/stream-model';
 import { shellExamples } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { disagreement, scenarios, targetOf } from './scenarios.ts';
+import { disagreement, isBalanced, scenarios, targetOf } from './scenarios.ts';
 import { type StreamsSettings, streamsSettings } from './settings.ts';
 
 const row = (shardCount: number, workerCount: number, maxLeases: number) => ({
@@ -43,6 +43,12 @@ describe('the scenarios', () => {
 
   it('leave the shards of a real stream alone', () => {
     expect(targetOf(settingsWith({}), { workers: 5 })).toEqual({ shards: null, workers: 5 });
+  });
+
+  it('wait until new workers have their share, and every shard has a lease', () => {
+    expect(isBalanced([10, 10, 10, 0, 0], 30)).toBe(false);
+    expect(isBalanced([6, 6, 6, 6, 6], 31)).toBe(false);
+    expect(isBalanced([7, 6, 6, 6, 6], 31)).toBe(true);
   });
 
   it('are over only when the coordinator and every worker have the maximum', () => {

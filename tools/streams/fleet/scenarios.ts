@@ -90,21 +90,25 @@ export async function untilSettled(
   const agreed = await untilAgreed(fleet, shards, workers);
   const imbalance = async () => {
     const { byOwner } = leaseCounts(await fleet.leases());
-    const held = [...byOwner.values()];
-    const total = held.reduce((sum, count) => sum + count, 0);
-    const isEven = Math.max(...held) - Math.min(...held) <= 1;
-    if (!byOwner.has('-') && byOwner.size === workers && isEven && total === shards) return null;
+    const isEven = isBalanced([...byOwner.values()], shards);
+    if (!byOwner.has('-') && byOwner.size === workers && isEven) return null;
     return `leases ${JSON.stringify(Object.fromEntries(byOwner))} of ${shards}`;
   };
   const balanced = await untilNoProblem(settleMs, imbalance, startedMs);
   // The workers' rows show this after the next heartbeat.
   const outdatedRows = async () => {
     const { workers: rows } = await fleet.metadata();
-    const held = rows.reduce((sum, { leasesHeld }) => sum + leasesHeld, 0);
-    return held === shards ? null : `the rows show ${held} leases of ${shards}`;
+    const held = rows.filter(({ state }) => state === 'live').map(({ leasesHeld }) => leasesHeld);
+    return isBalanced(held, shards) ? null : `the rows show ${held.join(', ')} leases of ${shards}`;
   };
   await untilNoProblem(settleMs, outdatedRows, startedMs);
   return { max, agreedMs: agreed, balancedMs: balanced };
+}
+
+/** True if these numbers of leases cover all shards, and differ by one at most. Pure. */
+export function isBalanced(held: readonly number[], shards: number): boolean {
+  const total = held.reduce((sum, count) => sum + count, 0);
+  return total === shards && Math.max(...held) - Math.min(...held) <= 1;
 }
 
 /** What isn't as expected yet, or null. Pure. */
