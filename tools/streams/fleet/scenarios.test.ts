@@ -1,7 +1,8 @@
 import { parseSettings } from '@windlass/config';
 import { maxLeasesPerWorker, type WorkerRow } from '@windlass/stream-model';
+import { shellExamples } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { disagreement, scenarios, targetOf } from './scenarios.ts';
+import { disagreement, isBalanced, scenarios, targetOf } from './scenarios.ts';
 import { type StreamsSettings, streamsSettings } from './settings.ts';
 
 const row = (shardCount: number, workerCount: number, maxLeases: number) => ({
@@ -44,6 +45,12 @@ describe('the scenarios', () => {
     expect(targetOf(settingsWith({}), { workers: 5 })).toEqual({ shards: null, workers: 5 });
   });
 
+  it('wait until new workers have their share, and every shard has a lease', () => {
+    expect(isBalanced([10, 10, 10, 0, 0], 30)).toBe(false);
+    expect(isBalanced([6, 6, 6, 6, 6], 31)).toBe(false);
+    expect(isBalanced([7, 6, 6, 6, 6], 31)).toBe(true);
+  });
+
   it('are over only when the coordinator and every worker have the maximum', () => {
     const coordinator = row(60, 2, 30);
     const workers = [worker(0, 30), worker(1, 30)];
@@ -56,4 +63,14 @@ describe('the scenarios', () => {
     const leaving = [worker(0, 30), worker(1, 30), { ...worker(2, 20), state: 'leaving' as const }];
     expect(disagreement({ coordinator, workers: leaving }, 60, 2)).toBeNull();
   });
+});
+
+it('the README has all scenarios, each with its command', () => {
+  const example = shellExamples('README.md').find((each) => each.startsWith('make metadata'));
+  const lines = scenarios.map(({ shards, workers, expected }) => {
+    const change = workers === 3 ? `test-shards N=${shards}` : `test-workers N=${workers}`;
+    const command = expected === scenarios[0].expected ? 'metadata' : change;
+    return `make ${command} # ${shards} shards, ${workers} workers: ${expected}\n`;
+  });
+  expect(example?.replaceAll(/ +/g, ' ')).toBe(lines.join(''));
 });
