@@ -33,7 +33,8 @@ export default defineConfig({
     reportCompressedSize: false,
     // Hundreds of Mantine's files begin with "use client", which only matters to servers.
     rolldownOptions: { checks: { moduleLevelDirective: false } },
-    license: { fileName: 'licenses.txt' },
+    // For THIRD-PARTY.txt in the bundles of the API.
+    license: { fileName: 'licenses.json' },
   },
   server: { proxy: { '/api': api, '/runbooks': api, '/console/settings.json': api } },
 });

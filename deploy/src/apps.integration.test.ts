@@ -212,6 +212,12 @@ describe('a release', { timeout: 300_000 }, () => {
     }
   });
 
+  it('has the licences of the API and of the console in the image of the API', () => {
+    const notices = readFileSync(join(folder.path, 'api/app/THIRD-PARTY.txt'), 'utf8');
+    expect(notices).toMatch(/^fastify /m);
+    expect(notices).toContain('SIL OPEN FONT LICENSE');
+  });
+
   it('creates, shows, changes and deletes a deployment, also as a dry run', async () => {
     const service = { ports: [{ port: 80 }] };
     const wanted = { identifier: 'web', image: 'nginx:1.27', replicas: 1, service };

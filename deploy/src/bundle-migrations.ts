@@ -7,6 +7,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readPackages, writeThirdParty } from '@windlass/tool-check/third-party';
 import { build } from 'esbuild';
 
 const enginePackage = '@prisma/schema-engine-wasm';
@@ -21,14 +22,14 @@ const banner = [
 ].join('\n');
 
 /**
- * Writes `main.js`, `migrations/` and the engine's package into a folder. Deletes its old contents
- * first.
+ * Writes `main.js`, `migrations/`, the engine's package and `THIRD-PARTY.txt` into a folder. Deletes
+ * its old contents first.
  *
  * @throws the error of esbuild, whose message names the cause and the place
  */
 export async function bundleMigrations(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
-  await build({
+  const { metafile } = await build({
     entryPoints: [join(migrateDir, 'main.ts')],
     outfile: join(folder, 'main.js'),
     bundle: true,
@@ -36,6 +37,7 @@ export async function bundleMigrations(folder: string): Promise<void> {
     format: 'esm',
     target: 'node24',
     sourcemap: true,
+    metafile: true,
     logLevel: 'silent',
     banner: { js: banner },
     external: [enginePackage],
@@ -49,4 +51,5 @@ export async function bundleMigrations(folder: string): Promise<void> {
     dereference: true,
     filter: (path) => !path.endsWith('.d.ts'),
   });
+  writeThirdParty(folder, readPackages([...Object.keys(metafile.inputs), engine]));
 }

@@ -2,7 +2,7 @@
  * Tests the images without Docker: runs their build steps in a folder, and starts the result as in
  * a pod. It doesn't test what Docker adds (the base image and the user).
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type TemporaryFolder,
@@ -90,6 +90,14 @@ describe('the image of the migrations', { timeout: 180_000 }, () => {
   it("exits with 4 if the server isn't available, so that the Job retries", async () => {
     const { exitCode, output } = await runJob('postgres://windlass:x@127.0.0.1:1/windlass');
     expect({ exitCode, output }).toMatchObject({ exitCode: 4 });
+  });
+
+  it('has our licence, and those of its packages', () => {
+    const read = (file: string) => readFileSync(join(folder.path, 'app', file), 'utf8');
+    expect(read('LICENSE')).toContain('Apache License');
+    expect(read('THIRD-PARTY.txt')).toMatch(/^@prisma\/schema-engine-wasm /m);
+    // Its licence is in its README.
+    expect(read('THIRD-PARTY.txt')).toMatch(/^pgpass .*\s+#+ License\s+Copyright/m);
   });
 
   it('has the same settings as the chart', async () => {

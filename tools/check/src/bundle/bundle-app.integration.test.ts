@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -9,7 +9,7 @@ import { tryBundle } from './try-bundle.ts';
 const modules = resolve(import.meta.dirname, '../../../../node_modules');
 
 describe('a bundle', { timeout: 200_000 }, () => {
-  it('runs from an empty folder, and finds the files of the packages in it', async () => {
+  it('runs from an empty folder, and has the files and licences of the packages in it', async () => {
     const folder = makeApp(`
       import fastify from 'fastify';
       import swaggerUi from '@fastify/swagger-ui';
@@ -22,6 +22,10 @@ describe('a bundle', { timeout: 200_000 }, () => {
     `);
     expect(await bundleApp(folder)).toEqual({ ok: true, value: null });
     expect(tryBundle(folder)).toEqual({ ok: true, value: '200 --help Settings\n' });
+    const notices = readFileSync(join(folder, 'dist/THIRD-PARTY.txt'), 'utf8');
+    expect(notices).toContain(readFileSync(join(modules, 'fastify/LICENSE'), 'utf8').trim());
+    expect(notices).toMatch(/^abstract-logging \S+ \(MIT\)\s+.* no licence file.*\s+MIT License/m);
+    expect(notices).toMatch(/^swagger-ui 5 \(Apache-2.0\)$/m);
   });
 
   it('shows our own lines in a stack trace, and only file names for packages', async () => {

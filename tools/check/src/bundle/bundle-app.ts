@@ -1,6 +1,6 @@
 /**
  * Bundles an app into a folder that runs without node_modules. It contains main.js, a file for each
- * part that is loaded on demand, and the files that it reads at run time.
+ * part that is loaded on demand, the files that it reads at run time, and THIRD-PARTY.txt.
  */
 import { cpSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,6 +12,7 @@ import { copyDocuments } from './documents.ts';
 import { keepLinesOnly } from './line-maps.ts';
 import { ownMaps } from './own-maps.ts';
 import { assetPackages, packageFolders } from './package-folders.ts';
+import { readPackages, writeThirdParty } from './third-party.ts';
 
 /** CommonJS packages expect these variables. The last one is for package-folders.ts. */
 const banner = [
@@ -55,11 +56,11 @@ export async function bundleApp(
     for (const file of Object.keys(metafile.outputs)) {
       if (file.endsWith('.js.map')) keepLinesOnly(file);
     }
-    for (const { name, files } of assetPackages) {
-      const isBundled = Object.keys(metafile.inputs).some((path) =>
-        path.includes(`node_modules/${name}/`),
-      );
-      if (!isBundled) continue;
+    const inputs = Object.keys(metafile.inputs);
+    const packages = [...readPackages(inputs), ...copyConsole(inputs, dist)];
+    for (const { name, files, contains = [] } of assetPackages) {
+      if (!inputs.some((path) => path.includes(`node_modules/${name}/`))) continue;
+      packages.push(...contains);
       const source = dirname(require.resolve(`${name}/package.json`));
       for (const file of files) {
         cpSync(join(source, file), join(dist, name, file), {
@@ -68,8 +69,8 @@ export async function bundleApp(
         });
       }
     }
-    copyDocuments(Object.keys(metafile.inputs), dist);
-    copyConsole(Object.keys(metafile.inputs), dist);
+    copyDocuments(inputs, dist);
+    writeThirdParty(dist, packages);
     return ok(null);
   } catch (error) {
     if (isBuildFailure(error)) return fail(error.message);

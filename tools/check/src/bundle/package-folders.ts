@@ -6,15 +6,22 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Plugin } from 'esbuild';
+import type { BundledPackage } from './third-party.ts';
 
 type AssetPackage = {
   readonly name: string;
   /** Files to copy next to the bundle, relative to the package. */
   readonly files: readonly string[];
+  /** Other projects in these files, whose licences the package doesn't mention. */
+  readonly contains?: readonly BundledPackage[];
 };
 
 export const assetPackages: readonly AssetPackage[] = [
-  { name: '@fastify/swagger-ui', files: ['static'] },
+  {
+    name: '@fastify/swagger-ui',
+    files: ['static'],
+    contains: [{ name: 'swagger-ui', version: '5', identifier: 'Apache-2.0' }],
+  },
 ];
 
 export const packageFolders: Plugin = {

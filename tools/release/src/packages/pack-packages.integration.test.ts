@@ -79,6 +79,10 @@ describe.each(names)('@windlass/%s', (name) => {
     expect(['package.json', ...files].filter((file) => unwanted(read(name, file)))).toEqual([]);
   });
 
+  it('has our licence', () => {
+    expect(read(name, 'LICENSE')).toContain('Apache License');
+  });
+
   it('has a README that installs this file, and needs no checkout', () => {
     const readme = read(name, 'README.md');
     const install = libraries.includes(name) ? 'npm install' : 'npm install --global';
