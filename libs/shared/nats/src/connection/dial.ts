@@ -53,9 +53,8 @@ export type DialFailure = {
 };
 
 /**
- * Connects once. The connection never reconnects by itself. Instead, a new one is created, so that
- * nothing of a broken connection affects the next one (partial frames, a socket that responds
- * late).
+ * Connects once. The client's own reconnect is off, because a socket that responds late makes it
+ * keep two connections (ADR 0057).
  */
 export async function dial(options: DialOptions): Promise<Result<Attachment, DialFailure>> {
   try {

@@ -1,7 +1,7 @@
 /**
  * Consumes a stream through a durable pull consumer, until the process stops.
  *
- *   create or update the consumer ──▶ pull and handle (pull-session.ts, handlers.ts)
+ *   create or update the consumer ──▶ pull and handle (pull.ts, handlers.ts)
  *             ▲                                    │ any failure
  *             └──────────── back-off ◀─────────────┘
  *
@@ -18,7 +18,14 @@ import {
   type Result,
   systemRandom,
 } from '@windlass/base';
-import { AckPolicy, type ConsumerConfig, DeliverPolicy, nanos, ReplayPolicy } from 'nats';
+import {
+  AckPolicy,
+  type ConsumerConfig,
+  type ConsumerInfo,
+  DeliverPolicy,
+  nanos,
+  ReplayPolicy,
+} from 'nats';
 import { type ApiFailure, apiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import type { Attachment } from '../connection/dial.ts';
@@ -27,7 +34,7 @@ import type { ConsumerMeters } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
 import { Answers } from './delivery.ts';
 import { type HandlerContext, Handlers } from './handlers.ts';
-import { PullSession } from './pull-session.ts';
+import { pull } from './pull.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Kubernetes and PostgreSQL answer or fail within seconds. A handler that takes longer hangs. */
@@ -107,37 +114,21 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
   const log = bus.internal.log.child({ stream, consumer });
   const meters = allMeters.consumer(stream, consumer);
   const stopping = new AbortController();
-  let session: PullSession | null = null;
   const handlers = new Handlers(
     { ...options, handlerDeadlineMs: options.handlerDeadlineMs ?? handlerDeadlineMsDefault },
     {
       answers: new Answers(link, options.ackWaitMs, stopping.signal),
       log,
       meters,
-      onRoom: () => session?.refill(),
     },
   );
   const backlog = setInterval(() => void readBacklog(bus, options, meters), backlogIntervalMs);
-  const loop = pullForever(
-    { bus, options, log, meters, stopping: stopping.signal },
-    (attachment, batchMax) => {
-      session = new PullSession({
-        connection: attachment.connection,
-        stream,
-        consumer,
-        heldMax: handlers.heldMax,
-        batchMax,
-        room: () => handlers.room,
-        onDelivery: (delivery) => handlers.take(delivery),
-      });
-      return session;
-    },
-  );
+  const loop = pullForever({ bus, options, handlers, log, meters, stopping: stopping.signal });
   let stopped: Promise<void> | null = null;
   const stop = async (deadlineMs: number) => {
     clearInterval(backlog);
     stopping.abort();
-    await Promise.all([session?.close('stopped'), handlers.stop(deadlineMs)]);
+    await handlers.stop(deadlineMs);
     // The loop may still wait for a response about its consumer. Then it ends by itself.
     await withDeadline(loop, loopEndDeadlineMs);
     await link.flush(flushDeadlineMs);
@@ -153,16 +144,14 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
 type LoopContext = {
   readonly bus: Bus;
   readonly options: ConsumeOptions;
+  readonly handlers: Handlers;
   readonly log: Bus['internal']['log'];
   readonly meters: ConsumerMeters;
   readonly stopping: AbortSignal;
 };
 
-async function pullForever(
-  context: LoopContext,
-  startSession: (attachment: Attachment, batchMax: number) => PullSession,
-): Promise<void> {
-  const { bus, log, meters } = context;
+async function pullForever(context: LoopContext): Promise<void> {
+  const { bus, handlers, log, meters } = context;
   const { link, streams } = bus.internal;
   const signal = AbortSignal.any([context.stopping, link.closed]);
   const { stream, consumer } = context.options;
@@ -181,19 +170,17 @@ async function pullForever(
     if (attachment === null) continue;
     const ensured = await ensureConsumer(attachment, context.options, unacknowledgedMax);
     if (ensured.ok) {
-      const { max_ack_pending, max_batch } = ensured.value;
       const startedMs = performance.now();
-      const session = startSession(attachment, max_batch || Number.POSITIVE_INFINITY);
+      const takenBefore = handlers.taken;
       link.faults.clear(consumer);
-      log.info('nats_consumer_started', { max_ack_pending });
-      if (signal.aborted) await session.close('stopped');
-      const end = await session.ended;
-      if (end.reason === 'stopped') return;
-      if (session.received > 0 || performance.now() - startedMs > soundSessionMs) {
+      log.info('nats_consumer_started', { max_ack_pending: ensured.value.config.max_ack_pending });
+      const failure = await pull(attachment, ensured.value, handlers, signal).catch(apiFailure);
+      if (signal.aborted) return;
+      if (handlers.taken > takenBefore || performance.now() - startedMs > soundSessionMs) {
         failures = 0;
         logged = '';
       }
-      failed(end.reason, end.detail);
+      failed(failure?.kind ?? 'connection_lost', failure?.message ?? '');
     } else {
       const { kind, message } = ensured.error;
       failed(kind, message);
@@ -209,7 +196,7 @@ async function ensureConsumer(
   attachment: Attachment,
   options: ConsumeOptions,
   ackPendingMax: number,
-): Promise<Result<ConsumerConfig, ApiFailure>> {
+): Promise<Result<ConsumerInfo, ApiFailure>> {
   const { consumers } = attachment.manager;
   const { stream, consumer } = options;
   const config: ConsumerConfig = {
@@ -228,7 +215,7 @@ async function ensureConsumer(
       if (apiFailure(error).kind !== 'consumer-exists') throw error;
       return consumers.update(stream, consumer, config);
     });
-    return ok(info.config);
+    return ok(info);
   } catch (error) {
     const failure = apiFailure(error);
     // Only this message has the server's limit. No request returns it.

@@ -1,14 +1,11 @@
 /** One delivery of a message: its content, and the acknowledgements to the server. */
-import { fail, ok, type Result } from '@windlass/base';
-import { type Msg, nanos } from 'nats';
+import { required } from '@windlass/base';
+import { type JsMsg, nanos } from 'nats';
 import type { Link } from '../connection/link.ts';
 import { type ReceivedMessage, readHeaders } from '../message.ts';
 
 /** Possible acknowledgements of a consumer (NATS ADR-15, "Ack types"). */
 const Answer = { Ack: '+ACK', Nak: '-NAK', Working: '+WPI', Terminate: '+TERM' } as const;
-
-/** The fields of the client's message that are used here. */
-export type PulledMessage = Pick<Msg, 'subject' | 'reply' | 'headers' | 'data'>;
 
 export type Delivery = {
   readonly message: ReceivedMessage;
@@ -18,44 +15,27 @@ export type Delivery = {
   readonly defect: string | null;
 };
 
-type AckSubject = Pick<
-  ReceivedMessage,
-  'stream' | 'consumer' | 'sequence' | 'deliveries' | 'storedAtMs'
->;
+/** @param raw the client's type hides `reply` */
+export function toDelivery(raw: JsMsg & { readonly reply?: string }): Delivery {
+  const { stream, consumer, streamSequence, deliveryCount, timestampNanos } = raw.info;
+  const { fields, defect } = readHeaders(() => raw.headers);
+  const message = {
+    ...fields,
+    subject: raw.subject,
+    payload: raw.data,
+    stream,
+    consumer,
+    sequence: streamSequence,
+    deliveries: deliveryCount,
+    storedAtMs: Math.floor(timestampNanos / 1e6),
+  };
+  return { message, replySubject: required(raw.reply, 'a reply subject'), defect };
+}
 
 /**
- * Parses `$JS.ACK.<stream>.<consumer>.<deliveries>.<sequence>.<delivery sequence>.<nanoseconds>.
- * <pending>`. Newer servers insert a domain and an account's hash before the stream (ADR-15).
+ * Sends acknowledgements over the current connection. The client's `ack()` would use the one that
+ * delivered the message, which may be closed.
  */
-export function parseAckSubject(subject: string): Result<AckSubject, string> {
-  const tokens = subject.split('.');
-  if (tokens[0] !== '$JS' || tokens[1] !== 'ACK' || tokens.length < 9 || tokens.length === 10) {
-    return fail(`"${subject}" is not an acknowledgement subject`);
-  }
-  const [stream = '', consumer = '', ...numbers] = tokens.slice(tokens.length === 9 ? 2 : 4);
-  const [deliveries = Number.NaN, sequence = Number.NaN, , nanoseconds = Number.NaN] =
-    numbers.map(Number);
-  if (!Number.isSafeInteger(deliveries) || !Number.isSafeInteger(sequence)) {
-    return fail(`"${subject}" is not an acknowledgement subject`);
-  }
-  const storedAtMs = Math.floor(nanoseconds / 1e6);
-  return ok({ stream, consumer, deliveries, sequence, storedAtMs });
-}
-
-/** The delivery in a message of a pull. Null for other messages, such as a status. */
-export function deliveryOf(raw: PulledMessage): Delivery | null {
-  const replySubject = raw.reply ?? '';
-  const position = parseAckSubject(replySubject);
-  if (!position.ok) return null;
-  const headers = readHeaders(() => raw.headers);
-  return {
-    message: { subject: raw.subject, payload: raw.data, ...headers.fields, ...position.value },
-    replySubject,
-    defect: headers.defect,
-  };
-}
-
-/** Sends acknowledgements over the current connection, even if an earlier one delivered. */
 export class Answers {
   readonly #link: Link;
   readonly #deadlineMs: number;

@@ -256,6 +256,21 @@ describe('stop', () => {
     expect(delivery).toBe(2);
   });
 
+  it('returns a message that is on its way', async () => {
+    const { bus, prefix, waiting, info } = await setUp();
+    const options = { ackWaitMs: 600_000, handle: async (): Promise<Verdict> => ({ kind: 'ack' }) };
+    const consumption = consumeRevisions(bus, prefix, options);
+    await eventually(async () => expect((await info()).num_waiting).toBe(1));
+    bus.connection.publish(subjects.revision(prefix, 'web'));
+    // Sends it, and then blocks the event loop, so that the delivery stays unread in the socket.
+    void bus.connection.flush();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    await consumption.stop();
+    await eventually(async () => expect(await waiting()).toBe(1));
+    consumeRevisions(bus, prefix, options);
+    await eventually(async () => expect(await waiting()).toBe(0));
+  });
+
   it('leaves no timer and no socket behind', async () => {
     const { url } = await testPrefix();
     const before = activeResources();

@@ -3,6 +3,7 @@
  * one. The server doesn't deliver them elsewhere meanwhile, and each one ends with exactly one
  * acknowledgement.
  */
+import { addAbortListener } from 'node:events';
 import { systemRandom } from '@windlass/base';
 import { isPassing } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
@@ -48,18 +49,18 @@ export type HandlersOptions = RetryPolicy & {
 type Held = { readonly delivery: Delivery; readonly abort: AbortController; isOverdue: boolean };
 
 export class Handlers {
-  /** Maximum messages held. As many wait as run, so that no handler idles for a round trip. */
-  readonly heldMax: number;
+  /** Number of messages that have arrived so far. */
+  taken = 0;
   readonly #options: HandlersOptions;
   readonly #answers: Answers;
   readonly #log: Log;
   readonly #meters: ConsumerMeters;
-  readonly #onRoom: () => void;
   readonly #waiting: Held[] = [];
   readonly #running = new Set<Held>();
   readonly #working: NodeJS.Timeout;
   #isStopping = false;
   #onIdle: () => void = () => undefined;
+  #onRoom: () => void = () => undefined;
 
   constructor(
     options: HandlersOptions,
@@ -67,22 +68,18 @@ export class Handlers {
       readonly answers: Answers;
       readonly log: Log;
       readonly meters: ConsumerMeters;
-      /** Called when a message has ended and there may be room for another one. */
-      readonly onRoom: () => void;
     },
   ) {
-    this.heldMax = 2 * options.concurrency;
     this.#options = options;
     this.#answers = edge.answers;
     this.#log = edge.log;
     this.#meters = edge.meters;
-    this.#onRoom = edge.onRoom;
     this.#working = setInterval(() => this.#sayWorking(), options.ackWaitMs / workingPerAckWait);
   }
 
   /**
-   * How many more messages can be accepted. An overdue handler makes no room, so that no message
-   * waits for a place that may never be free.
+   * How many more messages can be accepted. As many wait as run, so that no handler idles for a
+   * round trip. An overdue handler makes no room, because its place may never be free.
    */
   get room(): number {
     if (this.#isStopping) return 0;
@@ -91,8 +88,21 @@ export class Handlers {
     return 2 * sound - held;
   }
 
+  /** Waits until half of the waiting messages have started, so that a request is worthwhile. */
+  async whenRoom(signal: AbortSignal): Promise<boolean> {
+    const listener = addAbortListener(signal, () => this.#onRoom());
+    while (!signal.aborted && this.room <= this.#waiting.length) {
+      await new Promise<void>((resolve) => {
+        this.#onRoom = resolve;
+      });
+    }
+    listener[Symbol.dispose]();
+    return !signal.aborted;
+  }
+
   /** Accepts a message, or returns it if there is no room. Never throws. */
   take(delivery: Delivery): void {
+    this.taken += 1;
     if (this.room <= 0) {
       void this.#answers.retry(delivery, this.#isStopping ? 0 : noRoomDelayMs);
       return;

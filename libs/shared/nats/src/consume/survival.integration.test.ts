@@ -1,7 +1,7 @@
 /** Tests that consuming continues and nothing is lost, whatever happens to the server. */
 
 import { eventually } from '@windlass/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
 import { publishMany } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
@@ -129,6 +129,19 @@ describe('the consumer', () => {
     );
   });
 
+  it('is checked and used again after missed heartbeats', async () => {
+    const { bus, prefix } = await testStack();
+    const stream = streamName(prefix, StreamKind.Revisions);
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+    onTestFinished(() => void vi.useRealTimers());
+    consumeRevisions(bus, prefix, { handle: ack });
+    await eventually(() => expect(bus.logged('nats_consumer_started')).toHaveLength(1));
+    vi.advanceTimersByTime(15_000);
+    await publishMany(bus, wakes(prefix, 0, 10));
+    await eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));
+    expect(bus.logged('nats_consumer_interrupted')).toMatchObject([{ reason: 'unavailable' }]);
+  });
+
   it('is updated if its settings change', async () => {
     const { bus, prefix } = await testStack();
     const stream = streamName(prefix, StreamKind.Revisions);
@@ -209,8 +222,9 @@ describe('a server that has lost its state', { timeout }, () => {
 
 describe('a server that silently stops responding', { timeout }, () => {
   it('is disconnected after a while, and used again when it responds', async () => {
-    const server = await ownNats();
-    const bus = await openBus(server.url);
+    // With credentials, the server closes the socket of a timed-out attempt after seconds.
+    const server = await ownNats({ config: 'authorization { token: secret }' });
+    const bus = await openBus(server.url, { credentials: { kind: 'token', token: 'secret' } });
     const prefix = 'stack';
     await ensureStreams(bus, workerStreams(prefix, 1));
     const handled = new Set<string>();
@@ -236,6 +250,10 @@ describe('a server that silently stops responding', { timeout }, () => {
     const outcomes = await publishMany(bus, wakes(prefix, 1_000, 100));
     expect(outcomes.filter((outcome) => !outcome.ok)).toEqual([]);
     await eventually(() => expect(handled.size).toBe(200));
+    // The end of that socket must not affect the new connection (ADR 0057).
+    const connections = async () => (await fetch(`${server.current().monitorUrl}/connz`)).json();
+    await eventually(async () => expect(await connections()).toMatchObject({ total: 1 }));
     await bus.ping();
+    expect(bus.logged('nats_connection_lost')).toHaveLength(1);
   });
 });
