@@ -8,13 +8,10 @@ import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/databa
 import type { Postgres, Scope } from '@windlass/postgres';
 import {
   inScope,
-  inTransaction,
   lockUsers,
   type Queryable,
-  query,
   queryOne,
   retryRaces,
-  type Statement,
   scopeValues,
 } from '@windlass/postgres/sql';
 import {
@@ -28,22 +25,16 @@ import {
   type PlannedOperation,
   type QuotaExceeded,
 } from './contract.ts';
-import { openOperation, unsettledOperationsStatement } from './open-operation.ts';
+import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
-import {
-  type DatabaseRow,
-  databaseColumns,
-  databaseRecord,
-  type OperationRow,
-  operationRecord,
-} from './records.ts';
+import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
 import { findRepeated } from './repeated.ts';
 
 export function acceptOperation(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   input: OperationInput,
 ): Promise<OperationOutcome> {
-  return retryRaces(() => inTransaction(pool, (client) => start(client, input)));
+  return retryRaces(() => prisma.$transaction((client) => start(client, input)));
 }
 
 async function start(client: Queryable, input: OperationInput): Promise<OperationOutcome> {
@@ -55,8 +46,7 @@ async function start(client: Queryable, input: OperationInput): Promise<Operatio
   if (input.ifVersion !== null && input.ifVersion !== database.version) {
     return { kind: 'version-mismatch', version: database.version };
   }
-  const rows = await query<OperationRow>(client, unsettledOperationsStatement, [database.id]);
-  const open = rows.map(operationRecord);
+  const open = await listUnsettled(client, database.id);
   const spec = open.reduce<DatabaseSpec>(
     (current, { change }) => ({ ...current, ...change }),
     database.spec,
@@ -104,7 +94,7 @@ export async function holdStorage(
     const exceeded = await exceededDatabaseQuota(client, userId, quota, more);
     if (exceeded !== null) return exceeded;
   }
-  await query(client, holdStatement, [id, bytes]);
+  await client.$executeRawUnsafe(holdStatement, id, bytes);
   return null;
 }
 
@@ -141,28 +131,18 @@ export async function lockDatabase(
   target: string,
 ): Promise<DatabaseRecord | null> {
   const id = isUuid(target) ? target : null;
-  const row = await queryOne<DatabaseRow>(client, lockStatement, [
-    ...scopeValues(scope),
-    target,
-    id,
-  ]);
+  const row = await queryOne<DatabaseRow>(client, lockStatement, ...scopeValues(scope), target, id);
   return row === null ? null : databaseRecord(row);
 }
 
 /** Names are shorter than IDs, so a name can't be the ID of another database. */
-const lockStatement: Statement = {
-  name: 'lock_database',
-  text: `
+const lockStatement = `
 SELECT ${databaseColumns}
   FROM databases d
  WHERE (d.name = $4 OR d.id = $5) AND d.status <> 'gone' AND ${inScope('d')}
-   FOR NO KEY UPDATE`,
-};
+   FOR NO KEY UPDATE`;
 
 /** Storage that an operation needs counts at once. What it frees counts until it is done. */
-const holdStatement: Statement = {
-  name: 'hold_database_storage',
-  text: `
+const holdStatement = `
 UPDATE databases SET storage_bytes = greatest(storage_bytes, $2), version = version + 1
- WHERE id = $1`,
-};
+ WHERE id = $1`;

@@ -1,7 +1,7 @@
 /** Requests the cancellation of an operation before the operator begins. The worker does it. */
 import { isUuid, newUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, queryOne, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import type { CancelOutcome } from './contract.ts';
 import { getOperation } from './read-databases.ts';
 import { type OperationRow, operationColumns, operationRecord } from './records.ts';
@@ -13,22 +13,22 @@ export async function cancelOperation(
   { userId, role, remoteAddress }: Actor,
 ): Promise<CancelOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  const row = await queryOne<OperationRow>(postgres.pool, cancelStatement, [
+  const row = await queryOne<OperationRow>(
+    postgres.prisma,
+    cancelStatement,
     ...scopeValues(scope),
     id,
     userId,
     role,
     remoteAddress,
     newUuid(),
-  ]);
+  );
   if (row !== null) return { kind: 'accepted', operation: operationRecord(row) };
   const operation = await getOperation(postgres, scope, id);
   return operation === null ? { kind: 'not-found' } : { kind: 'too-late', operation };
 }
 
-const cancelStatement: Statement = {
-  name: 'cancel_operation',
-  text: `
+const cancelStatement = `
 WITH o AS (
   UPDATE database_operations o SET cancelled = true, next_look_at = now()
     FROM databases d
@@ -44,5 +44,4 @@ WITH o AS (
   INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, remote_address)
   SELECT $5, $6, 'operation.cancel', name, namespace, 'accepted', $7 FROM d
 )
-SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`,
-};
+SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`;

@@ -4,12 +4,12 @@
  */
 import type { DatabaseSpec, OperationMark } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { catchUpActions, ownJson, query, type Statement } from '@windlass/postgres/sql';
+import { catchUpActions, ownJson } from '@windlass/postgres/sql';
 import type { DatabaseLease } from './contract.ts';
 
 /** @returns false if the lease is lost */
 export async function catchUp(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   { database, token }: DatabaseLease,
   { id, type }: OperationMark,
   spec: DatabaseSpec,
@@ -19,13 +19,11 @@ export async function catchUp(
   );
   const change = ownJson(Object.fromEntries(changed));
   const values = [database.id, token, id, type, ownJson(spec), change];
-  return (await query(pool, catchUpStatement, values)).length > 0;
+  return (await prisma.$executeRawUnsafe(catchUpStatement, ...values)) > 0;
 }
 
 /** Users' operations with a later ID were accepted after the restore, and still run. */
-const catchUpStatement: Statement = {
-  name: 'catch_up_database',
-  text: `
+const catchUpStatement = `
 WITH d AS (
   UPDATE databases
      SET spec = $5::jsonb, status = 'present', version = version + 1, updated_at = now()
@@ -63,5 +61,4 @@ WITH d AS (
          jsonb_build_object('status', status, 'health', health, 'reason', health_reason)
     FROM d
 )
-SELECT id FROM d`,
-};
+SELECT id FROM d`;

@@ -1,22 +1,25 @@
 /** Changes settings of a database that don't affect the cluster, so they need no operation. */
 import { required } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { inTransaction, type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import { type Queryable, queryOne } from '@windlass/postgres/sql';
 import { lockDatabase } from './accept-operation.ts';
 import type { DatabaseRecord, DatabaseSettingsInput, DatabaseStore } from './contract.ts';
 import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
 
 export function changeSettings(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   input: DatabaseSettingsInput,
 ): ReturnType<DatabaseStore['changeSettings']> {
-  return inTransaction(pool, async (client) => {
+  return prisma.$transaction(async (client) => {
     const found = await lockDatabase(client, input.scope, input.target);
     if (found === null) return { kind: 'not-found' };
     if (input.ifVersion !== null && input.ifVersion !== found.version) {
       return { kind: 'version-mismatch', version: found.version };
     }
-    const deletion = await queryOne<{ readonly id: string }>(client, deletionStatement, [found.id]);
+    const deletion = await client.databaseOperation.findFirst({
+      where: { databaseId: found.id, type: 'delete', settled: false, cancelled: false },
+      select: { id: true },
+    });
     // Otherwise, the user would believe that the database is safe.
     if (deletion !== null && input.deletionProtection === true) {
       return { kind: 'deleting', operation: deletion.id };
@@ -32,28 +35,20 @@ export async function writeSettings(
   input: Pick<DatabaseSettingsInput, 'actor' | 'deletionProtection' | 'driftPolicy'>,
 ): Promise<DatabaseRecord> {
   const { userId, role, remoteAddress } = input.actor;
-  const row = await queryOne<DatabaseRow>(client, changeStatement, [
+  const row = await queryOne<DatabaseRow>(
+    client,
+    changeStatement,
     id,
     input.deletionProtection,
     input.driftPolicy === null ? null : JSON.stringify(input.driftPolicy),
     userId,
     role,
     remoteAddress,
-  ]);
+  );
   return databaseRecord(required(row, 'a locked database'));
 }
 
-const deletionStatement: Statement = {
-  name: 'open_database_deletion',
-  text: `
-SELECT id FROM database_operations
- WHERE database_id = $1 AND type = 'delete' AND NOT settled AND NOT cancelled
- LIMIT 1`,
-};
-
-const changeStatement: Statement = {
-  name: 'change_database_settings',
-  text: `
+const changeStatement = `
 WITH d AS (
   UPDATE databases
      SET deletion_protection = coalesce($2, deletion_protection),
@@ -65,5 +60,4 @@ WITH d AS (
   INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, remote_address)
   SELECT $4, $5, 'database.change', name, namespace, 'accepted', $6 FROM d
 )
-SELECT ${databaseColumns} FROM d`,
-};
+SELECT ${databaseColumns} FROM d`;

@@ -12,13 +12,10 @@ import {
 import { isInScope, type Postgres } from '@windlass/postgres';
 import {
   callersJson,
-  inTransaction,
   lockUsers,
   type Queryable,
-  query,
   queryOne,
   retryRaces,
-  type Statement,
 } from '@windlass/postgres/sql';
 import {
   type Accepting,
@@ -27,17 +24,17 @@ import {
   type DatabaseRecord,
   DatabaseStatus,
 } from './contract.ts';
-import { openOperation, unsettledOperationsStatement } from './open-operation.ts';
+import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
 import { findRepeated } from './repeated.ts';
 
 /** If another transaction takes the name or key in between, the next try finds its row. */
 export function createDatabase(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
-  return retryRaces(() => inTransaction(pool, (client) => create(client, input)));
+  return retryRaces(() => prisma.$transaction((client) => create(client, input)));
 }
 
 export async function create(
@@ -46,7 +43,7 @@ export async function create(
 ): Promise<CreateDatabaseOutcome> {
   const { actor, quota, key, payloadHash } = input;
   // Waits for a transaction that is taking the name. It may be the first try of this call.
-  const found = await queryOne<DatabaseRow>(client, holderStatement, [input.name]);
+  const found = await queryOne<DatabaseRow>(client, holderStatement, input.name);
   const repeated = await findRepeated(client, input);
   if (repeated?.kind === 'replayed' && repeated.database.status !== DatabaseStatus.Present) {
     return { kind: 'deleted-since' };
@@ -56,10 +53,7 @@ export async function create(
   if (holder !== null && !isTakenUp(holder, input)) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };
   }
-  if (
-    holder !== null &&
-    (await query(client, unsettledOperationsStatement, [holder.id])).length > 0
-  ) {
+  if (holder !== null && (await listUnsettled(client, holder.id)).length > 0) {
     return { kind: 'busy', name: holder.name };
   }
   // Kept data still counts for the user who created the database.
@@ -74,18 +68,7 @@ export async function create(
   if (exceeded !== null) return exceeded;
   const row =
     holder === null
-      ? await queryOne<DatabaseRow>(client, insertStatement, [
-          newUuid(),
-          input.name,
-          input.namespace,
-          input.resourceName,
-          actor.userId,
-          input.engine,
-          input.operator,
-          callersJson(spec),
-          bytes,
-          input.deletionProtection,
-        ])
+      ? await insert(client, input, bytes)
       : await takeUp(client, holder, spec, bytes, input.deletionProtection);
   const database = databaseRecord(required(row, 'the database that was written'));
   const operation = await openOperation(client, {
@@ -104,6 +87,31 @@ export async function create(
   return { kind: 'accepted', database, operation };
 }
 
+async function insert(
+  client: Queryable,
+  input: CreateDatabaseInput,
+  bytes: number,
+): Promise<DatabaseRow> {
+  const { name, namespace, resourceName, engine, operator, deletionProtection } = input;
+  const row = await client.database.create({
+    data: {
+      id: newUuid(),
+      name,
+      namespace,
+      resourceName,
+      engine,
+      operator,
+      deletionProtection,
+      userId: input.actor.userId,
+      spec: JSON.parse(callersJson(input.spec)),
+      storageBytes: bytes,
+      status: DatabaseStatus.Present,
+      health: 'provisioning',
+    },
+  });
+  return { ...row, unreadSince: null };
+}
+
 /** Prepares the locked row of a database without a resource for another creation. */
 export function takeUp(
   client: Queryable,
@@ -112,7 +120,7 @@ export function takeUp(
   bytes: number,
   deletionProtection: boolean,
 ): Promise<DatabaseRow | null> {
-  return queryOne(client, takeUpStatement, [id, callersJson(spec), bytes, deletionProtection]);
+  return queryOne(client, takeUpStatement, id, callersJson(spec), bytes, deletionProtection);
 }
 
 /** It is the caller's, or a team's. An admin doesn't get a user's data by choosing the same name. */
@@ -144,34 +152,18 @@ function changeTo(spec: DatabaseSpec, asked: SpecChange): SpecChange {
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.has(field)));
 }
 
-const holderStatement: Statement = {
-  name: 'holder_of_database_name',
-  text: `
-SELECT ${databaseColumns} FROM databases d WHERE d.name = $1 AND d.status <> 'gone' FOR UPDATE`,
-};
-
-const insertStatement: Statement = {
-  name: 'insert_database',
-  text: `
-INSERT INTO databases AS d
-       (id, name, namespace, resource_name, user_id, engine, operator, spec, storage_bytes,
-        deletion_protection, status, health)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8::jsonb, $9, $10, 'present', 'provisioning')
-RETURNING ${databaseColumns}`,
-};
+const holderStatement = `
+SELECT ${databaseColumns} FROM databases d WHERE d.name = $1 AND d.status <> 'gone' FOR UPDATE`;
 
 /**
  * A worker may still hold a lease of the deleted database. Increasing `leases` stops it from writing
  * back what it has read. `leased_until` stays, so that other workers wait until the lease ends: the
  * first one may still delete the resource.
  */
-const takeUpStatement: Statement = {
-  name: 'take_up_database',
-  text: `
+const takeUpStatement = `
 UPDATE databases d
    SET spec = $2::jsonb, storage_bytes = $3, deletion_protection = $4, status = 'present',
        health = 'provisioning', health_reason = '', health_message = '', version = version + 1,
        updated_at = now(), leases = leases + 1
  WHERE id = $1
-RETURNING ${databaseColumns}`,
-};
+RETURNING ${databaseColumns}`;

@@ -6,14 +6,7 @@
 import { required } from '@windlass/base';
 import type { DatabaseSpec, Operator, SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  binding,
-  ownJson,
-  query,
-  queryOne,
-  type Statement,
-  sqlStateOf,
-} from '@windlass/postgres/sql';
+import { binding, ownJson, queryOne, sqlStateOf } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { type LastBackup, recordBackups } from './record-backups.ts';
@@ -69,6 +62,7 @@ export type ReconcilerStore = {
 
 /** The user in the audit trail for actions of the system. */
 const system = { userId: 'windlass', role: 'admin', remoteAddress: null } as const;
+const noLeader = { instanceId: null, leasedUntil: null };
 const uniqueViolation = '23505';
 
 export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
@@ -88,11 +82,16 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
       async (_postgres, term: string, leaseMs: number) =>
         (await termOf(postgres, renewStatement, [term, leaseMs])) !== null,
     ),
-    resign: bound(async (_postgres, term: string) => {
-      await termOf(postgres, resignStatement, [term]);
+    resign: bound(async ({ prisma }, term: string) => {
+      await prisma.reconcilerLeadership.updateMany({
+        where: { term: BigInt(term) },
+        data: noLeader,
+      });
     }),
-    depose: bound(async () => {
-      await termOf(postgres, deposeStatement, []);
+    depose: bound(async ({ prisma }) => {
+      await prisma.reconcilerLeadership.updateMany({
+        data: { ...noLeader, term: { increment: 1 } },
+      });
     }),
     listSettled: bound(listSettled),
     startFix: bound(startFix),
@@ -102,74 +101,47 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
 }
 
 async function termOf(
-  { pool }: Postgres,
-  statement: Statement,
+  { prisma }: Postgres,
+  statement: string,
   values: readonly unknown[],
 ): Promise<string | null> {
-  return (await queryOne<{ readonly term: string }>(pool, statement, values))?.term ?? null;
+  return (await queryOne<{ readonly term: string }>(prisma, statement, ...values))?.term ?? null;
 }
 
-export async function readLeader({ pool }: Postgres): Promise<Leader> {
-  return required(await queryOne<Leader>(pool, leaderStatement, []), 'the row of the leadership');
+export async function readLeader({ prisma }: Postgres): Promise<Leader> {
+  return required(await queryOne<Leader>(prisma, leaderStatement), 'the row of the leadership');
 }
 
-const leaderStatement: Statement = {
-  name: 'reconciler_leader',
-  text: `
-SELECT term, CASE WHEN leased_until > clock_timestamp() THEN instance_id END AS "instanceId",
+const leaderStatement = `
+SELECT term::text, CASE WHEN leased_until > clock_timestamp() THEN instance_id END AS "instanceId",
        leased_until AS "leasedUntil"
-  FROM reconciler_leadership`,
-};
+  FROM reconciler_leadership`;
 
 const newTerm = `
 UPDATE reconciler_leadership
    SET term = term + 1, instance_id = $1,
        leased_until = clock_timestamp() + $2 * interval '1 millisecond'`;
 
-const electStatement: Statement = {
-  name: 'elect_reconciler',
-  text: `${newTerm}
+const electStatement = `${newTerm}
  WHERE instance_id IS NULL OR leased_until <= clock_timestamp()
-RETURNING term`,
-};
+RETURNING term::text`;
 
-const beginStatement: Statement = {
-  name: 'begin_reconciler_term',
-  text: `${newTerm}
-RETURNING term`,
-};
+const beginStatement = `${newTerm}
+RETURNING term::text`;
 
-const renewStatement: Statement = {
-  name: 'renew_reconciler',
-  text: `
+const renewStatement = `
 UPDATE reconciler_leadership
    SET leased_until = clock_timestamp() + $2 * interval '1 millisecond'
  WHERE term = $1::bigint AND instance_id IS NOT NULL
-RETURNING term`,
-};
-
-const resignStatement: Statement = {
-  name: 'resign_reconciler',
-  text: `
-UPDATE reconciler_leadership SET instance_id = NULL, leased_until = NULL
- WHERE term = $1::bigint
-RETURNING term`,
-};
-
-const deposeStatement: Statement = {
-  name: 'depose_reconciler',
-  text: `
-UPDATE reconciler_leadership SET term = term + 1, instance_id = NULL, leased_until = NULL
-RETURNING term`,
-};
+RETURNING term::text`;
 
 async function listSettled(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   afterId: string | null,
   limit: number,
 ): Promise<readonly ReconciledDatabase[]> {
   type Row = DatabaseRow & Omit<ReconciledDatabase, 'database'>;
-  const rows = await query<Row>(pool, settledStatement, [afterId, limit]);
+  const rows = await prisma.$queryRawUnsafe<Row[]>(settledStatement, afterId, limit);
   return rows.map((row) => ({
     database: databaseRecord(row),
     fixes: row.fixes,
@@ -178,9 +150,7 @@ async function listSettled(
   }));
 }
 
-const settledStatement: Statement = {
-  name: 'settled_databases',
-  text: `
+const settledStatement = `
 SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
        (SELECT o.id FROM database_operations o
          WHERE o.database_id = d.id ORDER BY o.id DESC LIMIT 1) AS "lastOperation"
@@ -193,18 +163,17 @@ SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
  WHERE d.status = 'present' AND ($1::uuid IS NULL OR d.id > $1)
    AND NOT EXISTS (SELECT FROM database_operations x WHERE x.database_id = d.id AND NOT x.settled)
  ORDER BY d.id
- LIMIT $2`,
-};
+ LIMIT $2`;
 
 async function startFix(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   term: string,
   database: DatabaseRecord,
   planned: PlannedOperation,
   deadlineMs: number,
 ): Promise<DatabaseOperation | null> {
   try {
-    return await addOperation(pool, {
+    return await addOperation(prisma, {
       database,
       planned,
       origin: 'drift',
@@ -223,20 +192,25 @@ async function startFix(
 }
 
 async function adopt(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   term: string,
   { id, version, spec }: DatabaseRecord,
   change: SpecChange,
   reason: string,
 ): Promise<boolean> {
   const wish: DatabaseSpec = { ...spec, ...change };
-  const rows = await query(pool, adoptStatement, [term, id, version, ownJson(wish), reason]);
+  const rows = await prisma.$queryRawUnsafe<unknown[]>(
+    adoptStatement,
+    term,
+    id,
+    version,
+    ownJson(wish),
+    reason,
+  );
   return rows.length > 0;
 }
 
-const adoptStatement: Statement = {
-  name: 'adopt_database_spec',
-  text: `
+const adoptStatement = `
 WITH led AS MATERIALIZED (
   SELECT term FROM reconciler_leadership WHERE term = $1::bigint FOR SHARE
 ), d AS (
@@ -249,5 +223,4 @@ WITH led AS MATERIALIZED (
          jsonb_build_object('status', status, 'health', health, 'reason', $5::text)
     FROM d
 )
-SELECT id FROM d`,
-};
+SELECT id FROM d`;

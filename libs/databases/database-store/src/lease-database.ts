@@ -2,17 +2,10 @@
  * Leases a database to one worker for a short time, with its next operation: the oldest one that
  * isn't settled. First ends the operations that need no step any more. Leases use PostgreSQL's clock.
  */
-import { required } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import {
-  inTransaction,
-  type Queryable,
-  query,
-  queryOne,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseOperation, LeaseOutcome } from './contract.ts';
-import { unsettledOperationsStatement } from './open-operation.ts';
+import { listUnsettled } from './open-operation.ts';
 import {
   type DatabaseRow,
   databaseColumns,
@@ -22,28 +15,31 @@ import {
   operationRecord,
   waitMax,
   wasCreated,
+  withDatabase,
 } from './records.ts';
 
 export function leaseDatabase(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   resourceName: string,
   leaseMs: number,
 ): Promise<LeaseOutcome> {
-  return inTransaction(pool, async (client) => {
-    type Row = DatabaseRow & { readonly leases: string; readonly wasCreated: boolean };
-    const row = await queryOne<Row>(client, leaseStatement, [resourceName, leaseMs]);
+  return prisma.$transaction(async (client) => {
+    type Row = DatabaseRow & Pick<Model.Database, 'leases'> & Pick<DatabaseLease, 'wasCreated'>;
+    const row = await queryOne<Row>(client, leaseStatement, resourceName, leaseMs);
     if (row === null) return busyOrUnknown(client, resourceName);
     const operation = await nextOperation(client, row.id);
     const database = databaseRecord(row);
-    const lease = { token: row.leases, database, operation, wasCreated: row.wasCreated };
+    const lease = { token: String(row.leases), database, operation, wasCreated: row.wasCreated };
     return { kind: 'leased', lease };
   });
 }
 
 async function busyOrUnknown(client: Queryable, resourceName: string): Promise<LeaseOutcome> {
-  const row = await queryOne<{ readonly delayMs: number | null }>(client, leftStatement, [
+  const row = await queryOne<{ readonly delayMs: number | null }>(
+    client,
+    leftStatement,
     resourceName,
-  ]);
+  );
   if (row === null) return { kind: 'unknown' };
   return { kind: 'busy', delayMs: Math.max(0, Math.ceil(row.delayMs ?? 0)) };
 }
@@ -52,65 +48,57 @@ async function nextOperation(
   client: Queryable,
   databaseId: string,
 ): Promise<DatabaseOperation | null> {
-  await query(client, endEarlyStatement, [databaseId]);
-  const [oldest] = await query<OperationRow>(client, unsettledOperationsStatement, [databaseId]);
-  if (oldest === undefined) return null;
-  if (oldest.status !== 'queued') return operationRecord(oldest);
-  const started = await queryOne<OperationRow>(client, startStatement, [oldest.id]);
-  return operationRecord(required(started, 'an operation of a leased database'));
+  await client.$executeRawUnsafe(endEarlyStatement, databaseId);
+  const [oldest] = await listUnsettled(client, databaseId);
+  if (oldest?.status !== 'queued') return oldest ?? null;
+  // Returns the row, because a caller may have cancelled it in between.
+  const row = await client.databaseOperation.update({
+    where: { id: oldest.id },
+    data: { status: 'running', step: 'starting' },
+    include: withDatabase,
+  });
+  return operationRecord(row);
 }
 
 export async function renewLease(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   { database, token }: DatabaseLease,
   leaseMs: number,
 ): Promise<boolean> {
-  return (await query(pool, renewStatement, [database.id, token, leaseMs])).length > 0;
+  return (await prisma.$executeRawUnsafe(renewStatement, database.id, token, leaseMs)) > 0;
 }
 
 export async function setDeadlineClock(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   { database, operation, token }: DatabaseLease,
   isRunning: boolean,
 ): Promise<DatabaseOperation | null> {
   const values = [operation?.id, database.id, token, isRunning];
-  const row = await queryOne<OperationRow>(pool, clockStatement, values);
+  const row = await queryOne<OperationRow>(prisma, clockStatement, ...values);
   return row === null ? null : operationRecord(row);
 }
 
-const leaseStatement: Statement = {
-  name: 'lease_database',
-  text: `
+const leaseStatement = `
 UPDATE databases d
    SET leases = leases + 1, leased_until = clock_timestamp() + $2 * interval '1 millisecond'
  WHERE resource_name = $1 AND (leased_until IS NULL OR leased_until <= clock_timestamp())
-RETURNING ${databaseColumns}, d.leases, ${wasCreated} AS "wasCreated"`,
-};
+RETURNING ${databaseColumns}, d.leases, ${wasCreated} AS "wasCreated"`;
 
-const leftStatement: Statement = {
-  name: 'left_of_database_lease',
-  text: `
+const leftStatement = `
 SELECT (extract(epoch FROM leased_until - clock_timestamp()) * 1000)::double precision AS "delayMs"
   FROM databases
- WHERE resource_name = $1`,
-};
+ WHERE resource_name = $1`;
 
-const renewStatement: Statement = {
-  name: 'renew_database_lease',
-  text: `
+const renewStatement = `
 UPDATE databases SET leased_until = clock_timestamp() + $3 * interval '1 millisecond'
- WHERE id = $1 AND leases = $2 AND leased_until IS NOT NULL
-RETURNING id`,
-};
+ WHERE id = $1 AND leases = $2 AND leased_until IS NOT NULL`;
 
 /**
  * Ends operations that wait behind another one, if they were cancelled or have waited for too long.
  * A later deletion also ends the creation of the database, and operations that have already
  * ended for their caller, instead of waiting for them.
  */
-const endEarlyStatement: Statement = {
-  name: 'clear_database_operations',
-  text: `
+const endEarlyStatement = `
 WITH open AS MATERIALIZED (
   SELECT o.*, o.type IN ('create', 'recreate') AS creates,
          row_number() OVER (ORDER BY o.id) AS place,
@@ -137,26 +125,13 @@ INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, da
 SELECT 'database', d.user_id, d.namespace, d.name, c.id, 'operation.changed',
        jsonb_build_object('operation', c.type, 'status', c.status, 'reason', c.reason)
   FROM cleared c JOIN databases d ON d.id = c.database_id
- WHERE c.ended_at = now()`,
-};
-
-const startStatement: Statement = {
-  name: 'start_database_operation',
-  text: `
-WITH o AS (
-  UPDATE database_operations SET status = 'running', step = 'starting' WHERE id = $1
-  RETURNING *
-)
-SELECT ${operationColumns} FROM o JOIN databases d ON d.id = o.database_id`,
-};
+ WHERE c.ended_at = now()`;
 
 /**
  * While the clock is stopped, `started_at` is null, and the remaining time is stored as a deadline
  * after the creation. After waitMax, it always runs, so that each operation ends.
  */
-const clockStatement: Statement = {
-  name: 'count_time_of_database_operation',
-  text: `
+const clockStatement = `
 WITH o AS (
   UPDATE database_operations
      SET started_at = CASE WHEN $4 THEN coalesce(started_at, now()) END,
@@ -167,5 +142,4 @@ WITH o AS (
      AND EXISTS (SELECT FROM databases WHERE id = $2 AND leases = $3)
   RETURNING *
 )
-SELECT ${operationColumns} FROM o JOIN databases d ON d.id = o.database_id`,
-};
+SELECT ${operationColumns} FROM o JOIN databases d ON d.id = o.database_id`;

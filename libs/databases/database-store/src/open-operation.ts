@@ -4,14 +4,14 @@
  */
 import { newUuid, newUuidAfter, required } from '@windlass/base';
 import type { Actor } from '@windlass/postgres';
-import { callersJson, type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import { callersJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type {
   DatabaseOperation,
   DatabaseRecord,
   OperationOrigin,
   PlannedOperation,
 } from './contract.ts';
-import { type OperationRow, operationColumns, operationRecord } from './records.ts';
+import { type OperationRow, operationColumns, operationRecord, withDatabase } from './records.ts';
 
 export type NewOperation = {
   readonly database: DatabaseRecord;
@@ -47,7 +47,9 @@ export async function addOperation(
   client: Queryable,
   { database, planned, origin, actor, ...more }: NewOperation,
 ): Promise<DatabaseOperation | null> {
-  const row = await queryOne<OperationRow>(client, openStatement, [
+  const row = await queryOne<OperationRow>(
+    client,
+    openStatement,
     more.after === undefined ? newUuid() : newUuidAfter(more.after),
     database.id,
     planned.type,
@@ -65,14 +67,12 @@ export async function addOperation(
     more.payloadHash,
     more.term ?? null,
     database.version,
-  ]);
+  );
   return row === null ? null : operationRecord(row);
 }
 
 /** `locked` is empty while somebody changes the database. It then gets no repair yet. */
-const openStatement: Statement = {
-  name: 'open_operation',
-  text: `
+const openStatement = `
 WITH led AS MATERIALIZED (
   SELECT term FROM reconciler_leadership WHERE term = $16::bigint FOR SHARE
 ), locked AS MATERIALIZED (
@@ -107,15 +107,17 @@ WITH led AS MATERIALIZED (
          jsonb_build_object('operation', $3::text, 'status', 'queued', 'origin', $6::text)
     FROM d
 )
-SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`,
-};
+SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`;
 
 /** Operations of a database that aren't settled, oldest first. */
-export const unsettledOperationsStatement: Statement = {
-  name: 'open_operations',
-  text: `
-SELECT ${operationColumns}
-  FROM database_operations o JOIN databases d ON d.id = o.database_id
- WHERE o.database_id = $1 AND NOT o.settled
- ORDER BY o.id`,
-};
+export async function listUnsettled(
+  client: Queryable,
+  databaseId: string,
+): Promise<readonly DatabaseOperation[]> {
+  const rows = await client.databaseOperation.findMany({
+    where: { databaseId, settled: false },
+    include: withDatabase,
+    orderBy: { id: 'asc' },
+  });
+  return rows.map(operationRecord);
+}

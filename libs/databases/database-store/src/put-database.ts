@@ -5,14 +5,7 @@
 import { required } from '@windlass/base';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  inTransaction,
-  type Queryable,
-  query,
-  queryOne,
-  retryRaces,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
 import { holdStorage, lockDatabase } from './accept-operation.ts';
 import { writeSettings } from './change-settings.ts';
 import {
@@ -25,22 +18,22 @@ import {
   type PutDatabaseOutcome,
 } from './contract.ts';
 import { create, isOwn, takeUp } from './create-database.ts';
-import { openOperation, unsettledOperationsStatement } from './open-operation.ts';
+import { listUnsettled, openOperation } from './open-operation.ts';
 import { databaseById } from './read-databases.ts';
-import { type OperationRow, operationRecord, wasCreated } from './records.ts';
+import { wasCreated } from './records.ts';
 import { findRepeatedPut, recordPutKey } from './repeated.ts';
 
 export function putDatabase(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   input: PutDatabaseInput,
 ): Promise<PutDatabaseOutcome> {
   return retryRaces(() =>
-    inTransaction(pool, async (client) => {
+    prisma.$transaction(async (client) => {
       if (!input.isDryRun) return put(client, input);
       // The same statements, so that a dry run can't disagree with the real call.
-      await client.query('SAVEPOINT dry_run');
+      await client.$executeRaw`SAVEPOINT dry_run`;
       const outcome = await put(client, { ...input, key: null });
-      await client.query('ROLLBACK TO dry_run');
+      await client.$executeRaw`ROLLBACK TO dry_run`;
       return outcome;
     }),
   );
@@ -48,7 +41,7 @@ export function putDatabase(
 
 async function put(client: Queryable, input: PutDatabaseInput): Promise<PutDatabaseOutcome> {
   const { actor, key, payloadHash } = input;
-  await query(client, lockNameStatement, [input.name]);
+  await client.$executeRawUnsafe(lockNameStatement, input.name);
   const database = await lockDatabase(client, input.scope, input.name);
   const repeated = await findRepeatedPut(client, input);
   if (repeated !== null) return repeated;
@@ -77,8 +70,7 @@ async function update(
   input: PutDatabaseInput,
   database: DatabaseRecord,
 ): Promise<PutDatabaseOutcome> {
-  const rows = await query<OperationRow>(client, unsettledOperationsStatement, [database.id]);
-  const unsettled = rows.map(operationRecord);
+  const unsettled = await listUnsettled(client, database.id);
   const open = unsettled.filter(willBeCarriedOut);
   if (open.some(({ type }) => type === OperationType.Delete)) return { kind: 'deleting' };
   const isDeleted = database.status === DatabaseStatus.Deleted;
@@ -152,20 +144,14 @@ function failedPrecondition(
 }
 
 async function hasBeenCreated(client: Queryable, { id }: DatabaseRecord): Promise<boolean> {
-  const row = await queryOne<{ readonly created: boolean }>(client, createdStatement, [id]);
+  const row = await queryOne<{ readonly created: boolean }>(client, createdStatement, id);
   return required(row, 'a locked database').created;
 }
 
-const createdStatement: Statement = {
-  name: 'was_database_created',
-  text: `SELECT ${wasCreated} AS created FROM databases d WHERE d.id = $1`,
-};
+const createdStatement = `SELECT ${wasCreated} AS created FROM databases d WHERE d.id = $1`;
 
 /**
  * A new name has no row to lock. Without this lock, the second of two equal calls could find the name
  * free, and then be refused, because the first one has taken the name or the rest of the quota.
  */
-const lockNameStatement: Statement = {
-  name: 'lock_database_name',
-  text: `SELECT pg_advisory_xact_lock(hashtextextended('database ' || $1::text, 0))`,
-};
+const lockNameStatement = `SELECT pg_advisory_xact_lock(hashtextextended('database ' || $1::text, 0))`;

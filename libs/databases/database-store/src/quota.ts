@@ -1,5 +1,5 @@
 /** Checks the quotas of a user's databases. The caller must hold the lock of the user's row. */
-import { type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import type { Queryable } from '@windlass/postgres/sql';
 import type { DatabaseQuota, QuotaExceeded } from './contract.ts';
 
 /** The quota that would be exceeded by this increase. Null if both are kept. */
@@ -10,25 +10,17 @@ export async function exceededDatabaseQuota(
   more: { readonly databases: number; readonly storageBytes: number },
 ): Promise<QuotaExceeded | null> {
   if (databasesMax === 0 && storageBytesMax === 0) return null;
-  const used = await queryOne<{ readonly databases: number; readonly storageBytes: string }>(
-    client,
-    usageStatement,
-    [userId],
-  );
-  const databases = (used?.databases ?? 0) + more.databases;
+  const used = await client.database.aggregate({
+    where: { userId, status: { not: 'gone' } },
+    _count: true,
+    _sum: { storageBytes: true },
+  });
+  const databases = used._count + more.databases;
   if (databasesMax > 0 && more.databases > 0 && databases > databasesMax) {
     return { kind: 'quota-exceeded', quota: 'databasesMax', limit: databasesMax };
   }
-  const storageBytes = Number(used?.storageBytes ?? 0) + more.storageBytes;
+  const storageBytes = Number(used._sum.storageBytes ?? 0) + more.storageBytes;
   return storageBytesMax > 0 && more.storageBytes > 0 && storageBytes > storageBytesMax
     ? { kind: 'quota-exceeded', quota: 'storageBytesMax', limit: storageBytesMax }
     : null;
 }
-
-const usageStatement: Statement = {
-  name: 'database_usage',
-  text: `
-SELECT count(*)::int AS databases, coalesce(sum(storage_bytes), 0)::bigint AS "storageBytes"
-  FROM databases
- WHERE user_id = $1 AND status <> 'gone'`,
-};

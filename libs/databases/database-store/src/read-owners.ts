@@ -3,22 +3,21 @@ import type { Postgres } from '@windlass/postgres';
 import {
   convertingErrors,
   createStatementBatcher,
-  type Queryable,
-  query,
-  type Statement,
+  type Model,
+  type RawQueryable,
 } from '@windlass/postgres/sql';
 import type { DatabaseStore } from './contract.ts';
 
 type Names = readonly string[];
 type Owners = ReadonlyMap<string, string>;
-type Row = { readonly resourceName: string; readonly userId: string };
+type Row = Pick<Model.Database, 'resourceName' | 'userId'>;
 
 export function createOwnersOfResources(postgres: Postgres): DatabaseStore['ownersOfResources'] {
   const batcher = createStatementBatcher<Names, Owners>({
     name: 'owners',
     metrics: postgres.metrics,
     run: async (calls) => {
-      const owners = await readOwners(postgres.pool, calls.flat());
+      const owners = await readOwners(postgres.hotPath, calls.flat());
       return calls.map((names) => only(names, owners));
     },
   });
@@ -29,8 +28,8 @@ export function createOwnersOfResources(postgres: Postgres): DatabaseStore['owne
   };
 }
 
-async function readOwners(target: Queryable, names: Names): Promise<Owners> {
-  const rows = await query<Row>(target, ownersStatement, [names]);
+async function readOwners(target: RawQueryable, names: Names): Promise<Owners> {
+  const rows = await target.$queryRawUnsafe<Row[]>(ownersStatement, names);
   return new Map(rows.map(({ resourceName, userId }) => [resourceName, userId]));
 }
 
@@ -43,10 +42,7 @@ function only(names: Names, owners: Owners): Owners {
   );
 }
 
-const ownersStatement: Statement = {
-  name: 'owners_of_resources',
-  text: `
+const ownersStatement = `
 SELECT resource_name AS "resourceName", user_id AS "userId"
   FROM databases
- WHERE resource_name = ANY($1::text[])`,
-};
+ WHERE resource_name = ANY($1::text[])`;

@@ -1,6 +1,6 @@
 /** What the API reads to say what is wrong with databases. Nothing here writes. */
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, scopeValues } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,
@@ -16,15 +16,15 @@ import {
 const operationsMax = 100;
 const recent = "now() - $4 * interval '1 millisecond'";
 
-export async function countDatabases({ pool }: Postgres, scope: Scope): Promise<number> {
-  const [row] = await query<{ count: number }>(pool, countStatement, scopeValues(scope));
+export async function countDatabases({ prisma }: Postgres, scope: Scope): Promise<number> {
+  const [row] = await prisma.$queryRawUnsafe<{ count: number }[]>(
+    countStatement,
+    ...scopeValues(scope),
+  );
   return row?.count ?? 0;
 }
 
-const countStatement: Statement = {
-  name: 'count_databases',
-  text: `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`,
-};
+const countStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`;
 
 export async function listSuspects(
   postgres: Postgres,
@@ -32,13 +32,11 @@ export async function listSuspects(
   recentMs: number,
 ): Promise<readonly DatabaseWithOperations[]> {
   const values = [...scopeValues(scope), recentMs];
-  const rows = await query<DatabaseRow>(postgres.pool, suspectsStatement, values);
+  const rows = await postgres.prisma.$queryRawUnsafe<DatabaseRow[]>(suspectsStatement, ...values);
   return withOperations(postgres, rows.map(databaseRecord), recentMs);
 }
 
-const suspectsStatement: Statement = {
-  name: 'suspect_databases',
-  text: `
+const suspectsStatement = `
 SELECT ${databaseColumns}
   FROM databases d
  WHERE d.status <> 'gone' AND ${inScope('d')}
@@ -49,24 +47,21 @@ SELECT ${databaseColumns}
         OR (d.status = 'present'
             AND (d.health IN ('degraded', 'unhealthy', 'missing', 'unknown')
                  OR d.spec ->> 'backupSchedule' IS NOT NULL
-                 OR ${unreadSince} IS NOT NULL)))`,
-};
+                 OR ${unreadSince} IS NOT NULL)))`;
 
 export async function withOperations(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   databases: readonly DatabaseRecord[],
   recentMs: number,
 ): Promise<readonly DatabaseWithOperations[]> {
   if (databases.length === 0) return [];
   const values = [databases.map(({ id }) => id), recentMs];
-  const rows = await query<OperationRow>(pool, operationsStatement, values);
+  const rows = await prisma.$queryRawUnsafe<OperationRow[]>(operationsStatement, ...values);
   const byDatabase = Map.groupBy(rows.map(operationRecord), ({ databaseId }) => databaseId);
   return databases.map((database) => ({ database, operations: byDatabase.get(database.id) ?? [] }));
 }
 
-const operationsStatement: Statement = {
-  name: 'open_and_recent_operations',
-  text: `
+const operationsStatement = `
 SELECT ${operationColumns}
   FROM (SELECT *, row_number() OVER (PARTITION BY database_id ORDER BY id DESC) AS place
           FROM database_operations
@@ -74,25 +69,23 @@ SELECT ${operationColumns}
            AND (NOT settled OR created_at > now() - $2 * interval '1 millisecond')) o
   JOIN databases d ON d.id = o.database_id
  WHERE o.place <= ${operationsMax} OR NOT o.settled
- ORDER BY o.id DESC`,
-};
+ ORDER BY o.id DESC`;
 
 export async function listRecentOperations(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   recentMs: number,
   limit: number,
 ): Promise<readonly DatabaseOperation[]> {
   const values = [...scopeValues(scope), recentMs, limit];
-  return (await query<OperationRow>(pool, recentStatement, values)).map(operationRecord);
+  return (await prisma.$queryRawUnsafe<OperationRow[]>(recentStatement, ...values)).map(
+    operationRecord,
+  );
 }
 
-const recentStatement: Statement = {
-  name: 'recent_operations',
-  text: `
+const recentStatement = `
 SELECT ${operationColumns}
   FROM database_operations o JOIN databases d ON d.id = o.database_id
  WHERE o.created_at > ${recent} AND ${inScope('d')}
  ORDER BY o.created_at DESC, o.id DESC
- LIMIT $5`,
-};
+ LIMIT $5`;

@@ -2,29 +2,22 @@
 import { required } from '@windlass/base';
 import { storageBytes } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  boundedMessage,
-  inTransaction,
-  ownJson,
-  type Queryable,
-  query,
-  queryOne,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { boundedMessage, ownJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseUpdate, OperationProgress } from './contract.ts';
 
 /** @returns null if the lease is lost */
 export function recordAndRelease(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   lease: DatabaseLease,
   update: DatabaseUpdate,
 ): Promise<{ readonly canStartNext: boolean } | null> {
-  return inTransaction(pool, async (client) => {
+  return prisma.$transaction(async (client) => {
     const { database, operation, token } = lease;
     const spec = update.spec ?? database.spec;
     const { health, healthReason: reason, healthMessage: message } = database;
     const reading = update.reading ?? { health, reason, message, resourceVersion: null };
-    const held = await query(client, readingStatement, [
+    const held = await client.$queryRawUnsafe<unknown[]>(
+      readingStatement,
       database.id,
       token,
       update.operator,
@@ -34,10 +27,13 @@ export function recordAndRelease(
       reading.reason,
       boundedMessage(reading.message),
       reading.resourceVersion,
-    ]);
+    );
     if (held.length === 0) return null;
     if (operation !== null && update.operation !== null) {
-      await query(client, progressStatement, progressValues(operation.id, update.operation));
+      await client.$executeRawUnsafe(
+        progressStatement,
+        ...progressValues(operation.id, update.operation),
+      );
     }
     const bytes = update.status === 'gone' ? 0 : storageBytes(spec);
     return { canStartNext: await updateQuotaAndCheckQueue(client, lease, bytes) };
@@ -67,16 +63,16 @@ async function updateQuotaAndCheckQueue(
   { database }: DatabaseLease,
   bytes: number,
 ): Promise<boolean> {
-  const row = await queryOne<{ readonly more: boolean }>(client, queueStatement, [
+  const row = await queryOne<{ readonly more: boolean }>(
+    client,
+    queueStatement,
     database.id,
     bytes,
-  ]);
+  );
   return required(row, 'a leased database').more;
 }
 
-const readingStatement: Statement = {
-  name: 'record_database',
-  text: `
+const readingStatement = `
 WITH before AS MATERIALIZED (
   SELECT * FROM databases WHERE id = $1 AND leases = $2 FOR NO KEY UPDATE
 ), written AS (
@@ -98,13 +94,10 @@ WITH before AS MATERIALIZED (
          jsonb_build_object('status', status, 'health', health, 'reason', health_reason)
     FROM written WHERE changed
 )
-SELECT id FROM written`,
-};
+SELECT id FROM written`;
 
 /** Keeps the status and reason of an operation that has already ended for its caller. */
-const progressStatement: Statement = {
-  name: 'record_operation_progress',
-  text: `
+const progressStatement = `
 WITH before AS MATERIALIZED (
   SELECT * FROM database_operations WHERE id = $1
 ), written AS (
@@ -124,12 +117,9 @@ SELECT 'database', d.user_id, d.namespace, d.name, w.id, 'operation.changed',
        jsonb_build_object('operation', w.type, 'status', w.status, 'step', w.step,
                           'reason', w.reason)
   FROM written w JOIN databases d ON d.id = w.database_id
- WHERE w.changed`,
-};
+ WHERE w.changed`;
 
-const queueStatement: Statement = {
-  name: 'more_database_operations',
-  text: `
+const queueStatement = `
 WITH open AS MATERIALIZED (
   SELECT bool_or(status = 'queued') AS queued, bool_or(status <> 'queued') AS working
     FROM database_operations
@@ -138,5 +128,4 @@ WITH open AS MATERIALIZED (
   UPDATE databases SET storage_bytes = $2
    WHERE id = $1 AND storage_bytes <> $2 AND (SELECT queued IS NULL FROM open)
 )
-SELECT coalesce(queued AND NOT working, false) AS more FROM open`,
-};
+SELECT coalesce(queued AND NOT working, false) AS more FROM open`;

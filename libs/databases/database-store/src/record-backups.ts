@@ -1,7 +1,6 @@
 /** Records what the reconciler has read about backups. */
 import type { Operator } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { query, type Statement } from '@windlass/postgres/sql';
 
 /** The newest good backup of a resource. */
 export type LastBackup = {
@@ -11,7 +10,7 @@ export type LastBackup = {
 };
 
 export async function recordBackups(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   term: string,
   operators: readonly Operator[],
   backups: readonly LastBackup[],
@@ -20,16 +19,19 @@ export async function recordBackups(
     `${namespace}/${resourceName}`,
     at,
   ]);
-  await query(pool, backupsStatement, [term, operators, JSON.stringify(Object.fromEntries(times))]);
+  await prisma.$executeRawUnsafe(
+    backupsStatement,
+    term,
+    operators,
+    JSON.stringify(Object.fromEntries(times)),
+  );
 }
 
 /**
  * Never waits for a row, because it holds the locks of all others meanwhile. A skipped row keeps its
  * last reading until the next one. The term isn't locked, because its renewal would wait for all rows.
  */
-const backupsStatement: Statement = {
-  name: 'record_backups',
-  text: `
+const backupsStatement = `
 UPDATE databases
    SET last_backup_at = ($3::jsonb ->> (namespace || '/' || resource_name))::timestamptz,
        backups_read_at = now()
@@ -37,5 +39,4 @@ UPDATE databases
    SELECT id FROM databases
     WHERE status <> 'gone' AND operator = ANY($2::text[])
       AND EXISTS (SELECT FROM reconciler_leadership WHERE term = $1::bigint)
-      FOR NO KEY UPDATE SKIP LOCKED))`,
-};
+      FOR NO KEY UPDATE SKIP LOCKED))`;

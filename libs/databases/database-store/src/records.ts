@@ -7,7 +7,7 @@ import {
   Operator,
   usualSpec,
 } from '@windlass/database-model';
-import { fromJson, oneOf } from '@windlass/postgres/sql';
+import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
   type DatabaseRecord,
@@ -17,30 +17,11 @@ import {
   OperationStep,
 } from './contract.ts';
 
-export type DatabaseRow = {
-  readonly id: string;
-  readonly name: string;
-  readonly namespace: string;
-  readonly resourceName: string;
-  readonly userId: string;
-  readonly engine: string;
-  readonly operator: string | null;
-  readonly spec: unknown;
-  readonly status: string;
-  readonly deletionProtection: boolean;
-  readonly driftPolicy: unknown;
-  readonly health: string;
-  readonly healthReason: string;
-  readonly healthMessage: string;
-  readonly healthSince: Date;
-  readonly lastBackupAt: Date | null;
-  readonly backupsReadAt: Date | null;
-  readonly backupScheduleSince: Date | null;
-  readonly unreadSince: Date | null;
-  readonly version: number;
-  readonly createdAt: Date;
-  readonly updatedAt: Date;
-};
+export type DatabaseRow = Omit<
+  Model.Database,
+  'storageBytes' | 'resourceVersion' | 'readAt' | 'leases' | 'leasedUntil'
+> &
+  Pick<DatabaseRecord, 'unreadSince'>;
 
 /**
  * The time of the last reading if it is outdated, or else null, for SQL on databases as d. Without a
@@ -97,62 +78,58 @@ export function databaseRecord(row: DatabaseRow): DatabaseRecord {
   };
 }
 
-export type OperationRow = {
-  readonly id: string;
-  readonly databaseId: string;
-  readonly database: string;
-  readonly resourceName: string;
-  readonly engine: string;
-  readonly operator: string | null;
-  readonly userId: string;
-  readonly type: string;
-  readonly change: unknown;
-  readonly removesData: boolean;
-  readonly origin: string;
-  readonly status: string;
-  readonly step: string;
-  readonly reason: string;
-  readonly isSettled: boolean;
-  readonly isCancelled: boolean;
-  readonly failures: number;
-  readonly createdBy: string;
-  readonly createdAt: Date;
-  readonly startedAt: Date | null;
-  readonly deadline: Date;
-  readonly endedAt: Date | null;
-};
+/** For `include`: what an operation shows of its database, and what its scope depends on. */
+export const withDatabase = {
+  database: {
+    select: {
+      name: true,
+      resourceName: true,
+      engine: true,
+      operator: true,
+      userId: true,
+      namespace: true,
+    },
+  },
+} as const;
+
+export type OperationRow = Omit<
+  Model.Prisma.DatabaseOperationGetPayload<{ include: typeof withDatabase }>,
+  'traceparent' | 'nextLookAt'
+>;
 
 /**
  * How long an accepted operation waits for its turn, and for a cluster that answers. Deployments
  * wait as long.
  */
-export const waitMax = "interval '24 hours'";
+const waitHoursMax = 24;
+export const waitMax = `interval '${waitHoursMax} hours'`;
 
-/**
- * For SQL on database_operations as o. The time that an operation may take is stored as a deadline
- * after its creation, until it starts.
- */
+/** The time that an operation may take is stored as a deadline after its creation, until it starts. */
+function getDeadline({ startedAt, createdAt, deadline }: OperationRow): Date {
+  return startedAt === null ? new Date(createdAt.getTime() + waitHoursMax * 3_600_000) : deadline;
+}
+
+/** The same, for SQL on database_operations as o. */
 export const operationDeadline = `CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END`;
 
 /** The columns of OperationRow, for SQL on database_operations as o and databases as d. */
 export const operationColumns = `
-  o.id, o.database_id AS "databaseId", d.name AS database, d.resource_name AS "resourceName", d.engine,
-  d.operator, d.user_id AS "userId", o.type, o.change,
-  o.removes_data AS "removesData", o.origin, o.status, o.step, o.reason, o.settled AS "isSettled",
-  o.cancelled AS "isCancelled", o.failures,
-  o.created_by AS "createdBy", o.created_at AS "createdAt",
-  o.started_at AS "startedAt", o.ended_at AS "endedAt",
-  ${operationDeadline} AS deadline`;
+  o.id, o.database_id AS "databaseId", o.type, o.change, o.removes_data AS "removesData", o.origin,
+  o.status, o.step, o.reason, o.settled, o.cancelled, o.failures, o.created_by AS "createdBy",
+  o.created_at AS "createdAt", o.started_at AS "startedAt", o.ended_at AS "endedAt", o.deadline,
+  jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
+                     'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
 
 export function operationRecord(row: OperationRow): DatabaseOperation {
+  const { name, resourceName, engine, operator, userId } = row.database;
   return {
     id: row.id,
     databaseId: row.databaseId,
-    database: row.database,
-    resourceName: row.resourceName,
-    engine: oneOf(Engine, row.engine),
-    operator: row.operator === null ? null : oneOf(Operator, row.operator),
-    userId: row.userId,
+    database: name,
+    resourceName,
+    engine: oneOf(Engine, engine),
+    operator: operator === null ? null : oneOf(Operator, operator),
+    userId,
     type: oneOf(OperationType, row.type),
     change: fromJson(row.change),
     removesData: row.removesData,
@@ -160,13 +137,13 @@ export function operationRecord(row: OperationRow): DatabaseOperation {
     status: oneOf(OperationStatus, row.status),
     step: oneOf(OperationStep, row.step),
     reason: row.reason,
-    isSettled: row.isSettled,
-    isCancelled: row.isCancelled,
+    isSettled: row.settled,
+    isCancelled: row.cancelled,
     failures: row.failures,
     createdBy: row.createdBy,
     createdAt: row.createdAt,
     startedAt: row.startedAt,
-    deadline: row.deadline,
+    deadline: getDeadline(row),
     endedAt: row.endedAt,
   };
 }

@@ -75,7 +75,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       getAdopted: bound(getAdopted),
       findManaging: bound(findManaging),
       checkAddress: convertingErrors((scope, requestId, spec) =>
-        checkAddress(postgres.pool, scope, requestId, spec),
+        checkAddress(postgres.prisma, scope, requestId, spec),
       ),
       usageOf: bound(usageOf),
     },

@@ -1,9 +1,8 @@
 /** Checks that Windlass can work with its database. A server that responds isn't enough. */
 import { required } from '@windlass/base';
-import type { Pool } from 'pg';
 import { toUnavailable } from './errors.ts';
 import { problems } from './problems.ts';
-import { queryOne, type Statement } from './query.ts';
+import { type Queryable, queryOne } from './query.ts';
 
 /** The last folder in prisma/migrations. A test compares them. */
 export const newestMigration = '20261226103000_recovery';
@@ -29,20 +28,17 @@ const privileges = [
   ...changed.map((table) => `'${table}', 'UPDATE'`),
 ];
 
-const checkStatement: Statement = {
-  name: 'check_usable',
-  text: `
+const checkStatement = `
 SELECT current_setting('transaction_read_only')::bool AS "isReadOnly",
        EXISTS (SELECT FROM _prisma_migrations
                 WHERE migration_name = '${newestMigration}' AND finished_at IS NOT NULL) AS "isMigrated",
-       ${privileges.map((each) => `has_table_privilege(${each})`).join(' AND ')} AS "isPermitted"`,
-};
+       ${privileges.map((each) => `has_table_privilege(${each})`).join(' AND ')} AS "isPermitted"`;
 
 type Row = Readonly<Record<'isReadOnly' | 'isMigrated' | 'isPermitted', boolean>>;
 
 /** @throws `unavailable` with the reason, or an error of `pg` */
-export async function checkUsable(pool: Pool): Promise<void> {
-  const row = required(await queryOne<Row>(pool, checkStatement, []), 'the result of the check');
+export async function checkUsable(prisma: Queryable): Promise<void> {
+  const row = required(await queryOne<Row>(prisma, checkStatement), 'the result of the check');
   if (row.isReadOnly) throw toUnavailable(problems.readOnly);
   if (!row.isMigrated) throw toUnavailable(problems.notMigrated);
   if (!row.isPermitted) throw toUnavailable(problems.notPermitted);

@@ -3,17 +3,16 @@
  * health, so an outage changes no row of a deployment or database.
  */
 import type { Postgres } from './connect.ts';
-import { query, type Statement } from './query.ts';
 
 /** What is read together: all databases of an engine and operator, or all deployments. */
 export type ClusterPart = readonly [engine: string, operator: string];
 
 export async function recordClusterReading(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   part: ClusterPart,
   validMs: number,
 ): Promise<void> {
-  await query(pool, recordStatement, [...part, validMs]);
+  await prisma.$executeRawUnsafe(recordStatement, ...part, validMs);
 }
 
 export const deploymentsPart: ClusterPart = ['deployment', 'kubernetes'];
@@ -24,9 +23,6 @@ export const deploymentsUnreadSince = `(
    WHERE engine = '${deploymentsPart[0]}' AND operator = '${deploymentsPart[1]}'
      AND read_at < now() - valid_ms * interval '1 millisecond')`;
 
-const recordStatement: Statement = {
-  name: 'record_cluster_reading',
-  text: `
+const recordStatement = `
 INSERT INTO cluster_readings (engine, operator, read_at, valid_ms) VALUES ($1, $2, now(), $3)
-    ON CONFLICT (engine, operator) DO UPDATE SET read_at = now(), valid_ms = excluded.valid_ms`,
-};
+    ON CONFLICT (engine, operator) DO UPDATE SET read_at = now(), valid_ms = excluded.valid_ms`;

@@ -18,5 +18,5 @@ export function fromJson<Value>(json: unknown): Value {
   return json as Value;
 }
 
-/** bigint columns: text from `pg`, bigint from Prisma. Our values stay far below 2^53. */
-export type WholeNumber = string | bigint | number;
+/** Columns from the optional side of a join. */
+export type OuterJoined<Row> = { readonly [Column in keyof Row]: Row[Column] | null };

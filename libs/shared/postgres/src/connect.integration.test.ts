@@ -13,8 +13,8 @@ import type { PoolClient } from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connectPostgres, type Postgres } from './connect.ts';
 import type { PostgresTls } from './connection-options.ts';
+import { sqlStateOf } from './errors.ts';
 import { migrate } from './migrate/index.ts';
-import { inTransaction } from './query.ts';
 import {
   connectForTest,
   openTestDatabase,
@@ -44,10 +44,11 @@ describe('connectPostgres', () => {
 
   it('leaves a server that has become a standby', async () => {
     const other = await connectForTest(db.url, 1);
-    const run = (sql: string) => inTransaction(other.pool, (client) => client.query(sql));
+    const run = (sql: string) =>
+      other.prisma.$transaction((client) => client.$executeRawUnsafe(sql));
     await run('SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY');
     const write = () => run(`INSERT INTO users (id) VALUES ('standby') ON CONFLICT DO NOTHING`);
-    await expect(write()).rejects.toMatchObject({ code: '25006' });
+    expect(await write().catch(sqlStateOf)).toBe('25006');
     await write();
     await other.close();
   });
@@ -62,6 +63,24 @@ describe('connectPostgres', () => {
       `SELECT current_setting('application_name') AS name, current_setting('statement_timeout') AS t`,
     );
     expect(rows).toEqual([{ name: 'windlass-test', t: '10s' }]);
+  });
+
+  it('lets a transaction finish before it closes', async () => {
+    const other = await connectForTest(db.url);
+    await other.prisma.$transaction(async (client) => {
+      void other.close();
+      await client.user.create({ data: { id: 'in-flight' } });
+    });
+    await other.close();
+    expect(await postgres.prisma.user.count({ where: { id: 'in-flight' } })).toBe(1);
+  });
+
+  it("takes default times from PostgreSQL's clock", async () => {
+    await postgres.prisma.$transaction(async (client) => {
+      const [{ now }] = await client.$queryRaw<[{ now: Date }]>`SELECT now()::timestamptz(3)`;
+      await client.$executeRaw`SELECT pg_sleep_until(now() + interval '5 milliseconds')`;
+      expect((await client.user.create({ data: { id: 'clock' } })).createdAt).toEqual(now);
+    });
   });
 
   it('can be closed twice, and refuses calls after that', async () => {

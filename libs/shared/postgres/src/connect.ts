@@ -1,10 +1,8 @@
 /**
- * The connection pool for PostgreSQL, shared by the SQL of the hot paths and by Prisma. Connections
+ * The connection pool for PostgreSQL, shared by Prisma and the hot paths. Connections
  * are opened on demand and dropped when they fail. A restart of the server therefore only affects
  * the calls in flight.
  */
-import { createHash } from 'node:crypto';
-import { PrismaPg } from '@prisma/adapter-pg';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
@@ -12,7 +10,9 @@ import { checkUsable } from './check-usable.ts';
 import { connectionOptions, type PostgresTls } from './connection-options.ts';
 import { passingError } from './errors.ts';
 import { followCredentials } from './follow-credentials.ts';
-import { PrismaClient } from './generated/client.ts';
+import type { PrismaClient } from './generated/client.ts';
+import { createHotPath, type HotPath } from './hot-path.ts';
+import { createPrisma } from './prisma.ts';
 import { problems } from './problems.ts';
 import { setUpSession } from './session.ts';
 
@@ -28,8 +28,11 @@ export type ConnectOptions = {
 };
 
 export type Postgres = {
-  readonly pool: Pool;
   readonly prisma: PrismaClient;
+  /** Only for statements that a benchmark needs on `pg`. */
+  readonly hotPath: HotPath;
+  /** For tests. Statements that are sent to it directly miss the rules of connection.ts. */
+  readonly pool: Pool;
   readonly log: Log;
   readonly metrics: Metrics;
   /** Resolves if changes can be saved. Throws `unavailable` with the reason, or `deadline` after 2 s. */
@@ -71,40 +74,34 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
   pool.on('error', (error) => log.warn('postgres_connection_lost', { error }));
   // A connection in use failed: its query reports it. Without a listener, the process would exit.
   pool.on('connect', (client) => client.on('error', () => undefined));
-  await ping(pool).catch((error: unknown) => {
+  const prisma = await createPrisma(pool);
+  await ping(prisma).catch((error: unknown) => {
     if (error instanceof Error && error.message === problems.statementMode) throw error;
   });
   watchPool(pool, options.poolMax, metrics);
-  const prisma = new PrismaClient({
-    adapter: new PrismaPg(pool, { statementNameGenerator: ({ sql }) => statementName(sql) }),
-  });
   let closing: Promise<void> | null = null;
   return {
     pool,
     prisma,
+    hotPath: createHotPath(pool),
     log,
     metrics,
-    ping: () => ping(pool),
-    close: () => (closing ??= close(pool, prisma)),
+    ping: () => ping(prisma),
+    close: () =>
+      (closing ??= withDeadline(
+        pool.end(),
+        closeDeadlineMs,
+        'closing the connections to PostgreSQL',
+      )),
   };
 }
 
-async function ping(pool: Pool): Promise<void> {
+async function ping(prisma: PrismaClient): Promise<void> {
   try {
-    await withDeadline(checkUsable(pool), pingDeadlineMs, 'the ping of PostgreSQL');
+    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the ping of PostgreSQL');
   } catch (error) {
     throw passingError(error);
   }
-}
-
-async function close(pool: Pool, prisma: PrismaClient): Promise<void> {
-  await prisma.$disconnect();
-  await withDeadline(pool.end(), closeDeadlineMs, 'closing the connections to PostgreSQL');
-}
-
-/** Prisma generates a limited number of different texts. PostgreSQL limits names to 63 bytes. */
-function statementName(sql: string): string {
-  return `prisma_${createHash('sha1').update(sql).digest('hex')}`;
 }
 
 function watchPool(pool: Pool, poolMax: number, metrics: Metrics): void {

@@ -1,22 +1,12 @@
 import { isPassing, WindlassError } from '@windlass/errors';
 import { DatabaseError } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { passingError, sqlStateOf } from './errors.ts';
+import { DriverError, passingError, sqlStateOf } from './errors.ts';
 
 function answer(code: string): DatabaseError {
   const error = new DatabaseError('message', 1, 'error');
   error.code = code;
   return error;
-}
-
-function fromPrisma(code: string, cause: object): Error {
-  const adapterError = new Error('adapter');
-  adapterError.name = 'DriverAdapterError';
-  adapterError.cause = cause;
-  return Object.assign(new Error('prisma'), {
-    code,
-    meta: { driverAdapterError: adapterError },
-  });
 }
 
 describe('passingError', () => {
@@ -68,17 +58,11 @@ describe('passingError', () => {
   });
 
   it('looks into what Prisma wraps', () => {
-    const ended = fromPrisma('P2010', { kind: 'postgres', originalCode: '57P01' });
-    expect(sqlStateOf(ended)).toBe('57P01');
-    expect(passingError(ended)).toMatchObject({ code: 'unavailable', cause: ended });
-    for (const error of [
-      fromPrisma('P1001', {}),
-      fromPrisma('P2010', { kind: 'ConnectionClosed' }),
-    ]) {
-      expect(passingError(error)).toMatchObject({ code: 'unavailable' });
-    }
-    const missing = fromPrisma('P2021', { kind: 'TableDoesNotExist', originalCode: '42P01' });
-    expect(passingError(missing)).toBe(missing);
+    const cause = answer('57P01');
+    expect(sqlStateOf(new DriverError(cause))).toBe('57P01');
+    expect(passingError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
+    const timedOut = Object.assign(new Error('prisma'), { code: 'P2028' });
+    expect(passingError(timedOut)).toMatchObject({ code: 'unavailable' });
   });
 
   it('reports text that can not be stored as an error of the caller', () => {

@@ -1,5 +1,5 @@
 /**
- * Decides which errors of PostgreSQL, `pg` and Prisma are passing, which means temporary. These
+ * Decides which errors of PostgreSQL and `pg` are passing, which means temporary. These
  * become `unavailable`, with the original error as the cause. So do the problems that an admin must
  * fix (problems.ts): they are outages too. All others stay as they are.
  */
@@ -39,41 +39,39 @@ const passingMessages: readonly RegExp[] = [
   /^Cannot use a pool after calling end on the pool$/,
 ];
 
-/** Prisma's codes: unreachable, timed out, closed, pool timeout, no transaction available. */
-const passingPrismaCodes: ReadonlySet<string> = new Set([
-  'P1001',
-  'P1002',
-  'P1008',
-  'P1017',
-  'P2024',
-  'P2028',
-  'P2034',
-  'P2037',
-]);
+/** Prisma's code for a transaction that has timed out, for example while the process was paused. */
+const transactionTimeoutCode = 'P2028';
 
 /** Text that PostgreSQL can't store: an invalid encoding, a NUL, an unpaired surrogate. */
 const unstorableStates: ReadonlySet<string> = new Set(['22021', '22P05']);
 
-/** The SQLSTATE of an error from `pg`, or of one that Prisma wrapped. Null if there is none. */
-export function sqlStateOf(error: unknown): string | null {
+/**
+ * Carries an error of `pg` through Prisma. Prisma rewrites errors that have a code, and drops what
+ * problems.ts needs to explain them.
+ */
+export class DriverError extends Error {
+  constructor(cause: unknown) {
+    super(`a call to PostgreSQL failed: ${String(cause)}`, { cause });
+  }
+}
+
+function unwrap(error: unknown): unknown {
+  return error instanceof DriverError ? error.cause : error;
+}
+
+/** The SQLSTATE of an error from `pg` or Prisma. Null if there is none. */
+export function sqlStateOf(thrown: unknown): string | null {
+  const error = unwrap(thrown);
   if (!(error instanceof Error)) return null;
-  const wrapped = driverError(error);
-  if (wrapped?.originalCode !== undefined) return wrapped.originalCode;
   const code: unknown = 'code' in error ? error.code : null;
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && !/^P\d{4}$/.test(code)
     ? code
     : null;
 }
 
-/** The name of the violated constraint, or null. */
-export function constraintOf(error: unknown): string | null {
-  const name: unknown =
-    error instanceof Error && 'constraint' in error ? error.constraint : undefined;
-  return typeof name === 'string' ? name : null;
-}
-
 /** The error to throw: `unavailable` with the cause if it is temporary, else the same error. */
-export function passingError(error: unknown): unknown {
+export function passingError(thrown: unknown): unknown {
+  const error = unwrap(thrown);
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
   const state = sqlStateOf(error);
   if (state !== null && unstorableStates.has(state)) return unstorableText(error);
@@ -103,31 +101,5 @@ function isPassingError(error: Error, state: string | null): boolean {
   if (state !== null) return passingStates.has(state) || passingStates.has(state.slice(0, 2));
   if (isPassing(error)) return true;
   if (passingMessages.some((form) => form.test(error.message))) return true;
-  const code: unknown = 'code' in error ? error.code : null;
-  if (typeof code === 'string' && passingPrismaCodes.has(code)) return true;
-  const kind = driverError(error)?.kind;
-  return kind !== undefined && passingKinds.has(kind);
-}
-
-/** Prisma's adapter sorts errors into kinds. These mean that the connection failed. */
-const passingKinds: ReadonlySet<string> = new Set([
-  'DatabaseNotReachable',
-  'ConnectionClosed',
-  'SocketTimeout',
-  'TooManyConnections',
-  'TransactionWriteConflict',
-]);
-
-type DriverError = { readonly kind?: string; readonly originalCode?: string };
-
-/** `error.meta.driverAdapterError.cause` of Prisma's errors, or `cause` of the adapter's error. */
-function driverError(error: Error): DriverError | null {
-  const meta: unknown = 'meta' in error ? error.meta : null;
-  const adapterError =
-    typeof meta === 'object' && meta !== null && 'driverAdapterError' in meta
-      ? meta.driverAdapterError
-      : error;
-  if (!(adapterError instanceof Error) || adapterError.name !== 'DriverAdapterError') return null;
-  const cause: unknown = adapterError.cause;
-  return typeof cause === 'object' && cause !== null ? cause : null;
+  return 'code' in error && error.code === transactionTimeoutCode;
 }

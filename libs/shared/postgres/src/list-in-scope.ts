@@ -6,15 +6,12 @@
  *
  * These parts only decide where to look. Each one checks the whole condition.
  */
-import { hash } from 'node:crypto';
-import type { QueryResultRow } from 'pg';
 import type { Scope } from './contract.ts';
-import { type Queryable, query } from './query.ts';
+import type { Queryable } from './query.ts';
 import { inScope, scopeValues } from './scope.ts';
 
 /** The SQL of a list. All parts are constants, and use the same alias for the table. */
 export type ScopedList = {
-  readonly name: string;
   /** Has an index on (user_id, key), and one on (namespace, key). */
   readonly table: string;
   /** The table lacks the second index. For members of teams, it is read until the page is full. */
@@ -47,7 +44,7 @@ export type ScopedPage = {
   readonly limit: number;
 };
 
-export function listInScope<Row extends QueryResultRow>(
+export function listInScope<Row>(
   target: Queryable,
   list: ScopedList,
   scope: Scope,
@@ -55,8 +52,7 @@ export function listInScope<Row extends QueryResultRow>(
 ): Promise<readonly Row[]> {
   const { text, values } = listStatement(list, scope, page);
   // A statement for each combination of filters, so that each one gets its own plan.
-  const name = `${list.name}_${hash('sha1', text).slice(0, 16)}`;
-  return query<Row>(target, { name, text }, values);
+  return target.$queryRawUnsafe<Row[]>(text, ...values);
 }
 
 function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {

@@ -48,6 +48,8 @@ it('works for an owner with a schema of its own, once all migrations are applied
   const { known } = await runMigrations();
   expect(newestMigration, 'newestMigration in check-usable.ts').toBe(known.at(-1));
   await postgres.ping();
+  expect(await postgres.prisma.$transaction((client) => client.installation.count())).toBe(1);
+  expect(await postgres.prisma.installation.count()).toBe(1);
   await sql(`DELETE FROM own._prisma_migrations WHERE migration_name = '${newestMigration}'`);
   await expect(postgres.ping()).rejects.toMatchObject(outage(problems.notMigrated));
 });

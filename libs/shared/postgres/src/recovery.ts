@@ -4,8 +4,9 @@
  */
 import { binding } from './bind.ts';
 import type { Postgres } from './connect.ts';
+import type * as Model from './generated/client.ts';
 import type { SubjectKind } from './journal/contract.ts';
-import { query, queryOne, type Statement } from './query.ts';
+import { queryOne } from './query.ts';
 import { ownJson } from './text.ts';
 
 /** A Deployment, or the resource of a database, with the labels of Windlass. */
@@ -57,22 +58,24 @@ const unknownObjectsMax = 10_000;
 export function createRecoveryStore(postgres: Postgres): RecoveryStore {
   const bound = binding(postgres);
   return {
-    findNewEpoch: bound(async ({ pool }) => {
-      return (await queryOne<{ epoch: string }>(pool, newEpochStatement, []))?.epoch ?? null;
+    findNewEpoch: bound(async ({ prisma }) => {
+      return (
+        (await queryOne<Pick<Model.Recovery, 'epoch'>>(prisma, newEpochStatement))?.epoch ?? null
+      );
     }),
-    saveEpoch: bound(async ({ pool }, epoch: string) => {
-      await query(pool, saveEpochStatement, [epoch]);
+    saveEpoch: bound(async ({ prisma }, epoch: string) => {
+      await prisma.$executeRawUnsafe(saveEpochStatement, epoch);
     }),
     predatesEpoch: bound(
-      async ({ pool }, time: Date) => (await queryOne(pool, predatesStatement, [time])) !== null,
+      async ({ prisma }, time: Date) => (await queryOne(prisma, predatesStatement, time)) !== null,
     ),
-    saveUnknown: bound(async ({ pool }, objects: readonly MarkedObject[]) => {
-      const row = await queryOne<{ count: number }>(pool, saveStatement, [ownJson(objects)]);
+    saveUnknown: bound(async ({ prisma }, objects: readonly MarkedObject[]) => {
+      const row = await queryOne<{ count: number }>(prisma, saveStatement, ownJson(objects));
       return row?.count ?? 0;
     }),
-    listUnknown: bound(({ pool }) => query<MarkedObject>(pool, unknownStatement, [])),
-    listCatchUps: bound(({ pool }, ageMs: number) =>
-      query<CatchUp>(pool, catchUpsStatement, [ageMs]),
+    listUnknown: bound(({ prisma }) => prisma.$queryRawUnsafe<MarkedObject[]>(unknownStatement)),
+    listCatchUps: bound(({ prisma }, ageMs: number) =>
+      prisma.$queryRawUnsafe<CatchUp[]>(catchUpsStatement, ageMs),
     ),
   };
 }
@@ -92,34 +95,23 @@ const currentEpoch = `(
   SELECT xmin::text || '/' || extract(epoch FROM pg_postmaster_start_time())::text
     FROM installation WHERE singleton)`;
 
-const newEpochStatement: Statement = {
-  name: 'new_epoch',
-  text: `SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`,
-};
+const newEpochStatement = `SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`;
 
 /**
  * A dump from another server has transaction IDs that this one hasn't reached yet. The activity feed
  * would send those rows as new events when it gets there.
  */
-const saveEpochStatement: Statement = {
-  name: 'save_epoch',
-  text: `
+const saveEpochStatement = `
 WITH forgotten AS (
   DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())
 )
-UPDATE recovery SET epoch = $1, epoch_since = now() WHERE singleton AND epoch <> $1`,
-};
+UPDATE recovery SET epoch = $1, epoch_since = now() WHERE singleton AND epoch <> $1`;
 
-const predatesStatement: Statement = {
-  name: 'predates_epoch',
-  text: `SELECT FROM recovery WHERE singleton AND (epoch <> ${currentEpoch} OR epoch_since > $1)`,
-};
+const predatesStatement = `SELECT FROM recovery WHERE singleton AND (epoch <> ${currentEpoch} OR epoch_since > $1)`;
 
 const objectColumns = 'kind text, namespace text, name text, identifier text, installation text';
 
-const saveStatement: Statement = {
-  name: 'save_unknown_objects',
-  text: `
+const saveStatement = `
 UPDATE recovery
    SET listed_at = now(), unknown_objects = (
      SELECT coalesce(jsonb_agg(unknown), '[]') FROM (
@@ -131,29 +123,22 @@ UPDATE recovery
         ORDER BY o.kind, o.namespace, o.name
         LIMIT ${unknownObjectsMax}) unknown)
  WHERE singleton
-RETURNING jsonb_array_length(unknown_objects) AS count`,
-};
+RETURNING jsonb_array_length(unknown_objects) AS count`;
 
 /** Leaves out what was adopted since the list was made. */
-const unknownStatement: Statement = {
-  name: 'unknown_objects',
-  text: `
+const unknownStatement = `
 SELECT o.* FROM recovery, jsonb_to_recordset(unknown_objects) AS o(${objectColumns})
  WHERE singleton
    AND (SELECT r.revision FROM revisions r
          WHERE o.kind = 'deployment' AND r.identifier = o.identifier AND r.operation = 'ADOPT'
            AND r.status = 'SUCCESS' AND r.ended_at > listed_at
-         LIMIT 1) IS NULL`,
-};
+         LIMIT 1) IS NULL`;
 
-const catchUpsStatement: Statement = {
-  name: 'catch_ups',
-  text: `
+const catchUpsStatement = `
 SELECT CASE action WHEN '${catchUpActions.database}' THEN 'database' ELSE 'deployment' END AS kind,
        target AS name, at
   FROM audit_log
  WHERE user_id = 'windlass' AND at > now() - $1 * interval '1 millisecond'
    AND action IN ('${catchUpActions.deployment}', '${catchUpActions.database}')
  ORDER BY id DESC
- LIMIT ${unknownObjectsMax}`,
-};
+ LIMIT ${unknownObjectsMax}`;

@@ -47,7 +47,10 @@ describe('checks', () => {
 });
 
 async function schemaText(): Promise<string> {
-  return readFile(new URL('../prisma/schema.prisma', import.meta.url), 'utf8');
+  const text = await readFile(new URL('../prisma/schema.prisma', import.meta.url), 'utf8');
+  expect(text, "uses the app's clock").not.toContain('@default(now())');
+  // Both are the same in PostgreSQL, but the engine only recognizes the second.
+  return text.replaceAll('dbgenerated("now()")', 'now()');
 }
 
 /** The SQL that leads from the migrated database to the schema. A new migration would need it. */

@@ -1,8 +1,8 @@
 import { eventually, isMissing, ownServer, startPgBouncer, testPostgres } from '@windlass/testkit';
-import type { Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Postgres } from './connect.ts';
+import type { RawQueryable } from './hot-path.ts';
 import { migrate } from './migrate/index.ts';
-import { inTransaction, queryOne } from './query.ts';
 import { connectForTest, quietLog } from './testing/test-database.ts';
 
 type PoolMode = Parameters<typeof startPgBouncer>[0]['poolMode'];
@@ -15,6 +15,7 @@ async function createDatabase(): Promise<string> {
   const alter = `ALTER DATABASE ${new URL(url).pathname.slice(1)} SET`;
   await pool.query(`${alter} default_transaction_isolation = serializable`);
   await pool.query(`${alter} DateStyle = German`);
+  await pool.query(`${alter} TimeZone = 'Asia/Kolkata'`);
   await close();
   return url;
 }
@@ -25,29 +26,34 @@ async function addPooler(serverUrl: string, poolMode: PoolMode): Promise<string>
   return pooler.current().url;
 }
 
-async function connect(url: string): Promise<Pool> {
-  const { pool, close } = await connectForTest(url);
-  onTestFinished(close);
-  return pool;
+async function connect(url: string): Promise<Postgres> {
+  const postgres = await connectForTest(url);
+  onTestFinished(postgres.close);
+  return postgres;
 }
 
-async function expectOurSettings(pool: Pool): Promise<void> {
-  const text = `
+const settingsText = `
 SELECT current_setting('statement_timeout') AS statement, current_setting('jit') AS jit,
        current_setting('idle_in_transaction_session_timeout') AS idle,
-       current_setting('transaction_isolation') AS isolation, to_timestamp(0) AS time`;
-  const statement = { name: 'settings', text };
+       current_setting('transaction_isolation') AS isolation, to_timestamp(0) AS time,
+       $1::timestamptz = to_timestamp(0) AS "isSameTime"`;
+
+async function expectOurSettings({ prisma, hotPath }: Postgres): Promise<void> {
+  const time = new Date(0);
+  const read = (client: RawQueryable) => client.$queryRawUnsafe(settingsText, time);
   const ours = { statement: '10s', jit: 'off', idle: '1min', isolation: 'read committed' };
-  const expected = { ...ours, time: new Date(0) };
-  expect(await queryOne(pool, statement, [])).toEqual(expected);
-  expect(await inTransaction(pool, (client) => queryOne(client, statement, []))).toEqual(expected);
+  const expected = [{ ...ours, time, isSameTime: true }];
+  expect(await read(prisma)).toEqual(expected);
+  expect(await prisma.$transaction(read)).toEqual(expected);
+  expect(await read(hotPath)).toEqual(expected);
+  expect(await hotPath.$transaction(read)).toEqual(expected);
 }
 
 it('a direct connection has our settings, and keeps prepared statements', async () => {
-  const pool = await connect(await createDatabase());
-  await expectOurSettings(pool);
-  const { rows } = await pool.query('SELECT name FROM pg_prepared_statements');
-  expect(rows).toContainEqual({ name: 'settings' });
+  const postgres = await connect(await createDatabase());
+  await expectOurSettings(postgres);
+  const { rows } = await postgres.pool.query('SELECT statement FROM pg_prepared_statements');
+  expect(rows).toContainEqual({ statement: settingsText });
 });
 
 describe.skipIf(isMissing('pgbouncer'))('behind PgBouncer', () => {
@@ -56,8 +62,9 @@ describe.skipIf(isMissing('pgbouncer'))('behind PgBouncer', () => {
     async (poolMode) => {
       const url = await addPooler(await createDatabase(), poolMode);
       await migrate({ databaseUrl: url, log: quietLog });
-      const pool = await connect(url);
-      await expectOurSettings(pool);
+      const postgres = await connect(url);
+      await expectOurSettings(postgres);
+      const { pool } = postgres;
       const leftovers = `
 SELECT name FROM pg_prepared_statements
 UNION ALL SELECT name FROM pg_settings WHERE name = 'statement_timeout' AND source = 'session'
@@ -69,11 +76,11 @@ UNION ALL SELECT locktype FROM pg_locks JOIN pg_database d ON d.oid = database
 
   it('in session mode, two processes that took all 20 sessions make room for a third', async () => {
     const url = await addPooler(await createDatabase(), 'session');
-    for (const pool of [await connect(url), await connect(url)]) {
+    for (const { pool } of [await connect(url), await connect(url)]) {
       const clients = await Promise.all(Array.from({ length: 10 }, () => pool.connect()));
       for (const client of clients) client.release();
     }
-    expect((await (await connect(url)).query('SELECT 1')).rowCount).toBe(1);
+    expect((await (await connect(url)).pool.query('SELECT 1')).rowCount).toBe(1);
   });
 
   it('in statement mode, apps and migrations fail at the start', async () => {

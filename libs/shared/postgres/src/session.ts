@@ -1,5 +1,5 @@
 /**
- * Prepares connections for our statements. Read next: query.ts, and ADR 0051 for the reasons.
+ * Prepares connections for our statements. Read next: connection.ts, and ADR 0051 for the reasons.
  *
  * A direct connection has a session on the server, which keeps our settings and prepared
  * statements. Behind a pooler such as PgBouncer, each transaction may get another session, which
@@ -17,6 +17,8 @@ const settings = [
   'jit = off',
   // `pg` can't parse other formats.
   'DateStyle = ISO',
+  // Prisma's adapter sends times without an offset, and ignores the offsets that it receives.
+  `TimeZone = 'UTC'`,
 ];
 
 /** Our locking relies on this level, and the server may have another default. */

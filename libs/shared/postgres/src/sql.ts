@@ -6,19 +6,14 @@ export {
   deploymentsUnreadSince,
   recordClusterReading,
 } from './cluster-readings.ts';
-export { fromJson, oneOf, type WholeNumber } from './column-values.ts';
+export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
 export { sqlStateOf } from './errors.ts';
+export type * as Model from './generated/client.ts';
+export type { RawQueryable } from './hot-path.ts';
 export { listInScope, type ScopedList } from './list-in-scope.ts';
 export { lockUsers } from './lock-users.ts';
 export { afterNumber, afterUuid, pageOf } from './pages.ts';
-export {
-  inTransaction,
-  type Queryable,
-  query,
-  queryOne,
-  retryRaces,
-  type Statement,
-} from './query.ts';
+export { type Queryable, queryOne, retryRaces } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
 export { inScope, scopeValues } from './scope.ts';
 export { boundedMessage, callersJson, ownJson } from './text.ts';

@@ -2,10 +2,8 @@
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
  * knows the teams during an outage of the cluster. Read next: docs/teams.md.
  */
-import { required } from '@windlass/base';
 import { binding } from './bind.ts';
 import type { Postgres } from './connect.ts';
-import { query, queryOne, type Statement } from './query.ts';
 
 export type TeamNamespace = {
   readonly namespace: string;
@@ -40,30 +38,19 @@ export type TeamStore = {
 export function createTeamStore(postgres: Postgres): TeamStore {
   const bound = binding(postgres);
   return {
-    listNamespaces: bound(({ pool }) => query<TeamNamespace>(pool, listStatement, [])),
-    listVersion: bound(async ({ pool }) => {
-      const row = await queryOne<{ readonly version: string }>(pool, versionStatement, []);
-      return required(row, 'the row that the migration made').version;
+    listNamespaces: bound(({ prisma }) =>
+      prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } }),
+    ),
+    listVersion: bound(async ({ prisma }) => {
+      return String((await prisma.teamList.findFirstOrThrow()).version);
     }),
-    saveList: bound(({ pool }, version: string, labelled: readonly TeamNamespace[]) =>
-      query<TeamNamespace>(pool, saveStatement, [version, JSON.stringify(labelled)]),
+    saveList: bound(({ prisma }, version: string, labelled: readonly TeamNamespace[]) =>
+      prisma.$queryRawUnsafe<TeamNamespace[]>(saveStatement, version, JSON.stringify(labelled)),
     ),
   };
 }
 
-const listStatement: Statement = {
-  name: 'list_team_namespaces',
-  text: 'SELECT namespace, team, groups, users, hosts FROM team_namespaces ORDER BY namespace',
-};
-
-const versionStatement: Statement = {
-  name: 'team_list_version',
-  text: 'SELECT version::text FROM team_list WHERE singleton',
-};
-
-const saveStatement: Statement = {
-  name: 'save_team_list',
-  text: `
+const saveStatement = `
 WITH swapped AS (
   UPDATE team_list SET version = version + 1 WHERE singleton AND version = $1 RETURNING version
 ), labelled AS (
@@ -82,5 +69,4 @@ SELECT * FROM (
  WHERE EXISTS (SELECT FROM swapped)
     ON CONFLICT (namespace) DO UPDATE
    SET team = excluded.team, groups = excluded.groups, users = excluded.users, hosts = excluded.hosts
-RETURNING namespace, team, groups, users, hosts`,
-};
+RETURNING namespace, team, groups, users, hosts`;

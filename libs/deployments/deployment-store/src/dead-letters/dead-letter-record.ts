@@ -1,5 +1,5 @@
 /** The SQL that reads dead letters, and the conversion of their rows to records. */
-import type { ScopedList } from '@windlass/postgres/sql';
+import type { Model, ScopedList } from '@windlass/postgres/sql';
 import type { DeadLetterRecord } from './dead-letters.ts';
 
 const requestNamespace = `(
@@ -24,7 +24,6 @@ export const deadLetterColumns = `
 
 /** Those that are neither replayed nor dropped, newest first. */
 export const waitingLetters: ScopedList = {
-  name: 'list_dead_letters',
   table: lettersWithNamespace,
   lacksNamespaceIndex: true,
   alias: 'l',
@@ -34,15 +33,12 @@ export const waitingLetters: ScopedList = {
   select: `SELECT ${deadLetterColumns} FROM dead_letters l`,
 };
 
-export type DeadLetterRow = Omit<DeadLetterRecord, 'revision' | 'replayedRevision'> & {
-  readonly revision: string | null;
-  readonly replayedRevision: string | null;
-};
+export type DeadLetterRow = Omit<DeadLetterRecord, 'revision' | 'replayedRevision'> &
+  Pick<Model.DeadLetter, 'revision' | 'replayedRevision'>;
 
 export function deadLetterRecord(row: DeadLetterRow): DeadLetterRecord {
   return {
     ...row,
-    payload: new Uint8Array(row.payload),
     revision: row.revision === null ? null : Number(row.revision),
     replayedRevision: row.replayedRevision === null ? null : Number(row.replayedRevision),
   };

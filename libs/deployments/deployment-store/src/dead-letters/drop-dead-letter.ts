@@ -1,31 +1,30 @@
 /** Removes a dead letter from the queue permanently. */
 import { isUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, scopeValues } from '@windlass/postgres/sql';
 import { lettersWithNamespace } from './dead-letter-record.ts';
 
 /** False if the scope has no such waiting dead letter. */
 export async function dropDeadLetter(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   id: string,
   actor: Actor,
 ): Promise<boolean> {
   if (!isUuid(id)) return false;
-  const rows = await query(pool, dropStatement, [
+  const rows = await prisma.$queryRawUnsafe<unknown[]>(
+    dropStatement,
     ...scopeValues(scope),
     id,
     actor.userId,
     actor.role,
     actor.remoteAddress,
-  ]);
+  );
   return rows.length > 0;
 }
 
 /** The request is then an ordinary FAILURE (event dead-letter-dropped of the state machine). */
-const dropStatement: Statement = {
-  name: 'drop_dead_letter',
-  text: `
+const dropStatement = `
 WITH dropped AS (
   UPDATE dead_letters l SET dropped_at = now()
     FROM ${lettersWithNamespace} s
@@ -44,5 +43,4 @@ WITH dropped AS (
          'accepted', $7
     FROM dropped
 )
-SELECT id FROM dropped`,
-};
+SELECT id FROM dropped`;

@@ -1,7 +1,7 @@
 /** Reads a dead letter, even if it was replayed or dropped. */
 import { isUuid } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, queryOne, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import {
   type DeadLetterRow,
   deadLetterColumns,
@@ -11,17 +11,14 @@ import {
 import type { DeadLetterRecord } from './dead-letters.ts';
 
 export async function getDeadLetter(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   id: string,
 ): Promise<DeadLetterRecord | null> {
   if (!isUuid(id)) return null;
-  const row = await queryOne<DeadLetterRow>(pool, letterStatement, [...scopeValues(scope), id]);
+  const row = await queryOne<DeadLetterRow>(prisma, letterStatement, ...scopeValues(scope), id);
   return row === null ? null : deadLetterRecord(row);
 }
 
-const letterStatement: Statement = {
-  name: 'get_dead_letter',
-  text: `
-SELECT ${deadLetterColumns} FROM ${lettersWithNamespace} l WHERE id = $4 AND ${inScope('l')}`,
-};
+const letterStatement = `
+SELECT ${deadLetterColumns} FROM ${lettersWithNamespace} l WHERE id = $4 AND ${inScope('l')}`;

@@ -10,12 +10,12 @@ import {
 import type { DeadLetterFilter, DeadLetterRecord } from './dead-letters.ts';
 
 export async function listDeadLetters(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   { replayable, reason }: DeadLetterFilter,
   page: PageInput,
 ): Promise<Page<DeadLetterRecord>> {
-  const rows = await listInScope<DeadLetterRow>(pool, waitingLetters, scope, {
+  const rows = await listInScope<DeadLetterRow>(prisma, waitingLetters, scope, {
     equal: { [canBeReplayed]: replayable },
     contains: { 'l.reason': reason },
     after: afterUuid(page),

@@ -1,6 +1,6 @@
 /** Selects the dead letters to replay next. */
 import type { Postgres, Scope } from '@windlass/postgres';
-import { listInScope, type ScopedList } from '@windlass/postgres/sql';
+import { listInScope, type Model, type ScopedList } from '@windlass/postgres/sql';
 import { canBeReplayed, waitingLetters } from './dead-letter-record.ts';
 
 /**
@@ -9,13 +9,13 @@ import { canBeReplayed, waitingLetters } from './dead-letter-record.ts';
  * waiting rows.
  */
 export async function listForReplay(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   limit: number,
 ): Promise<readonly string[]> {
   const idsOf = async (isReplayable: boolean, most: number) => {
     const page = { equal: { [canBeReplayed]: isReplayable }, after: null, limit: most };
-    const rows = await listInScope<{ readonly id: string }>(pool, waitingIds, scope, page);
+    const rows = await listInScope<Pick<Model.DeadLetter, 'id'>>(prisma, waitingIds, scope, page);
     return rows.map(({ id }) => id);
   };
   const replayable = await idsOf(true, limit);
@@ -25,6 +25,5 @@ export async function listForReplay(
 
 const waitingIds: ScopedList = {
   ...waitingLetters,
-  name: 'dead_letters_for_replay',
   select: 'SELECT id FROM dead_letters l',
 };

@@ -4,12 +4,10 @@ import { nextRequestState, Operation, rebasedSpec } from '@windlass/deployment-m
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import {
   inScope,
-  inTransaction,
+  type Model,
   type Queryable,
-  query,
   queryOne,
   retryRaces,
-  type Statement,
   scopeValues,
 } from '@windlass/postgres/sql';
 import { lockRequest } from '../requests/locked-request.ts';
@@ -18,13 +16,13 @@ import { lettersWithNamespace } from './dead-letter-record.ts';
 import type { ReplayOutcome } from './dead-letters.ts';
 
 export async function replayDeadLetter(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   id: string,
   actor: Actor,
 ): Promise<ReplayOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  return retryRaces(() => inTransaction(pool, (client) => replay(client, scope, id, actor)));
+  return retryRaces(() => prisma.$transaction((client) => replay(client, scope, id, actor)));
 }
 
 async function replay(
@@ -33,10 +31,7 @@ async function replay(
   id: string,
   actor: Actor,
 ): Promise<ReplayOutcome> {
-  const letter = await queryOne<LetterRow>(client, lockLetterStatement, [
-    ...scopeValues(scope),
-    id,
-  ]);
+  const letter = await queryOne<LetterRow>(client, lockLetterStatement, ...scopeValues(scope), id);
   if (letter === null) return { kind: 'not-found' };
   if (!letter.waiting) return { kind: 'already-ended' };
   if (letter.requestId === null) return { kind: 'not-replayable' };
@@ -63,31 +58,18 @@ async function replay(
     traceparent: null,
   });
   const request = required(opened, 'the identifier of a request that failed');
-  await query(client, markReplayedStatement, [id, request.revision]);
+  await client.deadLetter.update({ where: { id }, data: { replayedRevision: request.revision } });
   return { kind: 'replayed', request };
 }
 
-type LetterRow = {
-  readonly requestId: string | null;
-  readonly revision: string | null;
-  readonly waiting: boolean;
-  readonly operation: string;
-  readonly patch: object | null;
-};
+type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> &
+  Pick<Model.Revision, 'operation'> & { readonly waiting: boolean; readonly patch: object | null };
 
-const lockLetterStatement: Statement = {
-  name: 'lock_dead_letter',
-  text: `
+const lockLetterStatement = `
 SELECT l.request_id AS "requestId", l.revision,
        l.replayed_revision IS NULL AND l.dropped_at IS NULL AS waiting, r.operation, r.patch
   FROM dead_letters l
   JOIN ${lettersWithNamespace} s ON s.id = l.id
   LEFT JOIN revisions r ON r.identifier = l.identifier AND r.revision = l.revision
  WHERE l.id = $4 AND ${inScope('s')}
-   FOR NO KEY UPDATE OF l`,
-};
-
-const markReplayedStatement: Statement = {
-  name: 'mark_dead_letter_replayed',
-  text: 'UPDATE dead_letters SET replayed_revision = $2 WHERE id = $1',
-};
+   FOR NO KEY UPDATE OF l`;

@@ -4,15 +4,7 @@
  */
 import { isDeleted, Operation, RequestType, withDatabasesOf } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  catchUpActions,
-  inTransaction,
-  type Queryable,
-  query,
-  queryOne,
-  retryRaces,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { catchUpActions, type Queryable, retryRaces } from '@windlass/postgres/sql';
 import { claimAddress } from '../requests/addresses.ts';
 import { replaceAdopted } from '../requests/adopted.ts';
 import { lockRequest } from '../requests/locked-request.ts';
@@ -20,8 +12,8 @@ import { openRevision } from '../requests/open-revision.ts';
 import type { NewerObject } from './observed.ts';
 import { system } from './reopen-revision.ts';
 
-export function catchUp({ pool }: Postgres, newer: NewerObject): Promise<boolean> {
-  return retryRaces(() => inTransaction(pool, (client) => adoptNewer(client, newer)));
+export function catchUp({ prisma }: Postgres, newer: NewerObject): Promise<boolean> {
+  return retryRaces(() => prisma.$transaction((client) => adoptNewer(client, newer)));
 }
 
 async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
@@ -33,13 +25,12 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   const isBehind =
     claim === null
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
-      : (await queryOne(client, claimStatement, [identifier, claim.revision, claim.attempt])) !==
-        null;
+      : await holdsClaim(client, identifier, claim);
   if (!isBehind) return false;
   const spec = withDatabasesOf(newer.spec, [base]);
   // If the records give the address to another deployment, this one still has its Ingress.
   await claimAddress(client, everything, record.id, spec);
-  await query(client, skipStatement, [identifier, revision]);
+  await client.$executeRawUnsafe(skipStatement, identifier, revision);
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
   await openRevision(client, {
     request: record,
@@ -57,15 +48,16 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
 }
 
 /** While a revision is open, no later one is applied. So a later one in the cluster is a lost one. */
-const claimStatement: Statement = {
-  name: 'claim_is_held',
-  text: `
-SELECT FROM revisions WHERE identifier = $1 AND revision = $2 AND claims = $3 AND status = 'OPEN'`,
-};
+async function holdsClaim(
+  client: Queryable,
+  identifier: string,
+  { revision, attempt }: NonNullable<NewerObject['claim']>,
+): Promise<boolean> {
+  const where = { identifier, revision, claims: attempt, status: 'OPEN' };
+  return (await client.revision.count({ where })) > 0;
+}
 
-const skipStatement: Statement = {
-  name: 'skip_lost_revisions',
-  text: `
+const skipStatement = `
 WITH failed AS (
   UPDATE revisions
      SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
@@ -82,5 +74,4 @@ WITH failed AS (
                             'error', jsonb_build_object('code', f.error_code, 'message', f.error_message))
     FROM failed f JOIN identifiers x ON x.identifier = $1
 )
-UPDATE identifiers SET last_revision = greatest(last_revision, $2) WHERE identifier = $1`,
-};
+UPDATE identifiers SET last_revision = greatest(last_revision, $2) WHERE identifier = $1`;

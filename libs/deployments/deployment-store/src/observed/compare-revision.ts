@@ -1,24 +1,22 @@
 /** Compares the marks of an object with the records. Called for each reading, so it takes no lock. */
 import type { Postgres } from '@windlass/postgres';
-import { isKnownRequest, queryOne, type Statement } from '@windlass/postgres/sql';
+import { isKnownRequest, queryOne } from '@windlass/postgres/sql';
 import { isOurs } from './installation.ts';
 import type { ObservedRevision, Standing } from './observed.ts';
 
 export async function compareRevision(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   { identifier, namespace, revision, installation, requestId }: ObservedRevision,
 ): Promise<Standing> {
   const values = [identifier, namespace, revision, installation, requestId];
-  type Row = { readonly kind: Standing['kind']; readonly newest: string };
-  const row = await queryOne<Row>(pool, compareStatement, values);
+  type Row = { readonly kind: Standing['kind']; readonly newest: bigint };
+  const row = await queryOne<Row>(prisma, compareStatement, ...values);
   if (row?.kind === 'older') return { kind: row.kind, ended: Number(row.newest) };
   return { kind: row?.kind ?? 'expected' };
 }
 
 /** After an unadoption, the object is no longer ours to correct. */
-const compareStatement: Statement = {
-  name: 'compare_revision',
-  text: `
+const compareStatement = `
 SELECT x.last_revision AS newest,
        CASE WHEN $5::text NOT IN ('', x.request_id::text) AND NOT ${isKnownRequest('$5::text')}
             THEN 'unknown'
@@ -28,5 +26,4 @@ SELECT x.last_revision AS newest,
             ELSE 'expected' END AS kind
   FROM identifiers x
   JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision
- WHERE x.identifier = $1 AND x.namespace = $2 AND ${isOurs('$4')}`,
-};
+ WHERE x.identifier = $1 AND x.namespace = $2 AND ${isOurs('$4')}`;

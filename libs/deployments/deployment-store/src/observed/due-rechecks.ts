@@ -1,6 +1,5 @@
 /** Deployments to read without a watch event, because pods change without their Deployment. */
 import type { Postgres } from '@windlass/postgres';
-import { query, type Statement } from '@windlass/postgres/sql';
 import type { DeploymentName } from './observed.ts';
 
 /** Delay after a reading of an unfinished rollout. Doubles each time, up to the maximum. */
@@ -9,15 +8,13 @@ const recheckSecondsMax = 300;
 
 /** Taking a deployment postpones its next reading. If the caller fails, another one reads it. */
 export function takeDueRechecks(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   limit: number,
 ): Promise<readonly DeploymentName[]> {
-  return query<DeploymentName>(pool, takeStatement, [limit]);
+  return prisma.$queryRawUnsafe<DeploymentName[]>(takeStatement, limit);
 }
 
-const takeStatement: Statement = {
-  name: 'take_due_looks',
-  text: `
+const takeStatement = `
 UPDATE deployments d
    SET looks = d.looks + 1,
        look_again_at = now() + interval '1 second'
@@ -29,5 +26,4 @@ UPDATE deployments d
            FOR NO KEY UPDATE SKIP LOCKED) due
  WHERE d.identifier = due.identifier
 RETURNING d.namespace, d.identifier,
-          (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted`,
-};
+          (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted`;

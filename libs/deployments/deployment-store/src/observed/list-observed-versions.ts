@@ -1,24 +1,32 @@
 /** Lists the deployments that are recorded as present, to compare them with the cluster. */
 import type { Postgres } from '@windlass/postgres';
-import { query, type Statement } from '@windlass/postgres/sql';
+import { fromJson } from '@windlass/postgres/sql';
 import type { ObservedVersion } from './observed.ts';
 
 /** Leaves out deployments that are recorded as absent: tombstones and those shown as Missing. */
-export function listObservedVersions(
-  { pool }: Postgres,
+export async function listObservedVersions(
+  { prisma }: Postgres,
   afterIdentifier: string | null,
   limit: number,
 ): Promise<readonly ObservedVersion[]> {
-  return query<ObservedVersion>(pool, observedVersionsStatement, [afterIdentifier ?? '', limit]);
+  const rows = await prisma.deployment.findMany({
+    where: {
+      identifier: { gt: afterIdentifier ?? '' },
+      tombstone: false,
+      health: { not: 'Missing' },
+    },
+    select: {
+      identifier: true,
+      namespace: true,
+      resourceVersion: true,
+      owner: { select: { adopted: true } },
+    },
+    orderBy: { identifier: 'asc' },
+    take: limit,
+  });
+  return rows.map(({ owner, resourceVersion, ...name }) => ({
+    ...name,
+    resourceVersion: resourceVersion.toFixed(),
+    adopted: fromJson(owner.adopted),
+  }));
 }
-
-const observedVersionsStatement: Statement = {
-  name: 'list_observed_versions',
-  text: `
-SELECT identifier, namespace, resource_version::text AS "resourceVersion",
-       (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted
-  FROM deployments d
- WHERE identifier > $1 AND NOT tombstone AND health <> 'Missing'
- ORDER BY identifier
- LIMIT $2`,
-};

@@ -1,7 +1,6 @@
 /** Records that the cluster doesn't have an object any more. */
 import { assert } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { query, type Statement } from '@windlass/postgres/sql';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 
 /**
@@ -10,19 +9,22 @@ import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
  * that the result doesn't depend on earlier readings.
  */
 export async function recordAbsent(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   namespace: string,
   identifier: string,
   resourceVersion: string,
 ): Promise<boolean> {
   assert(/^\d{1,20}$/.test(resourceVersion), 'a resource version is a whole number');
-  const rows = await query(pool, absentStatement, [namespace, identifier, resourceVersion]);
+  const rows = await prisma.$queryRawUnsafe<unknown[]>(
+    absentStatement,
+    namespace,
+    identifier,
+    resourceVersion,
+  );
   return rows.length > 0;
 }
 
-const absentStatement: Statement = {
-  name: 'record_absent',
-  text: `
+const absentStatement = `
 WITH written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT x.identifier, x.namespace, x.request_id::text, '', 0, 0, 0, r.spec ->> 'image',
@@ -48,5 +50,4 @@ WITH written AS (
     FROM written w JOIN identifiers x ON x.identifier = w.identifier
    WHERE w.shown
 )
-SELECT identifier FROM written`,
-};
+SELECT identifier FROM written`;

@@ -5,13 +5,7 @@
 import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  createStatementBatcher,
-  fewItems,
-  ownJson,
-  query,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { createStatementBatcher, fewItems, ownJson } from '@windlass/postgres/sql';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
@@ -31,13 +25,14 @@ export function createRecordObserved(postgres: Postgres) {
 }
 
 async function recordItems(
-  { pool }: Postgres,
+  { hotPath }: Postgres,
   items: readonly ObservedDeployment[],
 ): Promise<readonly boolean[]> {
   const newest = newestOfEach(items);
-  const rows = await query<ObjectName>(pool, observedStatement, [
+  const rows = await hotPath.$queryRawUnsafe<ObjectName[]>(
+    observedStatement,
     ownJson([...newest.values()].map(inputRow)),
-  ]);
+  );
   const written = new Set(rows.map(keyOf));
   return items.map((item) => newest.get(keyOf(item)) === item && written.has(keyOf(item)));
 }
@@ -100,9 +95,7 @@ function inputRow(observed: ObservedDeployment) {
   };
 }
 
-const observedStatement: Statement = {
-  name: 'record_observed',
-  text: `
+const observedStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     identifier text, namespace text, request_id text, uid text, installation text, resource_version numeric(20, 0),
@@ -144,5 +137,4 @@ WITH input AS MATERIALIZED (
     FROM written w JOIN identifiers x ON x.identifier = w.identifier
    WHERE w.shown
 )
-SELECT namespace, identifier FROM written`,
-};
+SELECT namespace, identifier FROM written`;

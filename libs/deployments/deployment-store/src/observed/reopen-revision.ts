@@ -4,7 +4,7 @@
  */
 import { nextRequestState } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
-import { inTransaction, retryRaces } from '@windlass/postgres/sql';
+import { retryRaces } from '@windlass/postgres/sql';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 
@@ -12,13 +12,13 @@ import { openRevision, replayOperation } from '../requests/open-revision.ts';
 export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
 
 export function reopenRevision(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   identifier: string,
   endedRevision: number,
   observedRevision: number,
 ): Promise<boolean> {
   return retryRaces(() =>
-    inTransaction(pool, async (client) => {
+    prisma.$transaction(async (client) => {
       const locked = await lockRequest(client, { userId: null }, { identifier });
       if (locked === null || locked.record.revision !== endedRevision) return false;
       const moved = nextRequestState(locked.state, { kind: 'reopened' });

@@ -14,12 +14,10 @@ import {
   callersJson,
   createStatementBatcher,
   fewItems,
-  inTransaction,
   lockUsers,
-  type Queryable,
-  query,
+  type Model,
+  type RawQueryable,
   retryRaces,
-  type Statement,
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
 import { adopterOf, creatorOf } from './adopted.ts';
@@ -51,7 +49,7 @@ export function createAcceptRequest(postgres: Postgres) {
       if (accepted !== null) {
         return { kind: 'accepted', request: acceptedRecord(input, accepted) };
       }
-      const refusal = await explainRefusal(postgres.pool, input);
+      const refusal = await explainRefusal(postgres.prisma, input);
       if (refusal !== null) return refusal;
     }
     throw new WindlassError(
@@ -70,11 +68,12 @@ async function acceptItems(
   const limitedUsers = firsts
     .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
     .map(({ input }) => input.actor.userId);
-  const insert = (target: Queryable) => query<AcceptedRow>(target, acceptStatement, [json]);
+  const insert = (target: RawQueryable) =>
+    target.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, json);
   const rows =
     limitedUsers.length === 0
-      ? await insert(postgres.pool)
-      : await inTransaction(postgres.pool, async (client) => {
+      ? await insert(postgres.hotPath)
+      : await postgres.hotPath.$transaction(async (client) => {
           await lockUsers(client, limitedUsers);
           return insert(client);
         });
@@ -87,13 +86,13 @@ async function acceptItems(
 }
 
 /** Not in a batch, so that other requests don't wait for the address. */
-function acceptWithIngress({ pool }: Postgres, { input, json }: Item): Promise<Accepted> {
-  return inTransaction(pool, async (client) => {
+function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
+  return prisma.$transaction(async (client) => {
     const taken = await claimAddress(client, input.scope, input.id, input.spec);
     // Also for a refusal: `explainRefusal` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;
-    const [row] = await query<AcceptedRow>(client, acceptStatement, [`[${json}]`]);
+    const [row] = await client.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, `[${json}]`);
     return row === undefined ? null : { revision: Number(row.revision), createdAt: row.createdAt };
   });
 }
@@ -163,7 +162,7 @@ function acceptedRecord(
   };
 }
 
-type AcceptedRow = { readonly id: string; readonly revision: string; readonly createdAt: Date };
+type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'>;
 
 /**
  * The scalar sub-selects always use an index, whatever table size the planner assumes. Rows that
@@ -171,9 +170,7 @@ type AcceptedRow = { readonly id: string; readonly revision: string; readonly cr
  * the same key in between, the unique index undoes the statement. The next try leaves that item
  * out.
  */
-const acceptStatement: Statement = {
-  name: 'accept_requests',
-  text: `
+const acceptStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
@@ -238,5 +235,4 @@ WITH input AS MATERIALIZED (
                             'revision', revision)
     FROM accepted
 )
-SELECT id, revision, created_at AS "createdAt" FROM requests`,
-};
+SELECT id, revision, created_at AS "createdAt" FROM requests`;

@@ -6,7 +6,7 @@
  */
 import { type DeploymentSpec, type IngressSpec, ingressAddress } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';
-import { type Queryable, query, queryOne, type Statement } from '@windlass/postgres/sql';
+import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { AddressTaken } from './requests.ts';
 
 /**
@@ -20,11 +20,18 @@ export async function claimAddress(
   spec: DeploymentSpec,
 ): Promise<AddressTaken | null> {
   if (spec.ingress === undefined) return null;
-  const values = [ingressAddress(spec.ingress), requestId];
-  const last = await queryOne<{ readonly id: string }>(transaction, lockStatement, values);
-  if (last?.id === requestId) return null;
+  const address = ingressAddress(spec.ingress);
+  const last = await queryOne<Pick<Model.IngressAddress, 'requestId'>>(
+    transaction,
+    lockStatement,
+    address,
+    requestId,
+  );
+  if (last?.requestId === requestId) return null;
   const taken = await checkAddress(transaction, scope, requestId, spec);
-  if (taken === null) await query(transaction, takeStatement, values);
+  if (taken === null) {
+    await transaction.ingressAddress.update({ where: { address }, data: { requestId } });
+  }
   return taken;
 }
 
@@ -37,7 +44,7 @@ export async function checkAddress(
 ): Promise<AddressTaken | null> {
   if (ingress === undefined) return null;
   const address = ingressAddress(ingress);
-  const uses = await query<UseRow>(target, usesStatement, [address, requestId]);
+  const uses = await target.$queryRawUnsafe<UseRow[]>(usesStatement, address, requestId);
   const holder = uses.find((use) => ingressAddress(use.ingress) === address);
   if (holder === undefined) return null;
   const identifier = isInScope(scope, holder) ? holder.identifier : null;
@@ -45,30 +52,17 @@ export async function checkAddress(
 }
 
 /** The update changes nothing. It locks the row, and returns it. */
-const lockStatement: Statement = {
-  name: 'lock_address',
-  text: `
+const lockStatement = `
 INSERT INTO ingress_addresses AS a (address, request_id) VALUES ($1, $2)
 ON CONFLICT (address) DO UPDATE SET request_id = a.request_id
-RETURNING request_id AS id`,
-};
+RETURNING request_id AS "requestId"`;
 
-const takeStatement: Statement = {
-  name: 'take_address',
-  text: 'UPDATE ingress_addresses SET request_id = $2 WHERE address = $1',
-};
-
-type UseRow = {
-  readonly identifier: string;
-  readonly userId: string;
-  readonly namespace: string;
+type UseRow = Pick<Model.DeploymentRequest, 'identifier' | 'userId' | 'namespace'> & {
   readonly ingress: IngressSpec;
 };
 
 /** What the other request has in the cluster, or may still get: from the last applied revision, open ones and a dead letter. */
-const usesStatement: Statement = {
-  name: 'uses_of_address',
-  text: `
+const usesStatement = `
 SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS ingress
   FROM ingress_addresses a
   JOIN deployment_requests q ON q.id = a.request_id
@@ -84,5 +78,4 @@ SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS 
     SELECT spec FROM revisions
      WHERE identifier = q.identifier AND revision = q.revision AND q.dead_lettered
   ) r ON r.spec ? 'ingress'
- WHERE a.address = $1 AND a.request_id <> $2 AND x.released_at IS NULL`,
-};
+ WHERE a.address = $1 AND a.request_id <> $2 AND x.released_at IS NULL`;

@@ -3,25 +3,31 @@ import type { Adopted } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
   callersJson,
+  fromJson,
+  type Model,
   type Queryable,
-  query,
   queryOne,
-  type Statement,
 } from '@windlass/postgres/sql';
 import type { ObjectHolder } from './requests.ts';
 
-export async function getAdopted({ pool }: Postgres, identifier: string): Promise<Adopted | null> {
-  type Row = { readonly adopted: Adopted | null };
-  return (await queryOne<Row>(pool, adoptedStatement, [identifier]))?.adopted ?? null;
+export async function getAdopted(
+  { prisma }: Postgres,
+  identifier: string,
+): Promise<Adopted | null> {
+  const row = await prisma.identifier.findFirst({
+    where: { identifier },
+    select: { adopted: true },
+  });
+  return fromJson(row?.adopted ?? null);
 }
 
 export function findManaging(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   namespace: string,
   name: string,
 ): Promise<ObjectHolder | null> {
-  return readHolder(pool, scope, namespace, name);
+  return readHolder(prisma, scope, namespace, name);
 }
 
 export async function readHolder(
@@ -30,10 +36,10 @@ export async function readHolder(
   namespace: string,
   name: string,
 ): Promise<ObjectHolder | null> {
-  type Row = { readonly identifier: string; readonly request: string; readonly userId: string };
-  const row = await queryOne<Row>(target, managingStatement, [namespace, name]);
+  type Row = Pick<Model.Identifier, 'identifier' | 'requestId' | 'userId'>;
+  const row = await queryOne<Row>(target, managingStatement, namespace, name);
   if (row === null) return null;
-  const { identifier, request, userId } = row;
+  const { identifier, requestId: request, userId } = row;
   return { identifier, request, isInScope: isInScope(scope, { userId, namespace }) };
 }
 
@@ -43,7 +49,8 @@ export async function replaceAdopted(
   identifier: string,
   adopted: Adopted,
 ): Promise<void> {
-  await query(client, replaceStatement, [identifier, callersJson(adopted)]);
+  const data = { adopted: JSON.parse(callersJson(adopted)) };
+  await client.identifier.update({ where: { identifier }, data });
 }
 
 /** SQL: the identifier that has adopted this Deployment, or null. */
@@ -70,19 +77,6 @@ export function isAdoptedLater(row: string): string {
                      AND later.request_id = ${row}.request_id AND later.operation = 'ADOPT')`;
 }
 
-const adoptedStatement: Statement = {
-  name: 'adopted_by_identifier',
-  text: 'SELECT adopted FROM identifiers WHERE identifier = $1',
-};
-
-const managingStatement: Statement = {
-  name: 'identifier_of_object',
-  text: `
-SELECT identifier, request_id AS request, user_id AS "userId" FROM identifiers
- WHERE identifier = coalesce(${adopterOf('$1', '$2')}, ${creatorOf('$1', '$2')})`,
-};
-
-const replaceStatement: Statement = {
-  name: 'replace_adopted',
-  text: 'UPDATE identifiers SET adopted = $2::jsonb WHERE identifier = $1',
-};
+const managingStatement = `
+SELECT identifier, request_id AS "requestId", user_id AS "userId" FROM identifiers
+ WHERE identifier = coalesce(${adopterOf('$1', '$2')}, ${creatorOf('$1', '$2')})`;

@@ -19,13 +19,12 @@ import {
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import {
-  inTransaction,
+  fromJson,
   lockUsers,
+  type Model,
   type Queryable,
-  query,
   queryOne,
   retryRaces,
-  type Statement,
 } from '@windlass/postgres/sql';
 import { hasCrashed, workingSpecsMax } from '../observed/working-specs.ts';
 import { checkAddress, claimAddress } from './addresses.ts';
@@ -36,12 +35,12 @@ import { exceededQuota } from './quotas.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
 
 /** If another transaction takes the key in between, this is undone. The next try finds its row. */
-export function changeRequest({ pool }: Postgres, input: ChangeInput): Promise<ChangeOutcome> {
+export function changeRequest({ prisma }: Postgres, input: ChangeInput): Promise<ChangeOutcome> {
   assert(
     input.operation !== Operation.Create && input.operation !== Operation.Replay,
     'a request is created by acceptRequest and replayed by replayDeadLetter',
   );
-  return retryRaces(() => inTransaction(pool, (client) => change(client, input)));
+  return retryRaces(() => prisma.$transaction((client) => change(client, input)));
 }
 
 async function change(client: Queryable, input: ChangeInput): Promise<ChangeOutcome> {
@@ -128,23 +127,12 @@ async function findRepeated(
 export async function findKey(
   client: Queryable,
   { actor, key }: Pick<ChangeInput, 'actor' | 'key'>,
-): Promise<KeyRow | null> {
-  return key === null ? null : queryOne<KeyRow>(client, keyStatement, [actor.userId, key]);
+): Promise<Model.IdempotencyKey | null> {
+  if (key === null) return null;
+  return client.idempotencyKey.findUnique({
+    where: { userId_key_kind: { userId: actor.userId, key, kind: 'deployment' } },
+  });
 }
-
-type KeyRow = {
-  readonly requestId: string;
-  readonly operation: string;
-  readonly payloadHash: string;
-};
-
-const keyStatement: Statement = {
-  name: 'idempotency_key',
-  text: `
-SELECT request_id AS "requestId", operation, payload_hash AS "payloadHash"
-  FROM idempotency_keys
- WHERE user_id = $1 AND key = $2 AND kind = 'deployment'`,
-};
 
 function refusalOutcome(
   refusal: Refusal,
@@ -181,15 +169,22 @@ async function rollbackSpec(
   if (input.operation !== Operation.Rollback) return { found: true, spec: null };
   const values = [record.identifier, record.id];
   if (input.rollbackTo !== null && input.rollbackTo !== undefined) {
-    const row = await queryOne<SpecRow>(client, specStatement, [...values, input.rollbackTo]);
-    return row === null ? { found: false } : { found: true, spec: row.spec };
+    const row = await client.revision.findUnique({
+      where: {
+        identifier_revision: { identifier: record.identifier, revision: input.rollbackTo },
+        requestId: record.id,
+        operation: { not: Operation.Delete },
+      },
+      select: { spec: true },
+    });
+    return row === null ? { found: false } : { found: true, spec: fromJson(row.spec) };
   }
-  const newest = await queryOne<NewestRevision>(client, newestStatement, values);
+  const newest = await queryOne<NewestRevision>(client, newestStatement, ...values);
   if (newest === null) return { found: false };
-  const worked = await query<RunningSpec>(client, workingSpecsStatement, [record.id]);
+  const worked = await client.$queryRawUnsafe<RunningSpec[]>(workingSpecsStatement, record.id);
   const spec = rollbackTarget(newest, worked);
   if (spec === null) return { found: false };
-  const earlier = await query<VariableUser>(client, variablesStatement, values);
+  const earlier = await client.$queryRawUnsafe<VariableUser[]>(variablesStatement, ...values);
   return { found: true, spec: withDatabasesOf(spec, earlier) };
 }
 
@@ -197,19 +192,10 @@ async function findApplied(
   client: Queryable,
   { identifier, id }: RequestRecord,
 ): Promise<AppliedRevision | null> {
-  type Row = SpecRow & { readonly revision: string };
-  const row = await queryOne<Row>(client, appliedStatement, [identifier, id]);
-  return row === null ? null : { revision: Number(row.revision), spec: row.spec };
+  type Row = Pick<Model.Revision, 'revision' | 'spec'>;
+  const row = await queryOne<Row>(client, appliedStatement, identifier, id);
+  return row === null ? null : { revision: Number(row.revision), spec: fromJson(row.spec) };
 }
-
-type SpecRow = { readonly spec: DeploymentSpec };
-
-const specStatement: Statement = {
-  name: 'spec_of_revision',
-  text: `
-SELECT spec FROM revisions
- WHERE identifier = $1 AND request_id = $2 AND revision = $3 AND operation <> 'DELETE'`,
-};
 
 /** In `outside_changes` after a rollback with kubectl, which restores our annotations too. */
 const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationNames.revision}`] }]);
@@ -218,9 +204,7 @@ const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationName
  * `running`: what others changed counts if the cluster shows this revision, or an earlier one that
  * somebody has restored.
  */
-const newestStatement: Statement = {
-  name: 'newest_revision_running',
-  text: `
+const newestStatement = `
 SELECT r.operation, r.spec,
        jsonb_build_object('spec', coalesce(jsonb_strip_nulls(r.spec || d.running), r.spec),
                           'podHash', d.pod_hash) AS running
@@ -231,37 +215,27 @@ SELECT r.operation, r.spec,
  WHERE r.identifier = $1 AND r.request_id = $2 AND r.status <> 'FAILURE'
    AND r.operation <> 'DELETE'
  ORDER BY r.revision DESC
- LIMIT 1`,
-};
+ LIMIT 1`;
 
-const workingSpecsStatement: Statement = {
-  name: 'specs_that_worked',
-  text: `
+const workingSpecsStatement = `
 SELECT spec, pod_hash AS "podHash" FROM working_specs s
  WHERE request_id = $1 AND NOT ${hasCrashed}
- ORDER BY number DESC`,
-};
+ ORDER BY number DESC`;
 
 /** The specs that worked have the variables of the cluster, which don't say what database they came from. */
-const variablesStatement: Statement = {
-  name: 'variables_of_revisions',
-  text: `
+const variablesStatement = `
 SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
  GROUP BY 1, 2
  ORDER BY max(revision) DESC
- LIMIT ${workingSpecsMax}`,
-};
+ LIMIT ${workingSpecsMax}`;
 
-const appliedStatement: Statement = {
-  name: 'spec_last_applied',
-  text: `
+const appliedStatement = `
 SELECT revision, spec FROM revisions r
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS' AND operation <> 'DELETE'
    AND NOT ${isAdoptedLater('r')}
  ORDER BY revision DESC
- LIMIT 1`,
-};
+ LIMIT 1`;
 
 /** A change that needs no more than before never exceeds a quota, even if the user is over it. */
 async function exceededBy(

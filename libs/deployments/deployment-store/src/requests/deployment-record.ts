@@ -1,39 +1,21 @@
 /** Converts rows of deployments to records. */
 import { Health, type IngressSpec, ingressUrl } from '@windlass/deployment-model';
-import { deploymentsUnreadSince, fromJson, oneOf, type WholeNumber } from '@windlass/postgres/sql';
+import { deploymentsUnreadSince, fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
-export type DeploymentRow = {
-  readonly identifier: string;
-  readonly namespace: string;
-  readonly uid: string;
-  readonly resourceVersion: string;
-  readonly generation: WholeNumber;
-  readonly observedGeneration: WholeNumber;
-  readonly revision: WholeNumber;
-  readonly changedBy: string | null;
-  readonly changedAt: Date | null;
-  readonly userId: string;
-  readonly requestId: string;
-  readonly image: string;
-  readonly ingress: IngressSpec | null;
-  readonly replicas: number;
-  readonly readyReplicas: number;
-  readonly updatedReplicas: number;
-  readonly availableReplicas: number;
-  readonly paused: boolean;
-  readonly health: string;
-  readonly healthReason: string;
-  readonly healthMessage: string;
-  readonly healthSince: Date;
-  readonly unreadSince: Date | null;
-  readonly healthVersion: string;
-  readonly conditions: unknown;
-  readonly labels: unknown;
-  readonly outsideChanges: unknown;
-  readonly createdAt: Date;
-  readonly syncedAt: Date;
-};
+export type DeploymentRow = Omit<
+  Model.Deployment,
+  | 'firstRevision'
+  | 'tombstone'
+  | 'running'
+  | 'runningBeforeEdits'
+  | 'podHash'
+  | 'lookAgainAt'
+  | 'looks'
+> &
+  Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'unreadSince'> & {
+    readonly ingress: IngressSpec | null;
+  };
 
 const ofRevision = 'FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision';
 
@@ -59,7 +41,7 @@ export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
     identifier: row.identifier,
     namespace: row.namespace,
     uid: row.uid,
-    resourceVersion: row.resourceVersion,
+    resourceVersion: row.resourceVersion.toFixed(),
     generation: Number(row.generation),
     observedGeneration: Number(row.observedGeneration),
     revision: Number(row.revision),
@@ -79,7 +61,7 @@ export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
     healthMessage: row.healthMessage,
     healthSince: row.healthSince,
     unreadSince: row.unreadSince,
-    healthVersion: row.healthVersion,
+    healthVersion: row.healthVersion.toFixed(),
     conditions: fromJson(row.conditions),
     labels: fromJson(row.labels),
     outsideChanges: fromJson(row.outsideChanges),

@@ -1,7 +1,7 @@
 /** Finds the reason why a new request wasn't accepted. */
 import { isDeleted, Operation } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
-import { type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
 import { adopterOf, creatorOf, readHolder } from './adopted.ts';
 import { requestById } from './get-request.ts';
@@ -18,13 +18,15 @@ export async function explainRefusal(
   input: AcceptInput,
 ): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
   const name = input.adopted?.name ?? input.identifier;
-  const found = await queryOne<RefusalRow>(target, refusalStatement, [
+  const found = await queryOne<RefusalRow>(
+    target,
+    refusalStatement,
     input.actor.userId,
     input.requestId,
     input.identifier,
     input.namespace,
     name,
-  ]);
+  );
   if (found !== null && found.keyRequest !== null) {
     // The hash tells the call. The operation doesn't: the first try of a PUT may have been an update.
     if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
@@ -39,9 +41,9 @@ export async function explainRefusal(
     const holder = await readHolder(target, input.scope, input.namespace, name);
     return holder === null ? null : { kind: 'object-taken', holder };
   }
-  if (found !== null && found.holder !== null) {
-    const own = isInScope(input.scope, { userId: found.holder, namespace: found.namespace });
-    return { kind: 'identifier-taken', ownRequest: own ? found.heldRequest : null };
+  if (found !== null && found.userId !== null) {
+    const own = isInScope(input.scope, { userId: found.userId, namespace: found.namespace });
+    return { kind: 'identifier-taken', ownRequest: own ? found.requestId : null };
   }
   const taken = await checkAddress(target, input.scope, input.id, input.spec);
   if (taken !== null) return taken;
@@ -52,22 +54,18 @@ export async function explainRefusal(
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
 }
 
-type RefusalRow = {
-  readonly keyRequest: string | null;
-  readonly payloadHash: string | null;
-  readonly managing: string | null;
-  readonly holder: string | null;
-  readonly namespace: string | null;
-  readonly heldRequest: string | null;
-};
+type RefusalRow = OuterJoined<
+  Pick<Model.IdempotencyKey, 'payloadHash'> &
+    Pick<Model.Identifier, 'userId' | 'namespace' | 'requestId'> & {
+      readonly keyRequest: string;
+      readonly managing: string;
+    }
+>;
 
-const refusalStatement: Statement = {
-  name: 'explain_refusal',
-  text: `
+const refusalStatement = `
 SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
        coalesce(${adopterOf('$4', '$5')}, ${creatorOf('$4', '$5')}) AS managing,
-       x.user_id AS holder, x.namespace, x.request_id AS "heldRequest"
+       x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
   FROM (VALUES (true)) AS one(present)
   LEFT JOIN idempotency_keys k ON k.user_id = $1 AND k.key = $2 AND k.kind = 'deployment'
-  LEFT JOIN identifiers x ON x.identifier = $3 AND x.released_at IS NULL`,
-};
+  LEFT JOIN identifiers x ON x.identifier = $3 AND x.released_at IS NULL`;

@@ -1,7 +1,7 @@
 /** Reads a deployment as it is in the cluster. */
 
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
-import { queryOne, type Statement } from '@windlass/postgres/sql';
+import { queryOne } from '@windlass/postgres/sql';
 import { type DeploymentRow, deploymentColumns, deploymentRecord } from './deployment-record.ts';
 import type { DeploymentRecord } from './requests.ts';
 
@@ -10,12 +10,9 @@ export async function getDeployment(
   scope: Scope,
   identifier: string,
 ): Promise<DeploymentRecord | null> {
-  const row = await queryOne<DeploymentRow>(postgres.pool, deploymentStatement, [identifier]);
+  const row = await queryOne<DeploymentRow>(postgres.prisma, deploymentStatement, identifier);
   if (row === null || !isInScope(scope, row)) return null;
   return deploymentRecord(row);
 }
 
-const deploymentStatement: Statement = {
-  name: 'get_deployment',
-  text: `SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = $1 AND NOT d.tombstone`,
-};
+const deploymentStatement = `SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = $1 AND NOT d.tombstone`;

@@ -17,7 +17,7 @@ export async function listDeployments(
   page: PageInput,
 ): Promise<Page<DeploymentRecord>> {
   const { user, health, search, namespaces } = filter;
-  const rows = await listInScope<DeploymentRow>(postgres.pool, deploymentList, scope, {
+  const rows = await listInScope<DeploymentRow>(postgres.prisma, deploymentList, scope, {
     equal: { 'd.user_id': user },
     anyOf: { [shownHealth]: health },
     contains: { 'd.identifier': search },
@@ -32,7 +32,6 @@ const shownHealth = `
   CASE WHEN ${deploymentsUnreadSince} IS NULL THEN d.health ELSE '${ShownHealth.Unknown}' END`;
 
 const deploymentList: ScopedList = {
-  name: 'list_deployments',
   table: 'deployments',
   alias: 'd',
   key: 'identifier',

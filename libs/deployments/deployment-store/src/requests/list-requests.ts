@@ -1,17 +1,23 @@
 /** Lists requests with their newest revision, newest request first. The IDs sort by time. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import { afterUuid, listInScope, pageOf, type ScopedList } from '@windlass/postgres/sql';
-import { type RequestRow, requestColumns, requestRecord } from './records.ts';
+import {
+  afterUuid,
+  listInScope,
+  type Model,
+  pageOf,
+  type ScopedList,
+} from '@windlass/postgres/sql';
+import { requestColumns, requestRecord } from './records.ts';
 import type { RequestFilter, RequestRecord } from './requests.ts';
 
 export async function listRequests(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   filter: RequestFilter,
   page: PageInput,
 ): Promise<Page<RequestRecord>> {
   const { status, type, identifier, user, namespaces } = filter;
-  const rows = await listInScope<RequestRow>(pool, requestList, scope, {
+  const rows = await listInScope<Model.RequestRow>(prisma, requestList, scope, {
     equal: { 'q.status': status, 'q.type': type, 'q.identifier': identifier, 'q.user_id': user },
     namespaces,
     after: afterUuid(page),
@@ -21,7 +27,6 @@ export async function listRequests(
 }
 
 const requestList: ScopedList = {
-  name: 'list_requests',
   table: 'deployment_requests',
   alias: 'q',
   key: 'id',

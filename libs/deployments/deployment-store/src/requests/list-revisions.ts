@@ -1,40 +1,31 @@
 /** Lists the revisions of an identifier, newest first. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import {
-  afterNumber,
-  inScope,
-  pageOf,
-  query,
-  type Statement,
-  scopeValues,
-} from '@windlass/postgres/sql';
+import { afterNumber, inScope, pageOf, scopeValues } from '@windlass/postgres/sql';
 import { type ListedRevisionRow, listedRevision, listedRevisionColumns } from './records.ts';
 import type { ListedRevision } from './requests.ts';
 
 /** Only the revisions of requests in the scope, even if others had the identifier before. */
 export async function listRevisions(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   identifier: string,
   page: PageInput,
 ): Promise<Page<ListedRevision>> {
-  const rows = await query<ListedRevisionRow>(pool, revisionsStatement, [
+  const rows = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(
+    revisionsStatement,
     ...scopeValues(scope),
     identifier,
     afterNumber(page),
     page.limit + 1,
-  ]);
+  );
   return pageOf(rows, page, listedRevision, ({ revision }) => String(revision));
 }
 
-const revisionsStatement: Statement = {
-  name: 'list_revisions',
-  text: `
+const revisionsStatement = `
 SELECT ${listedRevisionColumns}
   FROM revisions r
   JOIN deployment_requests q ON q.id = r.request_id
  WHERE r.identifier = $4 AND ${inScope('q')}
    AND ($5::bigint IS NULL OR r.revision < $5)
  ORDER BY r.revision DESC
- LIMIT $6`,
-};
+ LIMIT $6`;

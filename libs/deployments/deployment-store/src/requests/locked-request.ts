@@ -7,9 +7,10 @@ import type { Adopted, DeploymentSpec, RequestState } from '@windlass/deployment
 import type { Scope } from '@windlass/postgres';
 import {
   inScope,
+  type Model,
+  type OuterJoined,
   type Queryable,
   queryOne,
-  type Statement,
   scopeValues,
 } from '@windlass/postgres/sql';
 import { requestById } from './get-request.ts';
@@ -38,7 +39,7 @@ export async function lockRequest(
   if (id === null) return null;
   const record = await requestById(client, id);
   const held = required(
-    await queryOne<HeldRow>(client, heldStatement, [record.identifier, id]),
+    await queryOne<HeldRow>(client, heldStatement, record.identifier, id),
     'counts of a locked request',
   );
   const { type, status, deadLettered } = record;
@@ -52,23 +53,22 @@ export async function lockRequest(
   };
 }
 
-type HeldRow = {
-  readonly open: number;
-  readonly replicas: number | null;
-  readonly counted: boolean | null;
-  readonly adopted: Adopted | null;
-  readonly base: DeploymentSpec | null;
-  readonly running: Partial<DeploymentSpec> | null;
-};
+type HeldRow = { readonly open: number } & OuterJoined<
+  Pick<Model.Identifier, 'replicas' | 'counted'> &
+    Pick<LockedRequest, 'adopted' | 'base' | 'running'>
+>;
 
 async function lockTarget(
   client: Queryable,
   scope: Scope,
   target: ChangeInput['target'],
 ): Promise<string | null> {
-  const lock = async (statement: Statement, name: string) => {
+  const lock = async (statement: string, name: string) => {
     const values = [...scopeValues(scope), name];
-    return (await queryOne<{ readonly id: string }>(client, statement, values))?.id ?? null;
+    return (
+      (await queryOne<Pick<Model.DeploymentRequest, 'id'>>(client, statement, ...values))?.id ??
+      null
+    );
   };
   if ('identifier' in target) return lock(lockByIdentifierStatement, target.identifier);
   if (isUuid(target.request)) {
@@ -78,34 +78,23 @@ async function lockTarget(
   return scope.userId === null ? null : lock(lockByRequestIdStatement, target.request);
 }
 
-const lockByIdStatement: Statement = {
-  name: 'lock_request_by_id',
-  text: `
+const lockByIdStatement = `
 SELECT id FROM deployment_requests q
- WHERE id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`,
-};
+ WHERE id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`;
 
-const lockByRequestIdStatement: Statement = {
-  name: 'lock_request_by_request_id',
-  text: `
+const lockByRequestIdStatement = `
 SELECT id FROM deployment_requests q
- WHERE user_id = $1 AND request_id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`,
-};
+ WHERE user_id = $1 AND request_id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`;
 
 /** Also finds the last request of a released identifier, to tell its owner that it is deleted. */
-const lockByIdentifierStatement: Statement = {
-  name: 'lock_request_by_identifier',
-  text: `
+const lockByIdentifierStatement = `
 SELECT q.id
   FROM identifiers x
   JOIN deployment_requests q ON q.id = x.request_id
  WHERE x.identifier = $4 AND ${inScope('q')}
-   FOR NO KEY UPDATE OF q`,
-};
+   FOR NO KEY UPDATE OF q`;
 
-const heldStatement: Statement = {
-  name: 'held_by_request',
-  text: `
+const heldStatement = `
 SELECT (SELECT count(*)::int FROM revisions r
          WHERE r.identifier = $1 AND r.status = 'OPEN' AND r.request_id = $2) AS open,
        (SELECT r.spec FROM revisions r
@@ -118,5 +107,4 @@ SELECT (SELECT count(*)::int FROM revisions r
        x.replicas, x.counted, x.adopted
   FROM (VALUES (true)) AS one(present)
   LEFT JOIN identifiers x
-    ON x.identifier = $1 AND x.request_id = $2 AND x.released_at IS NULL`,
-};
+    ON x.identifier = $1 AND x.request_id = $2 AND x.released_at IS NULL`;

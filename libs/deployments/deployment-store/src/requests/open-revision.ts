@@ -6,7 +6,7 @@
 import { newUuid } from '@windlass/base';
 import { Operation, RequestStatus, type RequestType } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
-import { callersJson, type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import { callersJson, type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { requestById } from './get-request.ts';
 import type { RequestRecord } from './requests.ts';
 
@@ -38,7 +38,9 @@ export async function openRevision(
   revision: NewRevision,
 ): Promise<RequestRecord | null> {
   const { request, actor } = revision;
-  const opened = await queryOne<{ readonly id: string }>(client, openStatement, [
+  const opened = await queryOne<Pick<Model.DeploymentRequest, 'id'>>(
+    client,
+    openStatement,
     request.id,
     request.identifier,
     revision.type,
@@ -56,7 +58,7 @@ export async function openRevision(
     revision.key?.payloadHash ?? null,
     RequestStatus.Created,
     revision.patch === null ? null : callersJson(revision.patch),
-  ]);
+  );
   return opened === null ? null : requestById(client, opened.id);
 }
 
@@ -64,9 +66,7 @@ export async function openRevision(
  * Takes back a released identifier, which only happens when a deletion is repeated. `before` is the
  * identifier's row. While the identifier is in use, its row only changes under the request's lock.
  */
-const openStatement: Statement = {
-  name: 'open_revision',
-  text: `
+const openStatement = `
 WITH before AS MATERIALIZED (
   SELECT replicas, released_at IS NOT NULL AS released,
          released_at IS NOT NULL OR NOT counted AS uncounted
@@ -110,8 +110,7 @@ WITH before AS MATERIALIZED (
                             'revision', revision)
     FROM changed
 )
-SELECT id FROM changed`,
-};
+SELECT id FROM changed`;
 
 /** These keep their operation when they are repeated, because the worker only looks at that. */
 const repeatedAsItself: readonly Operation[] = [

@@ -16,21 +16,14 @@ import {
   type SpecChange,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import {
-  inTransaction,
-  type Queryable,
-  query,
-  queryOne,
-  retryRaces,
-  type Statement,
-} from '@windlass/postgres/sql';
+import { type Model, type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
 import { changeLocked, findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
-import type { OutsideChange, PutInput, PutOutcome, RequestRecord } from './requests.ts';
+import type { DeploymentRecord, PutInput, PutOutcome, RequestRecord } from './requests.ts';
 
 /** If another transaction takes the key in between, this is undone. The next try finds its row. */
-export function putRequest({ pool }: Postgres, input: PutInput): Promise<PutOutcome> {
-  return retryRaces(() => inTransaction(pool, (client) => put(client, input)));
+export function putRequest({ prisma }: Postgres, input: PutInput): Promise<PutOutcome> {
+  return retryRaces(() => prisma.$transaction((client) => put(client, input)));
 }
 
 async function put(client: Queryable, input: PutInput): Promise<PutOutcome> {
@@ -81,33 +74,30 @@ async function findRepeated(
 async function keepKey(client: Queryable, input: PutInput, record: RequestRecord): Promise<void> {
   const { actor, key, payloadHash } = input;
   if (key === null) return;
-  await query(client, keepKeyStatement, [
-    actor.userId,
-    key,
-    record.id,
-    record.revision,
-    payloadHash,
-  ]);
+  const { id: requestId, revision } = record;
+  await client.idempotencyKey.create({
+    data: {
+      userId: actor.userId,
+      key,
+      requestId,
+      revision,
+      operation: Operation.Update,
+      payloadHash,
+    },
+  });
 }
-
-const keepKeyStatement: Statement = {
-  name: 'keep_idempotency_key',
-  text: `
-INSERT INTO idempotency_keys (user_id, key, request_id, revision, operation, payload_hash)
-VALUES ($1, $2, $3, $4, 'UPDATE', $5)`,
-};
 
 async function readPutState(
   client: Queryable,
   { record, base, adopted }: LockedRequest,
 ): Promise<PutState> {
   const { identifier, id } = record;
-  const revisions = await query<RevisionRow>(client, revisionsStatement, [identifier, id]);
+  const revisions = await client.$queryRawUnsafe<RevisionRow[]>(revisionsStatement, identifier, id);
   const applied = revisions.find(({ status }) => status === RevisionStatus.Success);
   const seen =
     applied === undefined
       ? null
-      : await queryOne<SeenRow>(client, seenStatement, [identifier, applied.revision]);
+      : await queryOne<SeenRow>(client, seenStatement, identifier, applied.revision);
   return {
     last: base,
     hasFailed: record.status === RequestStatus.Failure,
@@ -124,40 +114,29 @@ async function readPutState(
   };
 }
 
-type RevisionRow = SpecChange & { readonly revision: string; readonly status: RevisionStatus };
+type RevisionRow = SpecChange & Pick<Model.Revision, 'revision' | 'status'>;
 
 /** The revision that was applied last, and the open ones. */
-const revisionsStatement: Statement = {
-  name: 'applied_and_open_revisions',
-  text: `
+const revisionsStatement = `
 (SELECT revision, status, spec, patch FROM revisions
   WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
   ORDER BY revision DESC
   LIMIT 1)
 UNION ALL
 SELECT revision, status, spec, patch FROM revisions
- WHERE identifier = $1 AND request_id = $2 AND status = 'OPEN'`,
-};
+ WHERE identifier = $1 AND request_id = $2 AND status = 'OPEN'`;
 
-type SeenRow = {
-  readonly health: Health;
-  readonly running: Partial<DeploymentSpec> | null;
-  readonly beforeEdits: Partial<DeploymentSpec> | null;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly outsideChanges: readonly OutsideChange[];
-};
+type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
+  Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
 
 /**
  * A revision can end a moment before its result is recorded. The row then still shows what the
  * revision has just repaired, so it only counts if it shows that revision, or was written later.
  */
-const seenStatement: Statement = {
-  name: 'seen_since_revision',
-  text: `
+const seenStatement = `
 SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
        d.outside_changes AS "outsideChanges"
   FROM deployments d
   JOIN revisions r ON r.identifier = d.identifier AND r.revision = $2
  WHERE d.identifier = $1 AND NOT d.tombstone
-   AND (d.revision >= r.revision OR d.synced_at > r.ended_at)`,
-};
+   AND (d.revision >= r.revision OR d.synced_at > r.ended_at)`;

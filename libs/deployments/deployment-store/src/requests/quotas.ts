@@ -5,7 +5,7 @@
  */
 import { assert } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { type Queryable, queryOne, type Statement } from '@windlass/postgres/sql';
+import type { Queryable } from '@windlass/postgres/sql';
 import type { Quota } from './requests.ts';
 
 export type QuotaPart = {
@@ -36,16 +36,15 @@ export function quotaWithin(from: string, to: string): string {
 
 /** Current usage of a user. */
 export async function usageOf(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   userId: string,
 ): Promise<{ readonly deployments: number; readonly replicas: number }> {
-  const used = await findUsage(pool, userId);
+  const used = await findUsage(prisma, userId);
   return { deployments: used?.deployments ?? 0, replicas: Number(used?.replicas ?? 0) };
 }
 
 function findUsage(target: Queryable, userId: string) {
-  type Row = { readonly deployments: number; readonly replicas: string };
-  return queryOne<Row>(target, usageStatement, [userId]);
+  return target.user.findFirst({ where: { id: userId } });
 }
 
 /** The quota that would be exceeded by this increase. Null if both are kept. */
@@ -71,8 +70,3 @@ export async function exceededQuota(
 function isOver(max: number, used: number, more: number): boolean {
   return max > 0 && more > 0 && used + more > max;
 }
-
-const usageStatement: Statement = {
-  name: 'quota_usage',
-  text: 'SELECT deployments, replicas FROM users WHERE id = $1',
-};

@@ -2,31 +2,9 @@
 
 import { Operation, RequestStatus, RequestType, RevisionStatus } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
-import { fromJson, oneOf, type WholeNumber } from '@windlass/postgres/sql';
+import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import { hasCrashed } from '../observed/working-specs.ts';
 import type { ListedRevision, RequestRecord, RevisionRecord } from './requests.ts';
-
-/** A row of the view request_records. */
-export type RequestRow = {
-  readonly id: string;
-  readonly requestId: string;
-  readonly userId: string;
-  readonly identifier: string;
-  readonly namespace: string;
-  readonly type: string;
-  readonly operation: string;
-  readonly status: string;
-  readonly revision: WholeNumber;
-  readonly spec: unknown;
-  readonly errorCode: string | null;
-  readonly errorMessage: string | null;
-  readonly deadLettered: boolean;
-  readonly attempts: number;
-  readonly version: number;
-  readonly createdAt: Date;
-  readonly updatedAt: Date;
-  readonly completedAt: Date | null;
-};
 
 /** The columns of RequestRow, for SQL on request_records. */
 export const requestColumns = `
@@ -35,7 +13,7 @@ export const requestColumns = `
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
   updated_at AS "updatedAt", completed_at AS "completedAt"`;
 
-export function requestRecord(row: RequestRow): RequestRecord {
+export function requestRecord(row: Model.RequestRow): RequestRecord {
   const status = oneOf(RequestStatus, row.status);
   return {
     id: row.id,
@@ -59,21 +37,10 @@ export function requestRecord(row: RequestRow): RequestRecord {
   };
 }
 
-export type RevisionRow = {
-  readonly identifier: string;
-  readonly revision: WholeNumber;
-  readonly requestId: string;
-  readonly operation: string;
-  readonly status: string;
-  readonly spec: unknown;
-  readonly healthy: boolean;
-  readonly errorCode: string | null;
-  readonly errorMessage: string | null;
-  readonly attempts: number;
-  readonly createdBy: string;
-  readonly createdAt: Date;
-  readonly endedAt: Date | null;
-};
+export type RevisionRow = Omit<
+  Model.Revision,
+  'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
+>;
 
 /** The columns of RevisionRow, for SQL on revisions as r. */
 export const revisionColumns = `

@@ -3,9 +3,14 @@
  * statement. Leases use PostgreSQL's clock, so the clocks of the workers don't matter.
  */
 import { required, unreachable } from '@windlass/base';
-import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
+import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { createStatementBatcher, fewItems, query, type Statement } from '@windlass/postgres/sql';
+import {
+  createStatementBatcher,
+  fewItems,
+  type Model,
+  type OuterJoined,
+} from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
 import { failure } from '../requests/records.ts';
 import type { ClaimedRevision, ClaimInput, ClaimOutcome } from './revisions.ts';
@@ -33,14 +38,15 @@ export function createClaimRevision(postgres: Postgres) {
 }
 
 async function claimItems(
-  { pool }: Postgres,
+  { hotPath }: Postgres,
   items: readonly ClaimInput[],
 ): Promise<readonly Claim[]> {
   const firstIndex = new Map<string, number>();
   for (const [index, { identifier }] of items.entries()) {
     if (!firstIndex.has(identifier)) firstIndex.set(identifier, index);
   }
-  const rows = await query<ClaimRow>(pool, claimStatement, [
+  const rows = await hotPath.$queryRawUnsafe<ClaimRow[]>(
+    claimStatement,
     JSON.stringify(
       [...firstIndex.values()].map((index) => {
         const { identifier, workerId, leaseMs, attemptsMax, givenUpAfterMs } = required(
@@ -56,7 +62,7 @@ async function claimItems(
         };
       }),
     ),
-  ]);
+  );
   const byIdentifier = new Map(rows.map((row) => [row.identifier, row]));
   return items.map(({ identifier }, index) => {
     if (firstIndex.get(identifier) !== index) return { kind: 'raced' };
@@ -108,29 +114,27 @@ function claimedRevision(row: ClaimRow): ClaimedRevision {
   };
 }
 
-type ClaimRow = {
-  readonly identifier: string;
-  readonly kind: 'idle' | 'waiting' | 'raced' | 'claimed' | 'exhausted';
-  readonly delayMs: number | null;
-  readonly revision: string | null;
-  readonly requestId: string | null;
-  readonly namespace: string | null;
-  readonly userId: string | null;
-  readonly operation: Operation | null;
-  readonly spec: DeploymentSpec | null;
-  readonly patch: object | null;
-  readonly appliedRevision: string | null;
-  readonly appliedSpec: DeploymentSpec | null;
-  readonly uid: string | null;
-  readonly adopted: Adopted | null;
-  readonly installation: string;
-  readonly claims: number | null;
-  readonly attempts: number | null;
-  readonly errorCode: string | null;
-  readonly errorMessage: string | null;
-  readonly createdAt: Date | null;
-  readonly traceparent: string | null;
-};
+type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted' | 'installation'> &
+  OuterJoined<
+    Pick<
+      Model.Revision,
+      | 'revision'
+      | 'requestId'
+      | 'claims'
+      | 'attempts'
+      | 'errorCode'
+      | 'errorMessage'
+      | 'createdAt'
+      | 'traceparent'
+    > &
+      Pick<Model.DeploymentRequest, 'namespace' | 'userId'> &
+      Pick<ClaimedRevision, 'operation' | 'spec'>
+  > & {
+    readonly kind: Claim['kind'];
+    readonly delayMs: number | null;
+    readonly appliedRevision: bigint | null;
+    readonly appliedSpec: DeploymentSpec | null;
+  };
 
 /**
  * `claims` counts all claims, and is the fencing token of the newest one. `attempts` counts the
@@ -138,9 +142,7 @@ type ClaimRow = {
  * isn't given up, whatever its age. A claim only succeeds if `claims` and the status are still the
  * same, so the data that was read before is still valid.
  */
-const claimStatement: Statement = {
-  name: 'claim_revisions',
-  text: `
+const claimStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     identifier text, worker_id text, lease_ms double precision, attempts_max integer,
@@ -200,5 +202,4 @@ SELECT o.identifier,
      LIMIT 1
   ) a ON true
   LEFT JOIN deployments d
-    ON c.operation <> 'CREATE' AND d.identifier = c.identifier AND NOT d.tombstone`,
-};
+    ON c.operation <> 'CREATE' AND d.identifier = c.identifier AND NOT d.tombstone`;

@@ -14,11 +14,8 @@ import {
   boundedMessage,
   createStatementBatcher,
   fewItems,
-  inTransaction,
   ownJson,
-  type Queryable,
-  query,
-  type Statement,
+  type RawQueryable,
 } from '@windlass/postgres/sql';
 import { rebaseOpen } from './rebase-open.ts';
 import type { EndInput, EndOutcome } from './revisions.ts';
@@ -34,24 +31,24 @@ export function createEndRevision(postgres: Postgres) {
 
 /** Failures are rare, and affect the revisions behind them. Each has its own transaction. */
 async function endItems(
-  { pool }: Postgres,
+  { prisma, hotPath }: Postgres,
   items: readonly EndInput[],
 ): Promise<readonly EndOutcome[]> {
   const done = items.filter(({ outcome }) => outcome.kind === 'success');
   const ended = new Map<EndInput, EndOutcome>();
   if (done.length > 0) {
-    const outcomes = await endTogether(pool, done);
+    const outcomes = await endTogether(hotPath, done);
     done.forEach((item, index) => ended.set(item, outcomes[index] ?? { kind: 'lost' }));
   }
   for (const item of items) {
-    if (item.outcome.kind === 'failure') ended.set(item, await endFailed(pool, item));
+    if (item.outcome.kind === 'failure') ended.set(item, await endFailed(prisma, item));
   }
   return items.map((item) => ended.get(item) ?? { kind: 'lost' });
 }
 
-function endFailed(pool: Postgres['pool'], item: EndInput): Promise<EndOutcome> {
-  return inTransaction(pool, async (client) => {
-    await query(client, lockStatement, [item.claim.request]);
+function endFailed(prisma: Postgres['prisma'], item: EndInput): Promise<EndOutcome> {
+  return prisma.$transaction(async (client) => {
+    await client.$executeRawUnsafe(lockStatement, item.claim.request);
     const [outcome = { kind: 'lost' }] = await endTogether(client, [item]);
     if (outcome.kind === 'ended') await rebaseOpen(client, item.claim);
     return outcome;
@@ -59,10 +56,10 @@ function endFailed(pool: Postgres['pool'], item: EndInput): Promise<EndOutcome> 
 }
 
 async function endTogether(
-  target: Queryable,
+  target: RawQueryable,
   items: readonly EndInput[],
 ): Promise<readonly EndOutcome[]> {
-  const rows = await query<EndedRow>(target, endStatement, [ownJson(items.map(inputRow))]);
+  const rows = await target.$queryRawUnsafe<EndedRow[]>(endStatement, ownJson(items.map(inputRow)));
   const byOrdinal = new Map(rows.map((row) => [row.ordinal, row]));
   return items.map((_item, ordinal) => {
     const row = byOrdinal.get(ordinal);
@@ -92,10 +89,7 @@ function inputRow({ claim, outcome }: EndInput, ordinal: number) {
 }
 
 /** Takes the locks in the same order as a change. */
-const lockStatement: Statement = {
-  name: 'lock_request_of_failure',
-  text: 'SELECT id FROM deployment_requests WHERE id = $1 FOR NO KEY UPDATE',
-};
+const lockStatement = 'SELECT id FROM deployment_requests WHERE id = $1 FOR NO KEY UPDATE';
 
 type EndedRow = { readonly ordinal: number; readonly more: boolean };
 
@@ -104,9 +98,7 @@ type EndedRow = { readonly ordinal: number; readonly more: boolean };
  * is the first revision of its owner. After a release it is the next owner's first revision, so
  * that late readings of the deleted deployment are ignored.
  */
-const endStatement: Statement = {
-  name: 'end_revisions',
-  text: `
+const endStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     ordinal integer, identifier text, revision bigint, claims integer, status text,
@@ -192,5 +184,4 @@ WITH input AS MATERIALIZED (
 )
 SELECT e.ordinal, f.id IS NULL AS more
   FROM ended e
-  LEFT JOIN finished f ON f.id = e.request_id`,
-};
+  LEFT JOIN finished f ON f.id = e.request_id`;

@@ -1,26 +1,25 @@
 /** Finds revisions that the sweeper has to wake. */
 import type { Postgres } from '@windlass/postgres';
-import { query, type Statement } from '@windlass/postgres/sql';
+import { type Model } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
  * means accepted, claimed, renewed or due.
  */
 export async function findStalled(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   idleMs: number,
   limit: number,
 ): Promise<readonly string[]> {
-  const rows = await query<{ readonly identifier: string }>(pool, stalledStatement, [
+  const rows = await prisma.$queryRawUnsafe<Pick<Model.Revision, 'identifier'>[]>(
+    stalledStatement,
     idleMs,
     limit,
-  ]);
+  );
   return rows.map(({ identifier }) => identifier);
 }
 
-const stalledStatement: Statement = {
-  name: 'find_standing_still',
-  text: `
+const stalledStatement = `
 WITH oldest AS (
   SELECT DISTINCT ON (identifier)
          identifier, greatest(created_at, claimed_until, not_before) AS touched_at
@@ -31,5 +30,4 @@ WITH oldest AS (
 SELECT identifier FROM oldest
  WHERE touched_at < now() - $1::double precision * interval '1 millisecond'
  ORDER BY touched_at, identifier
- LIMIT $2`,
-};
+ LIMIT $2`;

@@ -1,11 +1,6 @@
 /** After a failure, corrects the revisions that were accepted on top of the failed one. */
-import {
-  type DeploymentSpec,
-  type Operation,
-  RevisionStatus,
-  rebasedSpec,
-} from '@windlass/deployment-model';
-import { type Queryable, query, type Statement } from '@windlass/postgres/sql';
+import { type DeploymentSpec, RevisionStatus, rebasedSpec } from '@windlass/deployment-model';
+import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
 /** Removes the failed change from the request's open revisions. Needs the request's lock. */
@@ -13,37 +8,31 @@ export async function rebaseOpen(
   client: Queryable,
   { identifier, request }: ClaimedRevision,
 ): Promise<void> {
-  const rows = await query<Row>(client, remainingStatement, [identifier, request]);
+  const rows = await client.$queryRawUnsafe<Row[]>(remainingStatement, identifier, request);
   // If nothing was ever applied, open revisions keep their full spec, with the failed change.
   const isApplied = rows.some(({ status }) => status === RevisionStatus.Success);
-  const rebased: { readonly revision: string; readonly spec: DeploymentSpec }[] = [];
+  const rebased: { readonly revision: number; readonly spec: DeploymentSpec }[] = [];
   let newest: DeploymentSpec | null = null;
   for (const row of rows) {
     const waits = isApplied && row.status === RevisionStatus.Open;
     newest = waits && newest !== null ? rebasedSpec(newest, row.operation, row) : row.spec;
-    if (waits) rebased.push({ revision: row.revision, spec: newest });
+    if (waits) rebased.push({ revision: Number(row.revision), spec: newest });
   }
-  await query(client, rebaseStatement, [
+  await client.$executeRawUnsafe(
+    rebaseStatement,
     identifier,
     request,
     JSON.stringify(rebased),
     newest?.replicas ?? 0,
     newest !== null,
-  ]);
+  );
 }
 
-type Row = {
-  readonly revision: string;
-  readonly operation: Operation;
-  readonly status: RevisionStatus;
-  readonly spec: DeploymentSpec;
-  readonly patch: object | null;
-};
+type Row = Pick<Model.Revision, 'revision' | 'status'> &
+  Pick<ClaimedRevision, 'operation' | 'spec' | 'patch'>;
 
 /** The last applied revision, the open ones, and a dead letter that may have been applied. */
-const remainingStatement: Statement = {
-  name: 'remaining_revisions',
-  text: `
+const remainingStatement = `
 SELECT r.revision, r.operation, r.status, r.spec, r.patch
   FROM revisions r
  WHERE r.identifier = $1 AND r.request_id = $2
@@ -53,13 +42,10 @@ SELECT r.revision, r.operation, r.status, r.spec, r.patch
                             AND s.operation <> 'DELETE')
         OR EXISTS (SELECT 1 FROM deployment_requests q
                     WHERE q.id = $2 AND q.dead_lettered AND q.revision = r.revision))
- ORDER BY r.revision`,
-};
+ ORDER BY r.revision`;
 
 /** The quota counts what exists, and what may still be created. */
-const rebaseStatement: Statement = {
-  name: 'rebase_revisions',
-  text: `
+const rebaseStatement = `
 WITH rebased AS (
   UPDATE revisions r SET spec = i.spec
     FROM jsonb_to_recordset($3::jsonb) AS i(revision bigint, spec jsonb)
@@ -76,5 +62,4 @@ UPDATE users u
    SET deployments = u.deployments + $5::boolean::int - b.counted::int,
        replicas = u.replicas + $4::int - b.replicas
   FROM before b, held
- WHERE u.id = b.user_id`,
-};
+ WHERE u.id = b.user_id`;

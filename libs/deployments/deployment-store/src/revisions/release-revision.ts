@@ -1,35 +1,32 @@
 /** Releases a claim after a temporary error. */
 import type { Failure, Postgres } from '@windlass/postgres';
-import { boundedMessage, ownJson, query, type Statement } from '@windlass/postgres/sql';
+import { boundedMessage, ownJson } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
 /** Opens the revision again, with this delay. False if the claim is lost. */
 export async function releaseRevision(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   claim: ClaimedRevision,
   error: Failure,
   delayMs: number,
   counts: boolean,
 ): Promise<boolean> {
-  const rows = await query(pool, releaseStatement, [
+  const count = await prisma.$executeRawUnsafe(
+    releaseStatement,
     claim.identifier,
     claim.revision,
     claim.attempt,
     delayMs,
     ownJson({ code: error.code, message: boundedMessage(error.message) }),
     counts,
-  ]);
-  return rows.length > 0;
+  );
+  return count > 0;
 }
 
-const releaseStatement: Statement = {
-  name: 'release_revision',
-  text: `
+const releaseStatement = `
 UPDATE revisions
    SET claimed_by = NULL, claimed_until = NULL, attempts = attempts - CASE WHEN $6 THEN 0 ELSE 1 END,
        not_before = now() + $4::double precision * interval '1 millisecond',
        error_code = $5::jsonb ->> 'code', error_message = $5::jsonb ->> 'message'
  WHERE identifier = $1 AND revision = $2 AND claims = $3 AND status = 'OPEN'
-   AND claimed_by IS NOT NULL
-RETURNING revision`,
-};
+   AND claimed_by IS NOT NULL`;

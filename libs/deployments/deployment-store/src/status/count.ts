@@ -1,39 +1,28 @@
 /** Counts deployments and dead letters. */
 import { required } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
-import {
-  deploymentsUnreadSince,
-  inScope,
-  queryOne,
-  type Statement,
-  scopeValues,
-} from '@windlass/postgres/sql';
+import { deploymentsUnreadSince, inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import { waitingLetters } from '../dead-letters/dead-letter-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
-export async function countDeployments({ pool }: Postgres, scope: Scope) {
-  const row = await queryOne<DeploymentCounts>(pool, deploymentsStatement, scopeValues(scope));
+export async function countDeployments({ prisma }: Postgres, scope: Scope) {
+  const row = await queryOne<DeploymentCounts>(prisma, deploymentsStatement, ...scopeValues(scope));
   return required(row, 'the counts of deployments');
 }
 
-const deploymentsStatement: Statement = {
-  name: 'count_deployments',
-  text: `
+const deploymentsStatement = `
 SELECT coalesce(jsonb_object_agg(health, count), '{}') AS "byHealth",
        ${deploymentsUnreadSince} AS "unreadSince"
   FROM (SELECT d.health, count(*) FROM deployments d
          WHERE NOT d.tombstone AND ${inScope('d')}
-         GROUP BY d.health) counted`,
-};
+         GROUP BY d.health) counted`;
 
-export async function countDeadLetters({ pool }: Postgres, scope: Scope) {
-  const row = await queryOne<DeadLetterCounts>(pool, lettersStatement, scopeValues(scope));
+export async function countDeadLetters({ prisma }: Postgres, scope: Scope) {
+  const row = await queryOne<DeadLetterCounts>(prisma, lettersStatement, ...scopeValues(scope));
   return required(row, 'the counts of dead letters');
 }
 
-const lettersStatement: Statement = {
-  name: 'count_dead_letters',
-  text: `
+const lettersStatement = `
 WITH open AS (
   SELECT l.id, l.identifier, l.reason, l.created_at FROM ${waitingLetters.table} l
    WHERE ${waitingLetters.where} AND ${inScope('l')}
@@ -41,5 +30,4 @@ WITH open AS (
 SELECT count(*)::int AS open, min(created_at) AS "oldestAt",
        (SELECT jsonb_build_object('identifier', identifier, 'reason', reason)
           FROM open ORDER BY id DESC LIMIT 1) AS newest
-  FROM open`,
-};
+  FROM open`;

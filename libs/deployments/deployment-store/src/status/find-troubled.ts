@@ -1,26 +1,27 @@
 /** Finds the deployments that the overview explains. The API's `diagnoseDeployment` has the same rules. */
 import { progressReasons } from '@windlass/deployment-model';
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, scopeValues } from '@windlass/postgres/sql';
 import type { TroubleLimits } from './status.ts';
 
 export async function findTroubled(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   { waitingMs, failureMs }: TroubleLimits,
   limit: number,
 ) {
   const values = [...scopeValues(scope), waitingMs, failureMs, limit];
-  const rows = await query<{ identifier: string; total: number }>(pool, statement, values);
+  const rows = await prisma.$queryRawUnsafe<{ identifier: string; total: number }[]>(
+    statement,
+    ...values,
+  );
   return { identifiers: rows.map(({ identifier }) => identifier), total: rows[0]?.total ?? 0 };
 }
 
 const ago = (parameter: string) => `now() - ${parameter} * interval '1 millisecond'`;
 
 /** Failures with a dead letter aren't listed: those are one problem together, until they are dropped. */
-const statement: Statement = {
-  name: 'find_troubled_deployments',
-  text: `
+const statement = `
 SELECT identifier, count(*) OVER ()::int AS total
   FROM (
     SELECT d.identifier, d.health_since AS since,
@@ -49,5 +50,4 @@ SELECT identifier, count(*) OVER ()::int AS total
   ) troubles
  GROUP BY identifier
  ORDER BY min(rank), max(since) DESC, identifier
- LIMIT $6`,
-};
+ LIMIT $6`;

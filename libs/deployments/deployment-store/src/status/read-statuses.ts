@@ -1,6 +1,6 @@
 /** Reads all that is known about some deployments, and what has changed lately. */
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, query, type Statement, scopeValues } from '@windlass/postgres/sql';
+import { inScope, type Model, scopeValues } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -10,7 +10,6 @@ import {
   type ListedRevisionRow,
   listedRevision,
   listedRevisionColumns,
-  type RequestRow,
   requestColumns,
   requestRecord,
 } from '../requests/records.ts';
@@ -20,16 +19,20 @@ import type { DeploymentStatus } from './status.ts';
 const revisionsMax = 20;
 
 export async function readStatuses(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   identifiers: readonly string[],
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
-  type Row = RequestRow & { readonly deadLetter: string | null };
-  const requests = await query<Row>(pool, requestsStatement, [...scopeValues(scope), identifiers]);
+  type Row = Model.RequestRow & { readonly deadLetter: string | null };
+  const requests = await prisma.$queryRawUnsafe<Row[]>(
+    requestsStatement,
+    ...scopeValues(scope),
+    identifiers,
+  );
   const keys = [requests.map(({ identifier }) => identifier), requests.map(({ id }) => id)];
-  const deployments = await query<DeploymentRow>(pool, deploymentsStatement, keys);
-  const revisions = await query<ListedRevisionRow>(pool, revisionsStatement, keys);
+  const deployments = await prisma.$queryRawUnsafe<DeploymentRow[]>(deploymentsStatement, ...keys);
+  const revisions = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(revisionsStatement, ...keys);
   return requests.map((request) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
     return {
@@ -41,9 +44,7 @@ export async function readStatuses(
   });
 }
 
-const requestsStatement: Statement = {
-  name: 'requests_of_identifiers',
-  text: `
+const requestsStatement = `
 SELECT ${requestColumns},
        (SELECT l.id FROM dead_letters l
          WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
@@ -52,45 +53,37 @@ SELECT ${requestColumns},
  WHERE q.id = ANY(ARRAY(
          SELECT x.request_id FROM identifiers x
           WHERE x.identifier = ANY($4) AND x.released_at IS NULL))
-   AND ${inScope('q')}`,
-};
+   AND ${inScope('q')}`;
 
-const deploymentsStatement: Statement = {
-  name: 'deployments_of_requests',
-  text: `
+const deploymentsStatement = `
 SELECT ${deploymentColumns} FROM deployments d
- WHERE d.identifier = ANY($1) AND d.request_id = ANY($2) AND NOT d.tombstone`,
-};
+ WHERE d.identifier = ANY($1) AND d.request_id = ANY($2) AND NOT d.tombstone`;
 
-const revisionsStatement: Statement = {
-  name: 'revisions_of_requests',
-  text: `
+const revisionsStatement = `
 SELECT newest.*
   FROM unnest($1::text[], $2::uuid[]) AS wanted (identifier, request_id),
        LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
                  WHERE r.identifier = wanted.identifier AND r.request_id = wanted.request_id
                  ORDER BY r.revision DESC
                  LIMIT ${revisionsMax}) newest
- ORDER BY newest.revision DESC`,
-};
+ ORDER BY newest.revision DESC`;
 
 export async function listRecentRevisions(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   ageMs: number,
   limit: number,
 ) {
   const values = [...scopeValues(scope), ageMs, limit];
-  return (await query<ListedRevisionRow>(pool, recentStatement, values)).map(listedRevision);
+  return (await prisma.$queryRawUnsafe<ListedRevisionRow[]>(recentStatement, ...values)).map(
+    listedRevision,
+  );
 }
 
-const recentStatement: Statement = {
-  name: 'recent_revisions',
-  text: `
+const recentStatement = `
 SELECT ${listedRevisionColumns}
   FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
          WHERE r.created_at > now() - $4 * interval '1 millisecond' AND ${inScope('q')}
          ORDER BY r.created_at DESC
          LIMIT $5) r
- ORDER BY r.created_at DESC, r.revision DESC`,
-};
+ ORDER BY r.created_at DESC, r.revision DESC`;

@@ -3,15 +3,16 @@
 import { oneOf } from '../column-values.ts';
 import type { Postgres } from '../connect.ts';
 import type { Page, PageInput, Role, Scope } from '../contract.ts';
+import type * as Model from '../generated/client.ts';
 import { listInScope, type ScopedList } from '../list-in-scope.ts';
 import { afterNumber, pageOf } from '../pages.ts';
-import { queryOne, type Statement } from '../query.ts';
+import { queryOne } from '../query.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 
 const roles = { user: 'user', admin: 'admin' } as const satisfies Record<Role, Role>;
 
 export async function listAudit(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   filter: AuditFilter,
   page: PageInput,
@@ -19,9 +20,9 @@ export async function listAudit(
   const { user, since } = filter;
   const after = afterNumber(page);
   const first =
-    since && (await queryOne<{ readonly id: string | null }>(pool, firstIdStatement, [since]));
+    since && (await queryOne<{ readonly id: bigint | null }>(prisma, firstIdStatement, since));
   if (first?.id === null) return { items: [], next: null };
-  const rows = await listInScope<AuditRow>(pool, auditList, scope, {
+  const rows = await listInScope<Model.AuditLog>(prisma, auditList, scope, {
     // Hidden from the planner by coalesce: other indexes would have to read and sort all matches.
     equal: { 'coalesce(a.user_id)': user },
     atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
@@ -34,10 +35,11 @@ export async function listAudit(
     page,
     (row) => ({
       ...row,
+      id: String(row.id),
       role: oneOf(roles, row.role),
       revision: row.revision === null ? null : Number(row.revision),
     }),
-    ({ id }) => id,
+    ({ id }) => String(id),
   );
 }
 
@@ -55,20 +57,11 @@ const unorderedEntriesMax = 10_000;
  * is the start of a transaction, so concurrent entries can have their IDs in another order. The
  * limit is hidden from the planner, which would scan a table that isn't much larger.
  */
-const firstIdStatement: Statement = {
-  name: 'first_audit_id',
-  text: `
+const firstIdStatement = `
 SELECT min(id) AS id
-  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT (SELECT ${unorderedEntriesMax})) earliest`,
-};
-
-type AuditRow = Omit<AuditRecord, 'role' | 'revision'> & {
-  readonly role: string;
-  readonly revision: string | null;
-};
+  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT (SELECT ${unorderedEntriesMax})) earliest`;
 
 const auditList: ScopedList = {
-  name: 'list_audit',
   table: 'audit_log',
   alias: 'a',
   key: 'id',

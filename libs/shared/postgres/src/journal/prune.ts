@@ -1,6 +1,6 @@
 /** Deletes old rows in limited batches, so that a statement never locks or writes many rows. */
 import type { Postgres } from '../connect.ts';
-import { queryOne, type Statement } from '../query.ts';
+import { queryOne } from '../query.ts';
 import type { Journal } from './contract.ts';
 
 /** Rows per statement. Each statement takes about 20 ms. */
@@ -10,13 +10,13 @@ const batchesMax = 50;
 
 /** @returns the number of deleted rows */
 export async function prune(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   ages: Parameters<Journal['prune']>[0],
 ): Promise<number> {
-  const pruneTable = async (statement: Statement, ageMs: number): Promise<number> => {
+  const pruneTable = async (statement: string, ageMs: number): Promise<number> => {
     let total = 0;
     for (let batch = 0; batch < batchesMax; batch += 1) {
-      const row = await queryOne<{ readonly deleted: number }>(pool, statement, [ageMs, batchRows]);
+      const row = await queryOne<{ readonly deleted: number }>(prisma, statement, ageMs, batchRows);
       const deleted = row?.deleted ?? 0;
       total += deleted;
       if (deleted < batchRows) break;
@@ -30,9 +30,7 @@ export async function prune(
 }
 
 /** Only reads the oldest rows: the IDs sort by time. */
-const pruneOutboxStatement: Statement = {
-  name: 'prune_outbox',
-  text: `
+const pruneOutboxStatement = `
 WITH oldest AS MATERIALIZED (
   SELECT id, sent_at FROM outbox ORDER BY id LIMIT $2
 ), deleted AS (
@@ -41,13 +39,10 @@ WITH oldest AS MATERIALIZED (
      AND oldest.sent_at < now() - $1::double precision * interval '1 millisecond'
   RETURNING o.id
 )
-SELECT count(*)::int AS deleted FROM deleted`,
-};
+SELECT count(*)::int AS deleted FROM deleted`;
 
 /** Moves the horizon in the same statement: a reader either sees the rows or learns of the gap. */
-const pruneActivityStatement: Statement = {
-  name: 'prune_activity',
-  text: `
+const pruneActivityStatement = `
 WITH oldest AS MATERIALIZED (
   SELECT txid, id, at FROM activity ORDER BY txid, id LIMIT $2
 ), deleted AS (
@@ -63,5 +58,4 @@ WITH oldest AS MATERIALIZED (
    WHERE (h.txid, h.id) < (n.txid, n.id)
       OR h.txid >= pg_snapshot_xmax(pg_current_snapshot())
 )
-SELECT count(*)::int AS deleted FROM deleted`,
-};
+SELECT count(*)::int AS deleted FROM deleted`;

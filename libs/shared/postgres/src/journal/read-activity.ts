@@ -9,28 +9,22 @@
 import { required } from '@windlass/base';
 import type { Postgres } from '../connect.ts';
 import type { Scope } from '../contract.ts';
-import { query, type Statement } from '../query.ts';
 import { inScope, scopeValues } from '../scope.ts';
-import type {
-  ActivityFilter,
-  ActivityRecord,
-  ActivityType,
-  Journal,
-  SubjectKind,
-} from './contract.ts';
+import type { ActivityFilter, ActivityRecord, Journal } from './contract.ts';
 
 type Feed = Awaited<ReturnType<Journal['readActivity']>>;
 
 /** gap: rows after `afterId` were pruned, or the ID doesn't belong to this database's feed. */
 export async function readActivity(
-  { pool }: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   filter: ActivityFilter,
   afterId: string | null,
   limit: number,
 ): Promise<Feed> {
   const after = afterId === null ? null : parseId(afterId);
-  const rows = await query<FeedRow>(pool, feedStatement, [
+  const rows = await prisma.$queryRawUnsafe<FeedRow[]>(
+    feedStatement,
     ...scopeValues(scope),
     after?.txid ?? null,
     after?.id ?? null,
@@ -38,7 +32,7 @@ export async function readActivity(
     filter.kind ?? null,
     filter.identifier ?? null,
     limit,
-  ]);
+  );
   const { end, pruned, future } = required(rows[0], "the feed's bounds");
   if (after === null) return { items: [], lastId: `${end}-0`, gap: afterId !== null };
   if (future) return { items: [], lastId: `${end}-0`, gap: true };
@@ -54,20 +48,12 @@ function parseId(text: string): { readonly txid: string; readonly id: string } |
   return txid === undefined || id === undefined ? null : { txid, id };
 }
 
-type FeedRow = {
+type FeedRow = Omit<ActivityRecord, 'id'> & {
   readonly end: string;
   readonly pruned: boolean;
   readonly future: boolean;
   readonly txid: string | null;
-  readonly id: string;
-  readonly userId: string;
-  readonly namespace: string | null;
-  readonly kind: SubjectKind;
-  readonly identifier: string;
-  readonly request: string | null;
-  readonly type: ActivityType;
-  readonly data: Readonly<Record<string, unknown>>;
-  readonly at: Date;
+  readonly id: bigint;
 };
 
 function activityRecord(row: FeedRow): ActivityRecord {
@@ -88,10 +74,9 @@ function activityRecord(row: FeedRow): ActivityRecord {
  * Reads the bounds and the rows in one snapshot. Always returns a row. Its txid is null if there is
  * nothing new. A horizon in the future comes from the server where a dump was made, and is ignored.
  */
-const feedStatement: Statement = {
-  name: 'read_activity',
-  text: `
-SELECT b."end", b.pruned, b.future, a.*
+const feedStatement = `
+SELECT b."end"::text, b.pruned, b.future, a.txid::text, a.id, a."userId", a.namespace, a.kind,
+       a.identifier, a.request, a.type, a.data, a.at
   FROM (SELECT pg_snapshot_xmin(pg_current_snapshot()) AS "end",
                coalesce(($4::xid8, $5::bigint) < (h.txid, h.id)
                           AND h.txid < pg_snapshot_xmax(pg_current_snapshot()), false) AS pruned,
@@ -111,5 +96,4 @@ SELECT b."end", b.pruned, b.future, a.*
      ORDER BY a.txid, a.id
      LIMIT $9
   ) a ON true
- ORDER BY a.txid, a.id`,
-};
+ ORDER BY a.txid, a.id`;

@@ -4,49 +4,43 @@
  * a relay dies before that, the row is sent again, and the stream drops the duplicate by its ID.
  */
 import type { Postgres } from '../connect.ts';
-import { inTransaction, query, type Statement } from '../query.ts';
+import type * as Model from '../generated/client.ts';
 import type { Journal, OutboxRow } from './contract.ts';
 
 type Publish = Parameters<Journal['relayOutbox']>[1];
 
 /** The transaction stays open during `publish`, which must have a timeout of a few seconds. */
 export function relayOutbox(
-  { pool }: Postgres,
+  { hotPath }: Postgres,
   limit: number,
   publish: Publish,
 ): Promise<{ readonly locked: number; readonly sent: number }> {
-  return inTransaction(pool, async (client) => {
-    const rows = await query<UnsentRow>(client, unsentStatement, [limit]);
+  return hotPath.$transaction(async (client) => {
+    const rows = await client.$queryRawUnsafe<UnsentRow[]>(unsentStatement, limit);
     if (rows.length === 0) return { locked: 0, sent: 0 };
     const locked = new Set(rows.map(({ id }) => id));
     const sentIds = (await publish(rows.map(outboxRow))).filter((id) => locked.has(id));
-    const sent = await query(client, markStatement, [sentIds]);
+    const sent = await client.$queryRawUnsafe<unknown[]>(markStatement, sentIds);
     return { locked: rows.length, sent: sent.length };
   });
 }
 
-type UnsentRow = Omit<OutboxRow, 'revision'> & { readonly revision: string };
+type UnsentRow = Omit<OutboxRow, 'revision'> & Pick<Model.Outbox, 'revision'>;
 
 function outboxRow(row: UnsentRow): OutboxRow {
   return { ...row, revision: Number(row.revision) };
 }
 
 /** The IDs sort by time, so the oldest rows come first. */
-const unsentStatement: Statement = {
-  name: 'unsent_outbox',
-  text: `
+const unsentStatement = `
 SELECT id, kind, identifier, request_id AS request, revision, traceparent, created_at AS "createdAt"
   FROM outbox
  WHERE sent_at IS NULL
  ORDER BY id
  LIMIT $1
-   FOR UPDATE SKIP LOCKED`,
-};
+   FOR UPDATE SKIP LOCKED`;
 
-const markStatement: Statement = {
-  name: 'mark_outbox_sent',
-  text: `
+const markStatement = `
 UPDATE outbox SET sent_at = clock_timestamp()
  WHERE id = ANY($1::uuid[]) AND sent_at IS NULL
-RETURNING id`,
-};
+RETURNING id`;
