@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import {
+  eventually,
   type OwnServer,
   ownServer,
   type RunningPostgres,
@@ -69,6 +70,7 @@ describe('connectPostgres', () => {
     const other = await connectForTest(db.url);
     await other.prisma.$transaction(async (client) => {
       void other.close();
+      await eventually(() => other.pool.ending);
       await client.user.create({ data: { id: 'in-flight' } });
     });
     await other.close();
