@@ -1,8 +1,5 @@
-/**
- * Checks that the files of deploy/ match each other, without a server. `UPDATE=1` copies the shared
- * templates.
- */
-import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+/** Checks that the files of deploy/ match each other, without a server. */
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { infraModuleDir, pinnedVersion, succeed, temporaryFolder } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -10,7 +7,6 @@ import { parse } from 'yaml';
 import {
   appCharts,
   type ChartName,
-  chartDir,
   chartNames,
   parseManifests,
   repositoryDir,
@@ -26,19 +22,6 @@ type Package = {
   readonly dependencies: Readonly<Record<string, string>>;
 };
 const root: Package = JSON.parse(read('package.json'));
-
-describe('the templates that charts share', () => {
-  const sharedDir = join(deployDir, 'charts-shared');
-  const cases = chartNames.flatMap((chart) =>
-    readdirSync(sharedDir).map((file) => [chart, file] as const),
-  );
-
-  it.each(cases)('are the same in %s: %s', (chart, file) => {
-    const [shared, copy] = [join(sharedDir, file), join(chartDir(chart), 'templates', file)];
-    if (process.env['UPDATE'] === '1' && process.env['CI'] === undefined) cpSync(shared, copy);
-    expect(readFileSync(copy, 'utf8')).toBe(readFileSync(shared, 'utf8'));
-  });
-});
 
 it.each(['settings', 'secrets', 'files'])(
   'the chart of the single pod accepts all %s of the four apps',

@@ -20,8 +20,9 @@ function prepare(scripts: { docker: string; podman: string }, charts = ['lockmgr
   const checkout = testCheckout();
   const { root } = checkout;
   const chartFolders = charts.map((chart) => `deploy/charts/${chart}`);
-  for (const path of ['Dockerfile', 'deploy/images', 'deploy/observability', ...chartFolders]) {
-    cpSync(join(repository, path), join(root, path), { recursive: true });
+  const others = ['Dockerfile', 'deploy/images', 'deploy/library-chart', 'deploy/observability'];
+  for (const path of [...others, ...chartFolders]) {
+    cpSync(join(repository, path), join(root, path), { recursive: true, verbatimSymlinks: true });
   }
   const commit = checkout.commit();
   const bin = join(root, 'dist/bin');

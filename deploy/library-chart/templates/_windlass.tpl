@@ -1,6 +1,6 @@
 {{/*
 Common parts of the charts: names, labels, settings, and the pods of the apps. _objects.tpl has the other
-objects. The charts contain copies of this file from deploy/charts-shared. A test compares them.
+objects.
 */}}
 
 {{- define "windlass.app" -}}

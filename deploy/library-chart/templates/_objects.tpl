@@ -1,7 +1,6 @@
 {{/*
 Objects for the pods of the apps' charts: service account, Service, disruption budget, autoscaler, network
-policy, monitoring, permissions. The charts contain copies of this file from deploy/charts-shared. A test
-compares them.
+policy, monitoring, permissions.
 */}}
 
 {{- define "windlass.serviceAccount" -}}
