@@ -3,14 +3,15 @@
  * within a time limit:
  * `LOCKMGR_FUZZ_SEEDS=200 LOCKMGR_FUZZ_SECONDS=600 vitest run --project integration apps/lockmgr-node/src/fuzz`
  */
+import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import type { DescMethod } from '@bufbuild/protobuf';
+import { resolve } from 'node:path';
+import { createFileRegistry, type DescMethod, fromBinary } from '@bufbuild/protobuf';
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { type Random, required, seededRandom } from '@windlass/base';
 import { channelOptions } from '@windlass/grpc';
 import { createLockClient } from '@windlass/lock-client';
-import { Health } from '@windlass/proto/grpc/health/v1';
-import { ServerReflection } from '@windlass/proto/grpc/reflection/v1';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
@@ -37,8 +38,11 @@ const methods: readonly DescMethod[] = [
   LockService,
   ClusterService,
   RaftService,
-  Health,
-  ServerReflection,
+  loadService('grpc-health-check/proto', 'grpc.health.v1.Health'),
+  loadService(
+    '@grpc/reflection/build/proto/grpc/reflection/v1',
+    'grpc.reflection.v1.ServerReflection',
+  ),
 ].flatMap((service) => service.methods);
 /** Created once. It takes a third of a second, in which this process can't renew sessions. */
 const huge = noise(
@@ -108,6 +112,16 @@ describe('a node that gets malformed and absurd messages', () => {
     expect(await held.release()).toEqual({ lost: false });
   });
 });
+
+/** Compiles the .proto files in a folder of a package. */
+function loadService(folder: string, name: string) {
+  const cwd = resolve(import.meta.dirname, '../../../node_modules');
+  const set = execFileSync('.bin/buf', ['build', folder, '--output=-'], { cwd });
+  return required(
+    createFileRegistry(fromBinary(FileDescriptorSetSchema, set)).getService(name),
+    name,
+  );
+}
 
 async function residentMib(pid: number): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');

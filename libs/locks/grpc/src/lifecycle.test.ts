@@ -1,24 +1,10 @@
 /** Server shutdown, and detection of lost clients. */
 import net from 'node:net';
-import { fromBinary, toBinary } from '@bufbuild/protobuf';
-import { status as codes, credentials } from '@grpc/grpc-js';
-import {
-  Health,
-  HealthCheckRequestSchema,
-  HealthCheckResponseSchema,
-  HealthCheckResponse_ServingStatus as Serving,
-} from '@windlass/proto/grpc/health/v1';
-import {
-  ServerReflection,
-  ServerReflectionResponseSchema,
-} from '@windlass/proto/grpc/reflection/v1';
+import { status as codes } from '@grpc/grpc-js';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
-import { LockService } from '@windlass/proto/lock/v1';
 import { eventually } from '@windlass/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
-import { grpcClient } from './client.ts';
-import { pathOf } from './service-definition.ts';
-import { errorOf, lockClient, metrics, rawClient, sendBytes } from './testing/clients.ts';
+import { errorOf, lockClient, rawClient, sendBytes } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 
 /** Long enough that no call reaches it, even on a busy machine. */
@@ -154,90 +140,3 @@ async function blackHoleProxy(port: number) {
     },
   };
 }
-
-describe('health', () => {
-  const healthOf = (address: string) => {
-    const options = { credentials: credentials.createInsecure(), metrics };
-    const client = grpcClient(Health, address, options);
-    ends.push(() => client.close());
-    return client;
-  };
-
-  it('reports the server and each service, and no others', async () => {
-    const demo = await start();
-    const { calls } = healthOf(demo.address);
-    const check = async (service: string) =>
-      (await calls.check({ service }, { deadlineMs })).status;
-    expect(await check('')).toBe(Serving.SERVING);
-    expect(await check(LockService.typeName)).toBe(Serving.SERVING);
-    demo.server.setServing(LockService.typeName, false);
-    expect(await check(LockService.typeName)).toBe(Serving.NOT_SERVING);
-    expect(await check('')).toBe(Serving.SERVING);
-    expect(await errorOf(calls.check({ service: 'x' }, { deadlineMs }))).toMatchObject({
-      code: codes.NOT_FOUND,
-    });
-  });
-
-  it('can be watched: it reports the current state, and each change until the end', async () => {
-    const demo = await start();
-    const heard: Serving[] = [];
-    const { promise: ended, resolve } = Promise.withResolvers<void>();
-    healthOf(demo.address)
-      .channel.makeServerStreamRequest(
-        pathOf(Health.method.watch),
-        (service: string) =>
-          Buffer.from(
-            toBinary(HealthCheckRequestSchema, {
-              $typeName: 'grpc.health.v1.HealthCheckRequest',
-              service,
-            }),
-          ),
-        (bytes) => fromBinary(HealthCheckResponseSchema, bytes).status,
-        '',
-      )
-      .on('data', (state: Serving) => heard.push(state))
-      .on('end', resolve);
-    await eventually(() => expect(heard).toEqual([Serving.SERVING]));
-    demo.server.setServing('', false);
-    demo.server.setServing('', false);
-    demo.server.setServing('', true);
-    await eventually(() => expect(heard).toHaveLength(3));
-    await demo.server.close(2_000);
-    await ended;
-    const { SERVING, NOT_SERVING } = Serving;
-    expect(heard).toEqual([SERVING, NOT_SERVING, SERVING, NOT_SERVING]);
-  });
-});
-
-describe('reflection', () => {
-  it('lists the services, and can be turned off', async () => {
-    const demo = await start();
-    const client = rawClient(demo.address);
-    const { promise, resolve } = Promise.withResolvers<Buffer>();
-    const stream = client.makeBidiStreamRequest(
-      pathOf(ServerReflection.method.serverReflectionInfo),
-      (bytes: Buffer) => bytes,
-      (bytes) => bytes,
-    );
-    stream.once('data', resolve);
-    stream.write(Buffer.from([0x3a, 0]));
-    const answer = fromBinary(ServerReflectionResponseSchema, await promise);
-    expect(answer.messageResponse.value).toMatchObject({
-      service: [
-        { name: 'grpc.health.v1.Health' },
-        { name: 'grpc.reflection.v1.ServerReflection' },
-        { name: 'windlass.lock.internal.v1.RaftService' },
-        { name: 'windlass.lock.v1.LockService' },
-      ],
-    });
-    stream.end();
-    client.close();
-    const silent = await start({ reflection: false });
-    const other = rawClient(silent.address);
-    const { serverReflectionInfo } = ServerReflection.method;
-    expect(await sendBytes(other, serverReflectionInfo, [new Uint8Array(0)])).toMatchObject({
-      code: codes.UNIMPLEMENTED,
-    });
-    other.close();
-  });
-});

@@ -5,10 +5,9 @@
 import { Server } from '@grpc/grpc-js';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ServedService } from './handlers.ts';
-import { healthStates } from './health.ts';
 import { defaultGrpcLimits, type GrpcLimits, serverOptions } from './limits.ts';
 import { observeCalls } from './observe.ts';
-import { reflectionServices } from './reflection.ts';
+import { addHealth, addReflection } from './standard-services.ts';
 import { type ServerTlsFiles, serverCredentials } from './tls.ts';
 
 export type GrpcServerOptions = {
@@ -31,8 +30,6 @@ export type GrpcServerOptions = {
 
 export type RunningGrpcServer = {
   readonly port: number;
-  /** Sets the state in grpc.health.v1 by the service's full name; '' means the whole server. */
-  readonly setServing: (service: string, isServing: boolean) => void;
   /**
    * Refuses new calls, waits for those in flight, and cancels the rest at the deadline. The app
    * must end its own long streams.
@@ -49,13 +46,12 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   const limits = { ...defaultGrpcLimits, ...options.limits };
   const server = new Server(serverOptions(limits));
   const observe = observeCalls(log, metrics);
-  const health = healthStates(options.services.map(({ service }) => service.typeName));
-  const served = [...options.services, health.served];
-  const reflected =
-    options.reflection === false ? [] : reflectionServices(served.map(({ service }) => service));
-  for (const { definition, implementation } of [...served, ...reflected]) {
+  for (const { definition, implementation } of options.services) {
     server.addService(definition, implementation(log, observe));
   }
+  const services = options.services.map(({ service }) => service);
+  const endHealth = addHealth({ server, log, observe }, services);
+  if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = serverCredentials(options.tls, log, options.reloadIntervalMs);
   const port = await bind(server, `${hostOf(options.address)}:${options.port}`, credentials).catch(
     (error: unknown) => {
@@ -65,10 +61,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   );
   return {
     port,
-    setServing: health.set,
     close: (deadlineMs) => {
       stop();
-      health.end();
+      endHealth();
       return shutDown(server, `${hostOf(options.address)}:${port}`, deadlineMs, log);
     },
   };

@@ -76,7 +76,7 @@ export function answerWriter({ output }: DescMethod, isRaw: boolean): (answer: u
   };
 }
 
-function readable(read: () => unknown): unknown {
+export function readable(read: () => unknown): unknown {
   try {
     return read();
   } catch (error) {

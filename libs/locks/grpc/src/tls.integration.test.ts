@@ -121,7 +121,6 @@ describe('grpcurl', () => {
     const { address } = demo;
     expect((await grpcurl(...tls, address, 'list')).trim().split('\n')).toEqual([
       'grpc.health.v1.Health',
-      'grpc.reflection.v1.ServerReflection',
       'windlass.lock.internal.v1.RaftService',
       'windlass.lock.v1.LockService',
     ]);

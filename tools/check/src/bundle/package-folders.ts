@@ -15,6 +15,8 @@ type AssetPackage = {
 
 export const assetPackages: readonly AssetPackage[] = [
   { name: '@fastify/swagger-ui', files: ['static'] },
+  { name: '@grpc/reflection', files: ['build/proto/grpc'] },
+  { name: 'grpc-health-check', files: ['proto'] },
 ];
 
 export const packageFolders: Plugin = {
