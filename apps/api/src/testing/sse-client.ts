@@ -1,5 +1,6 @@
 /** A reader of server-sent events, for tests. */
 import { get, type IncomingMessage } from 'node:http';
+import { createParser } from 'eventsource-parser';
 
 export type SseEvent = {
   readonly id: string | null;
@@ -30,16 +31,12 @@ export async function openSse(
   const response = await promise;
   const events: SseEvent[] = [];
   let comments = 0;
-  let rest = '';
-  response.setEncoding('utf8');
-  response.on('data', (text: string) => {
-    const blocks = `${rest}${text}`.split('\n\n');
-    rest = blocks.pop() ?? '';
-    for (const block of blocks) {
-      if (block.startsWith(':')) comments += 1;
-      else events.push(parse(block));
-    }
+  const parser = createParser({
+    onEvent: ({ id = null, event = 'message', data }) =>
+      events.push({ id, event, data: JSON.parse(data) }),
+    onComment: () => (comments += 1),
   });
+  response.setEncoding('utf8').on('data', parser.feed);
   const ended = Promise.withResolvers<void>();
   response.on('close', ended.resolve);
   response.on('error', () => ended.resolve());
@@ -50,19 +47,5 @@ export async function openSse(
     comments: () => comments,
     ended: ended.promise,
     close: () => response.destroy(),
-  };
-}
-
-function parse(block: string): SseEvent {
-  const fields = new Map(
-    block.split('\n').map((line) => {
-      const colon = line.indexOf(': ');
-      return [line.slice(0, colon), line.slice(colon + 2)] as const;
-    }),
-  );
-  return {
-    id: fields.get('id') ?? null,
-    event: fields.get('event') ?? 'message',
-    data: JSON.parse(fields.get('data') ?? 'null'),
   };
 }

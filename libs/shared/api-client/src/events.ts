@@ -6,8 +6,13 @@
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import { isPassing } from './long-poll.ts';
 import { type ApiProblem, ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
-import { EVENT_STREAM, type EventReader, readEvents, SILENCE_MS_DEFAULT } from './read-events.ts';
-import type { SseEvent } from './sse-parser.ts';
+import {
+  EVENT_STREAM,
+  type EventReader,
+  readEvents,
+  SILENCE_MS_DEFAULT,
+  type SseEvent,
+} from './read-events.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** Longer than a rollout of the API takes. */

@@ -2,8 +2,7 @@
 import type { EventSource } from './events.ts';
 import type { operations } from './gen/openapi.ts';
 import { ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
-import { EVENT_STREAM, readEvents, SILENCE_MS_DEFAULT } from './read-events.ts';
-import type { SseEvent } from './sse-parser.ts';
+import { EVENT_STREAM, readEvents, SILENCE_MS_DEFAULT, type SseEvent } from './read-events.ts';
 
 export type LogOwner = { readonly deployment: string } | { readonly database: string };
 

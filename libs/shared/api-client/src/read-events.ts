@@ -1,5 +1,5 @@
 /** Reads the server-sent events of one response. Events and followed logs use it. */
-import { createSseParser, type SseEvent } from './sse-parser.ts';
+import { createParser } from 'eventsource-parser';
 
 /** Three heartbeats of the API. By default, it sends one every 15 s. */
 export const SILENCE_MS_DEFAULT = 45_000;
@@ -7,6 +7,13 @@ export const SILENCE_MS_DEFAULT = 45_000;
 const EVENT_CHARS_MAX = 1_048_576;
 
 export const EVENT_STREAM = 'text/event-stream';
+
+export type SseEvent = {
+  /** The last ID in the stream so far. null if there was none. */
+  readonly id: string | null;
+  readonly event: string;
+  readonly data: string;
+};
 
 export type EventReader = {
   /** Ends when the stream ends, for any reason. */
@@ -21,7 +28,20 @@ export function readEvents(
   signal: AbortSignal,
   silenceMs: number,
 ): EventReader {
-  const parser = createSseParser(EVENT_CHARS_MAX);
+  const parsed: SseEvent[] = [];
+  let lastId: string | null = null;
+  let retryMs: number | null = null;
+  const parser = createParser({
+    maxBufferSize: EVENT_CHARS_MAX,
+    onId: (id) => (lastId = id),
+    onRetry: (delayMs) => (retryMs = delayMs),
+    onEvent: ({ event = 'message', data }) => parsed.push({ id: lastId, event, data }),
+    onError: ({ type }) => {
+      // The standard says to ignore the other errors, such as unknown fields.
+      if (type !== 'max-buffer-size-exceeded') return;
+      throw new RangeError(`an event has more than ${EVENT_CHARS_MAX} characters`);
+    },
+  });
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let cause: unknown = null;
@@ -54,12 +74,13 @@ export function readEvents(
   }
 
   return {
-    retryMs: parser.retryMs,
+    retryMs: () => retryMs,
     cause: () => cause,
     close,
     events: async function* () {
       for (let text = await read(); text !== null; text = await read()) {
-        yield* parser.push(text);
+        parser.feed(text);
+        yield* parsed.splice(0);
       }
     },
   };

@@ -12,7 +12,7 @@ const { projects } = readWorkspace(readSourceTree(resolve(import.meta.dirname, '
 const byName = new Map(projects.map((project) => [project.name, project]));
 
 it.each([
-  ['@windlass/api-client', ['openapi-fetch']],
+  ['@windlass/api-client', ['eventsource-parser', 'openapi-fetch']],
   ['@windlass/lock-client', ['@bufbuild/protobuf', '@grpc/grpc-js']],
   [
     '@windlass/kinesis-consumer',
