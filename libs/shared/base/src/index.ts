@@ -1,11 +1,11 @@
-/** Basics for all packages: results, assertions, bytes, IDs, time and random numbers. Imports nothing. */
+/** Basics for all packages: results, assertions, bytes, IDs, time and random numbers. */
 export { AssertionError, assert, required, unreachable } from './assert.ts';
 export { type BackoffPolicy, backoffDelayMs } from './backoff.ts';
 export { ByteReader, BytesError, readBytes } from './byte-reader.ts';
 export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
-export { isUuid, newUuid, newUuidAfter, uuidV7 } from './ids.ts';
+export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
 export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
 export { MinHeap } from './min-heap.ts';

@@ -22,5 +22,6 @@ it.each([
   const published = projects.filter((project) => project.name === name);
   const ours = [name, ...published.flatMap((project) => [...reachableFrom(project, byName)])];
   const all = ours.flatMap((each) => [...(byName.get(each)?.dependencies.keys() ?? [])]);
-  expect(new Set(all.filter((each) => !byName.has(each)))).toEqual(new Set(needed));
+  // All of them contain `base`, which needs `uuid`.
+  expect(new Set(all.filter((each) => !byName.has(each)))).toEqual(new Set([...needed, 'uuid']));
 });
