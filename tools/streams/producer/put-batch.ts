@@ -1,10 +1,8 @@
 /** Repeats PutRecords for one batch until all entries are stored. Sends only failed ones again. */
 import { PutRecordsCommand, type PutRecordsRequestEntry } from '@aws-sdk/client-kinesis';
-import { fail, ok, type Result } from '@windlass/base';
+import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import {
   callRepeatedly,
-  type FullJitter,
-  fullJitterMs,
   type KinesisConnection,
   type KinesisFailure,
   systemTiming,
@@ -18,7 +16,7 @@ export type BatchReport = {
 /** Throttling ends within seconds. A reshard takes slightly longer. */
 const batchDeadlineMs = 60_000;
 const tryTimeoutMs = 10_000;
-const repeatDelays: FullJitter = { initialMs: 50, maxMs: 2_000 };
+const repeatDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 /**
  * If a call gets no answer, it is repeated as a whole. Its records may then be in the stream twice,

@@ -5,7 +5,7 @@
  * Messages from NATS and commits of this process only wake the reader. The changes themselves are
  * always read from PostgreSQL, at least once a second. It doesn't read if there are no listeners.
  */
-import { backoffDelayMs, systemRandom } from '@windlass/base';
+import { backoffDelayMs, pause, systemRandom } from '@windlass/base';
 import type { ActivityRecord, Journal } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
@@ -90,11 +90,11 @@ export function createActivityFeed(options: {
         await drain();
         failures = 0;
         await bell.heard(pollMs);
-        if (!stopping.signal.aborted) await bell.pause(spacingMs);
+        await pause(spacingMs, stopping.signal);
       } catch (error) {
         failures += 1;
         if (failures === 1) log.warn('activity_feed_failed', { error });
-        await bell.pause(backoffDelayMs(failures, backoffPolicy, systemRandom));
+        await pause(backoffDelayMs(failures, backoffPolicy, systemRandom), stopping.signal);
       }
     }
   }
@@ -152,10 +152,5 @@ function createBell() {
       }
       rung = false;
     },
-    /**
-     * Resolves after the delay, even if `ring` is called. Delays are a few seconds at most, so that
-     * stop can wait for them.
-     */
-    pause: (delayMs: number) => new Promise<void>((resolve) => setTimeout(resolve, delayMs)),
   };
 }

@@ -2,6 +2,7 @@
  * What `?wait` needs for both jobs: a limit on the calls that wait at the same time, and a loop that
  * checks again after each change. The jobs decide what is waited for.
  */
+import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { createPlaces } from './places.ts';
 
@@ -125,7 +126,7 @@ function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSig
         wakeUp = null;
       }
       hasChanged = false;
-      await new Promise<void>((resolve) => setTimeout(resolve, spacingMs));
+      await pause(spacingMs);
     },
     close: () => {
       leave();

@@ -1,5 +1,6 @@
 /** Holds the open dialog, apart from the rows and buttons that a poll can remove. */
 import { useQueryClient } from '@tanstack/react-query';
+import { raceDeadline } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
 import { sentenceOf } from '../data/errors.ts';
@@ -44,10 +45,8 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
     cancel: () => setDialog(null),
     finish: async (text) => {
       // While the dialog covers the lists, their rows may move.
-      await Promise.race([
-        queryClient.invalidateQueries({ queryKey: ['poll'] }),
-        new Promise((resolve) => setTimeout(resolve, REFRESH_WAIT_MS)),
-      ]);
+      const refreshed = queryClient.invalidateQueries({ queryKey: ['poll'] });
+      await raceDeadline(refreshed, REFRESH_WAIT_MS, () => null);
       opener.current = null;
       setDialog(null);
       setNotice(text);

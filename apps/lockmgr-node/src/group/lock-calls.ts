@@ -3,6 +3,7 @@
  * deadline, and leaves the queue when its caller is gone. Calls that must be forwarded wait here
  * until the leader is known.
  */
+import { pause } from '@windlass/base';
 import type { CallAnswer, CallRequest } from '@windlass/lock-replica';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
@@ -137,7 +138,7 @@ export class LockCalls {
     const untilMs = performance.now() + searchMs;
     try {
       do {
-        await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
+        await pause(leaderPollMs);
       } while (this.#knownLeader() === null && !this.#hasEnded && performance.now() < untilMs);
     } finally {
       this.#search = null;
@@ -155,7 +156,7 @@ export class LockCalls {
       if (signal.aborted || performance.now() > untilMs) {
         throw new LockFailure(LockCode.Unavailable, 'no other node has taken over the leadership');
       }
-      await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
+      await pause(leaderPollMs);
     }
   }
 }

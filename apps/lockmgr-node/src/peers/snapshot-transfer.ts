@@ -6,6 +6,7 @@
 
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import type { ClientWritableStream } from '@grpc/grpc-js';
+import { raceDeadline } from '@windlass/base';
 import { asBuffer, pathOf } from '@windlass/grpc';
 import { LockMachine, UnknownVersionError } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
@@ -142,16 +143,10 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   return message;
 }
 
-async function nextOf(pieces: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
-  const { promise, reject } = Promise.withResolvers<never>();
-  const overdue = setTimeout(() => {
-    reject(new LockFailure(LockCode.Unavailable, 'the sender has stopped sending the snapshot'));
-  }, pieceDeadlineMs);
-  try {
-    return await Promise.race([pieces.next(), promise]);
-  } finally {
-    clearTimeout(overdue);
-  }
+function nextOf(pieces: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
+  return raceDeadline(pieces.next(), pieceDeadlineMs, () => {
+    throw new LockFailure(LockCode.Unavailable, 'the sender has stopped sending the snapshot');
+  });
 }
 
 function descriptionOf(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Message {

@@ -10,7 +10,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
-import { backoffDelayMs } from '@windlass/base';
+import { backoffDelayMs, pause } from '@windlass/base';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
 import { callTryMs, failureBackoff } from './session/limits.ts';
@@ -63,7 +63,7 @@ export async function callNode<Method extends DescMethodUnary>(
       if (isOver || !mayRepeat) throw lockErrorOfFailure(failure);
       if (failure.code === 'Unavailable') explained = failure;
       if (isLate) throw lockErrorOfFailure(explained ?? failure);
-      await pause(surroundings, delayMs, closing);
+      await pause(delayMs, closing, surroundings.after);
     }
   }
 }
@@ -105,27 +105,4 @@ export function addressOf({ addresses, preferred }: NodeCalls, tries: number): s
   // -1: the leader isn't in `addresses`, and is tried before them.
   const place = first === '' ? 0 : addresses.indexOf(first);
   return addresses[(place + tries - 1) % addresses.length] ?? first;
-}
-
-/** Ends early, without an error, when the signal aborts. */
-export function pause(
-  { after }: Surroundings,
-  delayMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve();
-      return;
-    }
-    const stop = after(delayMs, () => {
-      signal.removeEventListener('abort', aborted);
-      resolve();
-    });
-    function aborted(): void {
-      stop();
-      resolve();
-    }
-    signal.addEventListener('abort', aborted, { once: true });
-  });
 }

@@ -2,14 +2,13 @@
  * Streams of changes (Watch and Observe) that survive broken connections. After a break, they
  * continue with the next node.
  */
-import { backoffDelayMs } from '@windlass/base';
+import { backoffDelayMs, pause } from '@windlass/base';
 import {
   addressOf,
   isPassing,
   lockErrorOfFailure,
   mayFitElsewhere,
   type NodeCalls,
-  pause,
 } from './call-node.ts';
 import { LockError } from './lock-error.ts';
 import { failureBackoff, watchGiveUpMs } from './session/limits.ts';
@@ -69,7 +68,8 @@ export async function* follow(
     const isRefused = failure.code !== null && isOver;
     if (isRefused && failure.code !== 'ResourceExhausted') throw lockErrorOfFailure(failure);
     if (surroundings.nowMs() - servedMs > watchGiveUpMs) throw lockErrorOfFailure(failure);
-    await pause(surroundings, backoffDelayMs(failures, failureBackoff, surroundings.random), over);
+    const delayMs = backoffDelayMs(failures, failureBackoff, surroundings.random);
+    await pause(delayMs, over, surroundings.after);
   }
   if (closing.aborted) throw new LockError('Closed', 'the client is closed');
 }

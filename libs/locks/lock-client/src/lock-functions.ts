@@ -2,7 +2,9 @@
  * The functions that withLock() runs. If one of them asks for its own lock again, it would wait for
  * itself. And close() lets them stop before it releases their locks.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { raceDeadline } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
 import type { HeldLock } from './held-lock.ts';
 import { LockError } from './lock-error.ts';
@@ -65,10 +67,7 @@ export class LockFunctions {
 
   /** Resolves when they have stopped, or after the time limit. */
   async stopped(functions: readonly Promise<unknown>[]): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const stopTimer = this.#after(functionStopMs, late.resolve);
-    await Promise.race([Promise.allSettled(functions), late.promise]);
-    stopTimer();
+    await raceDeadline(Promise.allSettled(functions), functionStopMs, () => null, this.#after);
   }
 
   #aroundHere(): readonly HeldLock[] {

@@ -1,5 +1,5 @@
 /** The time, random numbers and network that a client uses. Tests replace them. */
-import { type Clock, type Random, systemClock, systemRandom } from '@windlass/base';
+import { type Clock, type Random, startTimer, systemClock, systemRandom } from '@windlass/base';
 import type { SessionRequestFrame, SessionResponseFrame } from '@windlass/lock-wire';
 import type { Route } from './session/address-plan.ts';
 import type { StreamEnd } from './session/stream-end.ts';
@@ -56,10 +56,7 @@ export function clockWithSleep({ monotonicMs, nowMs }: Clock): () => number {
 export const systemSurroundings: Surroundings = {
   nowMs: clockWithSleep(systemClock),
   random: systemRandom,
-  after: (delayMs, run) => {
-    const timer = setTimeout(run, delayMs);
-    return () => clearTimeout(timer);
-  },
+  after: startTimer,
   endOfTurn: (run) => {
     setImmediate(run);
   },

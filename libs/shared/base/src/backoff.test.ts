@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type BackoffPolicy, backoffDelayMs } from './backoff.ts';
+import { type BackoffPolicy, backoffDelayMs, fullJitterMs } from './backoff.ts';
 import { seededRandom } from './random.ts';
 
 const policy: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
@@ -31,5 +31,17 @@ describe('backoffDelayMs', () => {
   it('stays finite after very many failures', () => {
     expect(backoffDelayMs(1e9, policy, { next: () => 0 })).toBe(2_500);
     expect(backoffDelayMs(0, policy, { next: () => 1 })).toBe(100);
+  });
+});
+
+describe('full jitter', () => {
+  it('is between 0 and a limit that doubles up to the maximum', () => {
+    const jitter = { initialMs: 100, maxMs: 1_000 };
+    const longest = [1, 2, 3, 4, 5, 60].map((n) => fullJitterMs(n, jitter, { next: () => 1 }));
+    expect(longest).toEqual([100, 200, 400, 800, 1_000, 1_000]);
+    expect(fullJitterMs(9, jitter, { next: () => 0 })).toBe(0);
+    const random = seededRandom('jitter');
+    const drawn = Array.from({ length: 1_000 }, () => fullJitterMs(4, jitter, random));
+    expect(drawn.filter((ms) => ms < 200).length).toBeGreaterThan(150);
   });
 });

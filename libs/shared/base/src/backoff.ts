@@ -19,7 +19,25 @@ export function backoffDelayMs(
   policy: BackoffPolicy,
   random: Pick<Random, 'next'>,
 ): number {
-  const exponent = Math.min(Math.max(failures, 1) - 1, 30);
-  const capMs = Math.min(policy.maxMs, policy.initialMs * 2 ** exponent);
+  const capMs = getCapMs(failures, policy);
   return Math.round(capMs / 2 + (capMs / 2) * random.next());
+}
+
+/**
+ * Like `backoffDelayMs`, but all of the delay is random. This spreads many callers that were
+ * throttled together over the whole time. Source: "Exponential Backoff And Jitter", AWS
+ * Architecture Blog.
+ *
+ * @returns whole milliseconds in [0, cap]
+ */
+export function fullJitterMs(
+  failures: number,
+  policy: BackoffPolicy,
+  random: Pick<Random, 'next'>,
+): number {
+  return Math.round(getCapMs(failures, policy) * random.next());
+}
+
+function getCapMs(failures: number, { initialMs, maxMs }: BackoffPolicy): number {
+  return Math.min(maxMs, initialMs * 2 ** Math.min(Math.max(failures, 1) - 1, 30));
 }

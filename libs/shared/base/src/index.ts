@@ -1,6 +1,6 @@
 /** Basics for all packages: results, assertions, bytes, IDs, time and random numbers. */
 export { AssertionError, assert, required, unreachable } from './assert.ts';
-export { type BackoffPolicy, backoffDelayMs } from './backoff.ts';
+export { type BackoffPolicy, backoffDelayMs, fullJitterMs } from './backoff.ts';
 export { ByteReader, BytesError, readBytes } from './byte-reader.ts';
 export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
@@ -9,7 +9,7 @@ export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
 export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
 export { MinHeap } from './min-heap.ts';
-export { pause } from './pause.ts';
+export { pause, raceDeadline, startTimer } from './pause.ts';
 export { quantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';

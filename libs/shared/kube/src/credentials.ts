@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import http from 'node:http';
 import https from 'node:https';
 import tls from 'node:tls';
-import type { Clock } from '@windlass/base';
+import { type Clock, raceDeadline } from '@windlass/base';
 import {
   callSocketsMax,
   credentialsDeadlineMs,
@@ -128,16 +128,9 @@ async function loadLogin(source: KubeconfigSource, accountFolder: string): Promi
 
 /** Doesn't stop a plugin that hangs. The next call asks again. */
 async function askWithDeadline(login: ClusterLogin): Promise<https.RequestOptions> {
-  const { promise: late, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(
-    () => reject(new Error(`no credentials within ${credentialsDeadlineMs} ms`)),
-    credentialsDeadlineMs,
-  );
-  try {
-    return await Promise.race([login.ask(), late]);
-  } finally {
-    clearTimeout(timer);
-  }
+  return raceDeadline(login.ask(), credentialsDeadlineMs, () => {
+    throw new Error(`no credentials within ${credentialsDeadlineMs} ms`);
+  });
 }
 
 type Server = Pick<Access, 'secure' | 'host' | 'port' | 'basePath'> & {

@@ -1,4 +1,5 @@
 /** Limits how long somebody waits for a result. */
+import { raceDeadline } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 
 /**
@@ -15,15 +16,10 @@ export async function withDeadline<Value>(
   what: string,
 ): Promise<Value> {
   const controller = new AbortController();
-  const { promise: late, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
+  const started = typeof work === 'function' ? work(controller.signal) : work;
+  return raceDeadline(started, deadlineMs, () => {
     const error = new WindlassError('deadline', `${what} took longer than ${deadlineMs} ms`);
     controller.abort(error);
-    reject(error);
-  }, deadlineMs);
-  try {
-    return await Promise.race([typeof work === 'function' ? work(controller.signal) : work, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+    throw error;
+  });
 }

@@ -7,7 +7,7 @@
  */
 
 import { constants } from 'node:os';
-import { pause } from '@windlass/base';
+import { raceDeadline } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import { createStopHooks, type Scope } from './scope.ts';
 
@@ -75,7 +75,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   const started = startIn(scope, options, askToStop);
   const { exitCode } = await stopAsked.promise;
   const stopped = started.then(() => hooks.run(log)).then(() => 'stopped' as const);
-  const outcome = await Promise.race([stopped, pause(graceMs, new AbortController().signal)]);
+  const outcome = await raceDeadline(stopped, graceMs, () => 'late');
   if (outcome !== 'stopped') {
     log.error('app_stop_deadline_exceeded', { name, running_hook: hooks.running() });
     end(1);

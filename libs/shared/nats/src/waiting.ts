@@ -1,5 +1,5 @@
 /** Waits with a time limit. This adapter uses it for every wait. */
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, ok, type Result, raceDeadline } from '@windlass/base';
 
 export type WaitFailure =
   | { readonly kind: 'deadline' }
@@ -9,7 +9,7 @@ export type WaitFailure =
  * Returns the promise's value if it arrives before the deadline. After that, the promise is
  * ignored, even if it rejects.
  */
-export async function withDeadline<Value>(
+export function withDeadline<Value>(
   promise: Promise<Value>,
   deadlineMs: number,
 ): Promise<Result<Value, WaitFailure>> {
@@ -17,11 +17,5 @@ export async function withDeadline<Value>(
     (value) => ok(value),
     (error: unknown) => fail({ kind: 'rejected' as const, error }),
   );
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<Result<Value, WaitFailure>>((resolve) => {
-    timer = setTimeout(() => resolve(fail({ kind: 'deadline' })), Math.max(0, deadlineMs));
-  });
-  const outcome = await Promise.race([settled, deadline]);
-  clearTimeout(timer);
-  return outcome;
+  return raceDeadline(settled, deadlineMs, () => fail({ kind: 'deadline' as const }));
 }

@@ -32,7 +32,6 @@ export {
   SubscribePacing,
   type SubscribePacingSettings,
 } from './fan-out/subscribe-pacing.ts';
-export { type FullJitter, fullJitterMs } from './pacing/full-jitter.ts';
 export {
   defaultPacing,
   type PacedAnswer,

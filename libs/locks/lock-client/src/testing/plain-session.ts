@@ -3,8 +3,7 @@
  * one in the lock manager. Each operation has a sequence, and is repeated until its outcome is
  * known or the session is over.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '@windlass/base';
+import { pause, type Random } from '@windlass/base';
 import { type Grant, LockCode, LockCodeSchema, LockMode, LockScope } from '@windlass/proto/lock/v1';
 import type { LockAnswer, LockCall, LockNodes } from './lock-nodes.ts';
 import type {
@@ -174,7 +173,7 @@ class PlainSession implements LockSession {
     const { signal } = this.#sleeping;
     const everyMs = this.ttlMs / renewalsPerTtl;
     while (!this.#isLost) {
-      await sleep(everyMs, undefined, { signal }).catch(() => undefined);
+      await pause(everyMs, signal);
       if (signal.aborted) return;
       const answer = await this.#nodes.ask(
         (calls, call) => calls.renewSession(this.#session, call),

@@ -1,6 +1,5 @@
 /** Single calls to Kinesis, and calls with retries. The SDK itself never retries. */
-import { fail, ok, type Result } from '@windlass/base';
-import { type FullJitter, fullJitterMs } from '../pacing/full-jitter.ts';
+import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import { failureOf, type KinesisFailure } from './failure.ts';
 import type { Timing } from './timing.ts';
 
@@ -12,7 +11,7 @@ export type Send<Output> = (options: SendOptions) => Promise<Output>;
 /** Enough for short errors, but few enough to report an outage within seconds. */
 const unavailableTriesMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
-const repeatDelays: FullJitter = { initialMs: 100, maxMs: 3_000 };
+const repeatDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
 /**
  * Tries once. Returns at once when the signal aborts, even while the SDK reads the response body.

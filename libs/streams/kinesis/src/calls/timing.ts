@@ -1,5 +1,5 @@
 /** Clock, randomness and timers. A simulation can replace them. */
-import { type Clock, type Random, systemClock, systemRandom } from '@windlass/base';
+import { type Clock, pause, type Random, systemClock, systemRandom } from '@windlass/base';
 
 export type Timing = {
   readonly clock: Clock;
@@ -17,13 +17,5 @@ function sleep(ms: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   // Not a timer: if several are always due, the event loop never handles connections.
   if (ms <= 0) return new Promise((resolve) => void setImmediate(resolve));
-  return new Promise((resolve) => {
-    const finish = () => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', finish);
-      resolve();
-    };
-    const timer = setTimeout(finish, ms);
-    signal.addEventListener('abort', finish, { once: true });
-  });
+  return pause(ms, signal);
 }

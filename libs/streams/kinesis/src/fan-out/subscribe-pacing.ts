@@ -6,8 +6,7 @@
  * second for each consumer and shard. For 5 s after a successful call, others are rejected
  * (ResourceInUseException). After that, a new call takes over the subscription.
  */
-import type { Random } from '@windlass/base';
-import { type FullJitter, fullJitterMs } from '../pacing/full-jitter.ts';
+import { type BackoffPolicy, fullJitterMs, type Random } from '@windlass/base';
 
 export type SubscribePacingSettings = {
   /** Time between two calls. Kinesis allows one per second. */
@@ -15,7 +14,7 @@ export type SubscribePacingSettings = {
   /** Time after a successful call, by this reader or another one. Kinesis needs 5 s. */
   readonly heldMs: number;
   /** Additional delay after errors. */
-  readonly retryDelays: FullJitter;
+  readonly retryDelays: BackoffPolicy;
 };
 
 export const defaultSubscribePacing: SubscribePacingSettings = {

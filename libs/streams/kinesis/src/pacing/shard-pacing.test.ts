@@ -1,6 +1,4 @@
-import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { fullJitterMs } from './full-jitter.ts';
 import {
   defaultPacing,
   type PacedAnswer,
@@ -202,17 +200,5 @@ describe('a token bucket', () => {
     expect(bucket.waitMs(1, 1_000)).toBe(100);
     expect(bucket.waitMs(1, 1_100)).toBe(0);
     expect(() => bucket.waitMs(6, 1_100)).toThrow('at most the capacity');
-  });
-});
-
-describe('full jitter', () => {
-  it('is between 0 and a limit that doubles up to the maximum', () => {
-    const jitter = { initialMs: 100, maxMs: 1_000 };
-    const longest = [1, 2, 3, 4, 5, 60].map((n) => fullJitterMs(n, jitter, { next: () => 1 }));
-    expect(longest).toEqual([100, 200, 400, 800, 1_000, 1_000]);
-    expect(fullJitterMs(9, jitter, { next: () => 0 })).toBe(0);
-    const random = seededRandom('jitter');
-    const drawn = Array.from({ length: 1_000 }, () => fullJitterMs(4, jitter, random));
-    expect(drawn.filter((ms) => ms < 200).length).toBeGreaterThan(150);
   });
 });

@@ -8,13 +8,12 @@
  * Read next: place.ts (the position), ../pacing/shard-pacing.ts (when the next call is allowed).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
-import { assert, fail, ok, type Result } from '@windlass/base';
+import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
-import { type FullJitter, fullJitterMs } from '../pacing/full-jitter.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
 import { childShardsOf, endRead, notEnded, recordOf, type ShardEnd, weightOf } from './answers.ts';
 import { judgeMissing } from './missing-shard.ts';
@@ -36,7 +35,7 @@ const triesMax = 4;
 /** New iterators per read. A new one can't have expired too. */
 const renewalsMax = 2;
 /** The first delay is 200 ms on average. The rate limit of Kinesis requires that anyway. */
-const retryDelays: FullJitter = { initialMs: 400, maxMs: 10_000 };
+const retryDelays: BackoffPolicy = { initialMs: 400, maxMs: 10_000 };
 
 type Source = {
   readonly connection: KinesisConnection;

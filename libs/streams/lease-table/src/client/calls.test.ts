@@ -2,7 +2,7 @@ import { ConditionalCheckFailedException } from '@aws-sdk/client-dynamodb';
 import { seededRandom } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { describe, expect, it } from 'vitest';
-import { type CallReport, fullJitterMs, newCaller } from './calls.ts';
+import { type CallReport, newCaller } from './calls.ts';
 import { troubleOf } from './failures.ts';
 
 const spec = { operation: 'renew', tableName: 'app', access: 'write' } as const;
@@ -114,17 +114,6 @@ describe('call', () => {
     const { call, reports } = setUp({});
     await expect(call(AbortSignal.abort(reason))).rejects.toBe(reason);
     expect(reports).toMatchObject([{ outcome: 'deadline' }]);
-  });
-});
-
-describe('fullJitterMs', () => {
-  const policy = { initialMs: 50, maxMs: 1_000 };
-
-  it('returns delays from 0 to the doubled and capped one', () => {
-    const longest = { next: () => 0.999999 };
-    const delays = [1, 2, 3, 6, 100].map((count) => fullJitterMs(count, policy, longest));
-    expect(delays).toEqual([49, 99, 199, 999, 999]);
-    expect(fullJitterMs(3, policy, { next: () => 0 })).toBe(0);
   });
 });
 

@@ -8,7 +8,7 @@
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import { pause, type Random, systemRandom, unreachable } from '@windlass/base';
+import { fullJitterMs, pause, type Random, systemRandom, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import {
   type DynamodbFailure,
@@ -209,16 +209,6 @@ function answerOf(
     default:
       return unreachable(trouble);
   }
-}
-
-/** A random delay up to the doubled, capped one. This spreads callers that failed together. */
-export function fullJitterMs(
-  failuresCount: number,
-  policy: Pick<RetryPolicy, 'initialMs' | 'maxMs'>,
-  random: Pick<Random, 'next'>,
-): number {
-  const doublings = Math.min(failuresCount - 1, 30);
-  return Math.floor(Math.min(policy.maxMs, policy.initialMs * 2 ** doublings) * random.next());
 }
 
 function withTable<Output>(
