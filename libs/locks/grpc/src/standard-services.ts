@@ -3,7 +3,7 @@
  * adapted-handler.ts, so they have the same metrics and errors as ours. They need no token, so a
  * caller must not be able to fill the memory with them.
  */
-import { type DescFile, type DescService, toBinary } from '@bufbuild/protobuf';
+import { type DescFile, type DescService, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import type {
   Server,
@@ -53,9 +53,12 @@ export function addHealth(target: Target, services: readonly DescService[]): () 
 
 export function addReflection(target: Target, services: readonly DescService[]): void {
   const health = required(healthService['Check'], 'the method Check').requestType;
-  const fileDescriptorProtos = services.flatMap(({ file }) => encodeWithImports(file));
+  const fileDescriptorProtos = [
+    ...health.fileDescriptorProtos.map(fixMapEntries),
+    ...services.flatMap(({ file }) => encodeWithImports(file)),
+  ];
   const reflection = new ReflectionService(
-    { health, ours: { ...health, fileDescriptorProtos } },
+    { all: { ...health, fileDescriptorProtos } },
     { services: [healthName, ...services.map(({ typeName }) => typeName)].toSorted() },
   );
   reflection.addToServer(
@@ -66,6 +69,18 @@ export function addReflection(target: Target, services: readonly DescService[]):
       stream.on('drain', () => stream.resume());
     }),
   );
+}
+
+/** proto-loader omits `Entry` from the name of a map's type. grpcurl rejects such a file. */
+function fixMapEntries(bytes: Buffer): Buffer {
+  const file = fromBinary(FileDescriptorProtoSchema, bytes);
+  for (const { field, nestedType } of file.messageType) {
+    for (const entry of nestedType.filter(({ options }) => options?.mapEntry)) {
+      for (const map of field) if (map.typeName === entry.name) map.typeName += 'Entry';
+      entry.name += 'Entry';
+    }
+  }
+  return asBuffer(toBinary(FileDescriptorProtoSchema, file));
 }
 
 function encodeWithImports(file: DescFile): Buffer[] {
