@@ -1,5 +1,5 @@
 /** Bundles programs into one file each, as in their images. This halves the CPU time of a start. */
-import { mkdir, rename } from 'node:fs/promises';
+import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Plugin } from 'esbuild';
 
@@ -7,6 +7,17 @@ import type { Plugin } from 'esbuild';
 const banner =
   "import { createRequire as makeRequire } from 'node:module';\n" +
   'const require = makeRequire(import.meta.url);';
+
+/** These packages read .proto files next to their code. A test's bundle reads them in place. */
+const protoFolders: Plugin = {
+  name: 'proto-folders',
+  setup(build) {
+    const filter = /(?:@grpc\/reflection|grpc-health-check)\/build\//;
+    build.onLoad({ filter }, async ({ path }) => ({
+      contents: `const __dirname = ${JSON.stringify(dirname(path))};${await readFile(path, 'utf8')}`,
+    }));
+  },
+};
 
 /** Replaces the file in one step, because processes of another test run may start from it. */
 export async function bundleProgram(
@@ -27,7 +38,7 @@ export async function bundleProgram(
     target: 'node24',
     logLevel: 'silent',
     banner: { js: banner },
-    plugins,
+    plugins: [...plugins, protoFolders],
   });
   await rename(unfinished, outfile);
 }
