@@ -12,7 +12,7 @@ const { projects } = readWorkspace(readSourceTree(resolve(import.meta.dirname, '
 const byName = new Map(projects.map((project) => [project.name, project]));
 
 it.each([
-  ['@windlass/api-client', ['openapi-fetch']],
+  ['@windlass/api-client', ['eventsource-parser', 'openapi-fetch']],
   ['@windlass/lock-client', ['@bufbuild/protobuf', '@grpc/grpc-js']],
   [
     '@windlass/kinesis-consumer',
@@ -22,5 +22,6 @@ it.each([
   const published = projects.filter((project) => project.name === name);
   const ours = [name, ...published.flatMap((project) => [...reachableFrom(project, byName)])];
   const all = ours.flatMap((each) => [...(byName.get(each)?.dependencies.keys() ?? [])]);
-  expect(new Set(all.filter((each) => !byName.has(each)))).toEqual(new Set(needed));
+  // All of them contain `base`, which needs `uuid`.
+  expect(new Set(all.filter((each) => !byName.has(each)))).toEqual(new Set([...needed, 'uuid']));
 });

@@ -22,6 +22,8 @@ export const assetPackages: readonly AssetPackage[] = [
     files: ['static'],
     contains: [{ name: 'swagger-ui', version: '5', identifier: 'Apache-2.0' }],
   },
+  { name: '@grpc/reflection', files: ['build/proto/grpc'] },
+  { name: 'grpc-health-check', files: ['proto'] },
 ];
 
 export const packageFolders: Plugin = {
