@@ -2,8 +2,10 @@
  * Renders the charts, and checks who can do what: the permissions of the apps in the cluster, and
  * what users can reach.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { IngressPath } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { appCharts, parseManifests, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { containerOf, environmentOf, type Manifest, only } from './testing/manifest.ts';
@@ -118,12 +120,10 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
     const hosts = 'ingress.enabled=true,ingress.hosts={windlass.example.com,*.example.org}';
     const set = [hosts, 'settings.ALLOWED_HOSTS={windlass-api,proxy}'];
     const manifests = await render(chart, { set });
-    const { rules } = only(manifests, 'Ingress').spec as {
-      readonly rules: readonly { readonly http: { readonly paths: readonly IngressPath[] } }[];
-    };
+    const { rules = [] } = only(manifests, 'Ingress').spec ?? {};
     expect(rules).toHaveLength(2);
     for (const { http } of rules) {
-      const isPublished = (path: string) => http.paths.some((each) => matches(each, path));
+      const isPublished = (path: string) => (http?.paths ?? []).some((each) => matches(each, path));
       const forUsers = [
         '/',
         '/api/v1/ping',
@@ -142,10 +142,8 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
   });
 });
 
-type IngressPath = { readonly path: string; readonly pathType: 'Exact' | 'Prefix' };
-
 /** As Kubernetes defines it for an Ingress. */
-function matches({ path, pathType }: IngressPath, requested: string): boolean {
+function matches({ path = '', pathType }: IngressPath, requested: string): boolean {
   if (pathType === 'Exact') return requested === path;
   return `${requested}/`.startsWith(path.endsWith('/') ? path : `${path}/`);
 }

@@ -135,15 +135,12 @@ async function start(name: AppName, manifests: readonly Manifest[], port: number
   const paths = [container.livenessProbe, container.readinessProbe].map(
     (probe) => probe?.httpGet?.path ?? '',
   );
-  const { containers } = only(manifests, 'Pod').spec as {
-    readonly containers: readonly [Record<'command' | 'args', readonly string[]>];
-  };
-  const [{ command, args }] = containers;
+  const { command = [], args = [] } = only(manifests, 'Pod').spec?.containers?.[0] ?? {};
   return {
     name,
     test: [...command.slice(1), ...args.slice(0, -1)],
     url: `http://127.0.0.1:${port}`,
-    graceSeconds: podOf(deployment).terminationGracePeriodSeconds,
+    graceSeconds: podOf(deployment).terminationGracePeriodSeconds ?? 0,
     probes: paths,
     container: running,
   };

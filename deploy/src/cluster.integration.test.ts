@@ -82,10 +82,12 @@ function dryRun(manifests: readonly Manifest[]): Promise<string> {
 function podFrom(workload: Manifest): Manifest {
   const { serviceAccountName: _, ...spec } = podOf(workload);
   const metadata = { name: workload.metadata.name, namespace: cluster.namespace };
-  const claims = (workload.spec?.volumeClaimTemplates ?? []).map(({ metadata: { name } }) => ({
-    name,
-    persistentVolumeClaim: { claimName: `${name}-${workload.metadata.name}-0` },
-  }));
+  const claims = (workload.spec?.volumeClaimTemplates ?? []).map(
+    ({ metadata: { name = '' } = {} }) => ({
+      name,
+      persistentVolumeClaim: { claimName: `${name}-${workload.metadata.name}-0` },
+    }),
+  );
   const volumes = [...(spec.volumes ?? []), ...claims];
   // The Pod Security Standard doesn't require this, so check it here.
   expect(containerOf(workload).securityContext).toMatchObject({ readOnlyRootFilesystem: true });

@@ -1,7 +1,7 @@
 /** Checks the pods of `helm test`, which call the `/ready` of a release. */
 import { describe, expect, it } from 'vitest';
 import { chartNames, render } from './testing/charts.ts';
-import { type Container, only } from './testing/manifest.ts';
+import { only } from './testing/manifest.ts';
 
 const charts = chartNames.filter((chart) => chart !== 'migrations');
 
@@ -10,14 +10,12 @@ describe('`helm test`', () => {
     const from = `networkPolicy.${chart === 'lockmgr' ? 'actuatorFrom' : 'ingressFrom'}`;
     const set = ['networkPolicy.enabled=true', `${from}[0].podSelector.matchLabels.app=proxy`];
     const manifests = await render(chart, { set });
-    const { podSelector, ingress } = only(manifests, 'NetworkPolicy').spec as {
-      podSelector: LabelSelector;
-      ingress: readonly { from: readonly { podSelector: LabelSelector }[] }[];
-    };
+    const { podSelector, ingress } = only(manifests, 'NetworkPolicy').spec ?? {};
     const { labels } = only(manifests, 'Pod').metadata;
     // The policy would also apply to the test, and forbid its call.
-    expect(labels).not.toMatchObject(podSelector.matchLabels);
-    expect(labels).toMatchObject(ingress.at(-1)?.from[0]?.podSelector.matchLabels ?? { none: '' });
+    expect(labels).not.toMatchObject(podSelector?.matchLabels ?? {});
+    const allowed = ingress?.at(-1)?.from?.[0]?.podSelector?.matchLabels;
+    expect(labels).toMatchObject(allowed ?? { none: '' });
   });
 
   it.each([
@@ -27,8 +25,7 @@ describe('`helm test`', () => {
     'calls the port of the Service of %s, or of the pod if it is headless',
     async (chart, end) => {
       const { spec } = only(await render(chart, { set: ['http.port=9000'] }), 'Pod');
-      const { containers } = spec as { containers: readonly Container[] };
-      expect(containers[0]?.args?.at(-1)).toContain(end);
+      expect(spec?.containers?.[0]?.args?.at(-1)).toContain(end);
     },
   );
 
@@ -36,11 +33,8 @@ describe('`helm test`', () => {
     'has resources in %s, because a quota refuses pods without them',
     async (chart) => {
       const { spec } = only(await render(chart), 'Pod');
-      const { containers } = spec as { containers: readonly Container[] };
       const both = { cpu: expect.any(String), memory: expect.any(String) };
-      expect(containers).toMatchObject([{ resources: { requests: both, limits: both } }]);
+      expect(spec?.containers).toMatchObject([{ resources: { requests: both, limits: both } }]);
     },
   );
 });
-
-type LabelSelector = { readonly matchLabels: Readonly<Record<string, string>> };

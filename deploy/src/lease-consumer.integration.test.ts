@@ -248,7 +248,7 @@ describe('the image', () => {
     const startedMs = performance.now();
     container.terminate();
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
-    const { terminationGracePeriodSeconds } = podOf(set);
+    const { terminationGracePeriodSeconds = 0 } = podOf(set);
     expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
   });
 });

@@ -191,7 +191,7 @@ it('stop within their grace period, with exit code 0', async () => {
   for (const { container } of nodes) {
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
   }
-  const { terminationGracePeriodSeconds } = podOf(set);
+  const { terminationGracePeriodSeconds = 0 } = podOf(set);
   expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
 });
 

@@ -83,7 +83,7 @@ const dockerfiles = [
 
 function imagesOf(file: string): readonly string[] {
   const workloads = parseManifests(read(`deploy/kubernetes/${file}`)).filter(hasTemplate);
-  return workloads.map((workload) => containerOf(workload).image);
+  return workloads.map((workload) => containerOf(workload).image ?? '');
 }
 
 function hasTemplate({ spec }: Manifest): boolean {
@@ -125,11 +125,7 @@ describe('the manifests', () => {
     ['aws/aws.yaml', []],
   ])('of %s let in only pods of their own namespace and of %j', (file, others) => {
     const manifests = parseManifests(read(`deploy/kubernetes/${file}`));
-    const { podSelector, policyTypes, ingress } = only(manifests, 'NetworkPolicy').spec as {
-      readonly podSelector: object;
-      readonly policyTypes: readonly string[];
-      readonly ingress: readonly { readonly from: readonly object[] }[];
-    };
+    const { podSelector, policyTypes, ingress = [] } = only(manifests, 'NetworkPolicy').spec ?? {};
     expect(policyTypes).toEqual(['Ingress']);
     expect(ingress.flatMap(({ from }) => from)).toEqual([{ podSelector: {} }, ...others]);
     for (const { metadata } of manifests.filter(hasTemplate)) {

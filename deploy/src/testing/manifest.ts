@@ -1,57 +1,29 @@
-/** Types of Kubernetes objects, with the fields that the tests read. */
+/** Reads the objects that a chart renders. */
+
 import { required } from '@windlass/base';
+import type {
+  ConfigMap,
+  Container,
+  Ingress,
+  KubeObject,
+  NetworkPolicy,
+  ObjectMeta,
+  PodSpec,
+  PolicyRule,
+  RoleBinding,
+  StatefulSet,
+  WithFields,
+} from '@windlass/kube-types';
 
-export type Manifest = {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
+/** An object of any kind. */
+export type Manifest = Required<KubeObject> &
+  Pick<ConfigMap, 'data'> &
+  Partial<Pick<RoleBinding, 'roleRef'>> & {
+    readonly metadata: WithFields<ObjectMeta, 'name'>;
+    readonly spec?: Partial<(StatefulSet & Ingress & NetworkPolicy)['spec'] & PodSpec> &
+      Readonly<Record<string, unknown>>;
+    readonly rules?: readonly WithFields<PolicyRule, 'apiGroups' | 'resources'>[];
   };
-  readonly spec?: {
-    readonly replicas?: number;
-    readonly template?: { readonly metadata?: object; readonly spec: PodSpec };
-    readonly volumeClaimTemplates?: readonly { readonly metadata: { readonly name: string } }[];
-    readonly [field: string]: unknown;
-  };
-  readonly rules?: readonly PolicyRule[];
-  readonly roleRef?: { readonly kind: string; readonly name: string };
-  readonly data?: Readonly<Record<string, string>>;
-};
-
-export type PolicyRule = {
-  readonly apiGroups: readonly string[];
-  readonly resources: readonly string[];
-  readonly verbs: readonly string[];
-};
-
-export type PodSpec = {
-  readonly serviceAccountName?: string;
-  readonly automountServiceAccountToken?: boolean;
-  readonly terminationGracePeriodSeconds: number;
-  readonly containers: readonly Container[];
-  readonly volumes?: readonly object[];
-  readonly [field: string]: unknown;
-};
-
-export type Container = {
-  readonly name: string;
-  readonly image: string;
-  readonly args?: readonly string[];
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
-  readonly securityContext?: object;
-  readonly startupProbe?: Probe;
-  readonly livenessProbe?: Probe;
-  readonly readinessProbe?: Probe;
-  readonly [field: string]: unknown;
-};
-
-export type Probe = {
-  readonly httpGet?: { readonly path: string; readonly port: string | number };
-  readonly tcpSocket?: { readonly port: string | number };
-};
 
 export function isManifest(value: unknown): value is Manifest {
   return typeof value === 'object' && value !== null && 'kind' in value && 'metadata' in value;
@@ -66,7 +38,7 @@ export function only(manifests: readonly Manifest[], kind: string): Manifest {
 
 /** The pod template of a Deployment, StatefulSet or Job. */
 export function podOf(manifest: Manifest): PodSpec {
-  return required(manifest.spec?.template, `the template of ${manifest.kind}`).spec;
+  return required(manifest.spec?.template?.spec, `the template of ${manifest.kind}`);
 }
 
 /** The only container in the pod template. */

@@ -43,8 +43,6 @@ type OwnValue = (
  * chart or Kubernetes sets it, not the user.
  */
 const ownValues: Readonly<Record<string, OwnValue>> = {
-  KUBERNETES_SERVICE_HOST: () => null,
-  KUBERNETES_SERVICE_PORT: () => null,
   POD_NAMESPACE: () => null,
   HTTP_HOST: () => ({ path: 'http.host', form: 'text', fallback: '`0.0.0.0`' }),
   HTTP_PORT: ({ defaultText }) => ({

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '@windlass/base';
-import type { KubeClient, KubeInput, Resource } from '@windlass/kube';
+import type { CustomResourceDefinition, KubeClient, KubeInput, Resource } from '@windlass/kube';
 import { parse, parseAllDocuments } from 'yaml';
 import { fieldManager } from './cluster.ts';
 
@@ -37,14 +37,6 @@ const webhooksOf = (kind: string): Resource => ({
 const servedPollMs = 100;
 const owned = { fieldManager, force: true } as const;
 
-type Definition = KubeInput & {
-  readonly spec: {
-    readonly group: string;
-    readonly names: { readonly kind: string; readonly plural: string };
-    readonly scope: string;
-  };
-};
-
 /**
  * Creates the definitions, and waits until the API server serves all of them. The operator ends if
  * one is missing.
@@ -55,7 +47,7 @@ export async function installDefinitions(
   signal: AbortSignal,
 ): Promise<void> {
   const texts = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
-  const installed = texts.map((text): Definition => parse(text));
+  const installed = texts.map((text): CustomResourceDefinition => parse(text));
   // If an API server was stopped while it installed a definition, it only continues when the
   // definition changes.
   const appliedAt = { 'stand-in.windlass.dev/applied-at': new Date().toISOString() };

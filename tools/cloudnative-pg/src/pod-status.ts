@@ -1,7 +1,5 @@
 /** The status of a running pod, as a kubelet would write it. No I/O. */
-import type { JsonPatchOperation, Pod } from '@windlass/kube';
-
-type Container = NonNullable<Pod['spec']>['containers'][number];
+import type { Container, JsonPatchOperation, Pod } from '@windlass/kube';
 
 /** @param now RFC 3339, in whole seconds */
 export function runningPod(pod: Pod, address: string, now: string): JsonPatchOperation[] {

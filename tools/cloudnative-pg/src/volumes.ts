@@ -3,31 +3,17 @@
  * Without a bound claim, the scheduler ignores the pods.
  */
 import {
+  type PersistentVolumeClaim as Claim,
+  persistentVolumeClaims as claims,
   findObject,
   type KubeClient,
   type KubeObject,
   listAndWatch,
-  persistentVolumeClaims,
   type Resource,
 } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { createTurns } from '@windlass/tool-kubedb-stand-in';
 import { clusterLabel, fieldManager, logEvents } from './cluster.ts';
-
-type Claim = KubeObject & {
-  readonly spec?: {
-    readonly accessModes?: readonly string[];
-    readonly volumeName?: string;
-    readonly storageClassName?: string;
-    readonly resources?: { readonly requests?: { readonly storage?: string } };
-  };
-  readonly status?: {
-    readonly phase?: string;
-    readonly capacity?: { readonly storage?: string };
-  };
-};
-
-const claims: Resource<Claim> = persistentVolumeClaims;
 
 const volumes: Resource = {
   group: '',

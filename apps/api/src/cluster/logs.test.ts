@@ -15,8 +15,9 @@ import {
 import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
 import { presentPod } from './pods.ts';
 
+const image = { image: 'web:1', imageID: '' };
 const waiting = (name: string, reason: string, restartCount = 0) => {
-  return { name, ready: false, restartCount, state: { waiting: { reason } } };
+  return { ...image, name, ready: false, restartCount, state: { waiting: { reason } } };
 };
 const pod: Pod = {
   metadata: { name: 'web-1' },
@@ -27,7 +28,13 @@ const pod: Pod = {
   status: {
     phase: 'Pending',
     initContainerStatuses: [
-      { name: 'done', ready: true, restartCount: 0, state: { terminated: { exitCode: 0 } } },
+      {
+        ...image,
+        name: 'done',
+        ready: true,
+        restartCount: 0,
+        state: { terminated: { exitCode: 0 } },
+      },
       waiting('migrate', 'CrashLoopBackOff', 3),
     ],
     containerStatuses: [waiting('web', 'PodInitializing')],
@@ -55,7 +62,7 @@ function podOf(name: string, ready: boolean, restartCount = 0, more: object = {}
     status: {
       phase: 'Running',
       conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
-      containerStatuses: [{ name: 'web', ready, restartCount }],
+      containerStatuses: [{ ...image, name: 'web', ready, restartCount }],
     },
   };
 }
@@ -84,7 +91,7 @@ describe('the choice of pods', () => {
     const containerStatuses = [waiting('proxy', 'CrashLoopBackOff', 4)];
     const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
     expect(chooseLogs([crashed], {})).toMatchObject([{ container: 'proxy' }]);
-    const initContainerStatuses = [{ name: 'mesh', ready: true, restartCount: 2 }];
+    const initContainerStatuses = [{ ...image, name: 'mesh', ready: true, restartCount: 2 }];
     const restarted = { ...crashed, status: { phase: 'Running', initContainerStatuses } };
     expect(chooseLogs([restarted], { previous: true })).toMatchObject([{ container: 'mesh' }]);
   });
@@ -99,7 +106,7 @@ it.each([
   [{ state: { running: {} } }, { absence: expect.stringContaining("hasn't restarted") }],
   [waiting('web', 'ErrImagePull'), { absence: expect.stringContaining('started (ErrImagePull)') }],
 ])('finds the log before the last crash of %j', (status, expected) => {
-  const containerStatuses = [{ name: 'web', ready: false, restartCount: 1, ...status }];
+  const containerStatuses = [{ ...image, name: 'web', ready: false, restartCount: 1, ...status }];
   const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
   expect(chooseLogs([crashed], { previous: true })).toMatchObject([expected]);
 });

@@ -41,7 +41,6 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
   const unscheduled = pod.status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
   );
-  const spec: Readonly<Record<string, unknown>> = pod.spec ?? {};
   return {
     name: pod.metadata.name ?? '',
     revision,
@@ -49,8 +48,8 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     ready: isReady(pod),
     restarts: statuses.reduce((sum, status) => sum + status.restartCount, 0),
     image: (containers.find(({ name }) => name === container) ?? containers[0])?.image ?? '',
-    node: typeof spec['nodeName'] === 'string' ? spec['nodeName'] : null,
-    podIp: podIp(pod),
+    node: pod.spec?.nodeName ?? null,
+    podIp: pod.status?.podIP ?? null,
     reason:
       pod.status?.reason ??
       (troubled === undefined ? null : reasonOf(troubled)) ??
@@ -110,11 +109,6 @@ function createdAt(pod: KubePod): string {
 
 function byName(left: KubePod, right: KubePod): number {
   return (left.metadata.name ?? '').localeCompare(right.metadata.name ?? '');
-}
-
-function podIp(pod: KubePod): string | null {
-  const status: Readonly<Record<string, unknown>> = pod.status ?? {};
-  return typeof status['podIP'] === 'string' ? status['podIP'] : null;
 }
 
 function stateName(status: ContainerStatus): string {

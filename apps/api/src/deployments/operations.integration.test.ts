@@ -382,7 +382,7 @@ describe('a deployment from before a stricter policy', () => {
     const path = `${deployments}/${request.identifier}`;
     const env = [{ name: 'CA', valueFrom: { secretKeyRef: { name: 'corp-ca', key: 'ca' } } }];
     const runningWith = (image: string, more: object = {}) => ({
-      running: readRunningFields({ spec: { containers: [{ image, ...more }] } }, ''),
+      running: readRunningFields({ spec: { containers: [{ name: 'app', image, ...more }] } }, ''),
       podHash: JSON.stringify([image, more]),
     });
     await showDeployment(api, request, runningWith('nginx:1.27', { env }));

@@ -176,7 +176,7 @@ describe('PUT /deployments/:id', () => {
     const spec = { ...web, args: ['-v'] };
     const { body } = await put('stripped', spec);
     const runs = (container: object) => {
-      const pods = { spec: { containers: [{ image: web.image, ...container }] } };
+      const pods = { spec: { containers: [{ name: 'app', image: web.image, ...container }] } };
       return showDeployment(api, body, { running: readRunningFields(pods, '') });
     };
     await endOldest(api, 'stripped');
@@ -217,7 +217,10 @@ describe('PUT /deployments/:id', () => {
     await endOldest(api, 'adopted');
     const fields = ['metadata.labels.app', 'spec.template.spec.containers[name=app].image'];
     const runs = (image: string) => {
-      const pods = { metadata: { labels: spec.labels }, spec: { containers: [{ image }] } };
+      const pods = {
+        metadata: { labels: spec.labels },
+        spec: { containers: [{ name: 'app', image }] },
+      };
       const outsideChanges = [{ manager: 'helm', at: null, fields }];
       const shown = { labels: { app: 'own' }, running: readRunningFields(pods, 'app') };
       return showDeployment(api, { id }, { ...shown, outsideChanges });

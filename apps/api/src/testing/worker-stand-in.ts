@@ -102,7 +102,10 @@ export async function showDeployment(
     conditions: [],
     labels: {},
     outsideChanges: [],
-    running: readRunningFields({ spec: { containers: [{ image: record.spec.image }] } }, ''),
+    running: readRunningFields(
+      { spec: { containers: [{ name: 'app', image: record.spec.image }] } },
+      '',
+    ),
     podHash: record.spec.image,
     isSettled: true,
     createdAt: new Date('2026-01-05T10:00:00Z'),

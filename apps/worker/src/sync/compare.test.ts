@@ -16,7 +16,7 @@ const deployment = (namespace: string): Deployment => ({
     generation: 1,
     labels: { 'app.kubernetes.io/managed-by': 'windlass' },
   },
-  spec: { replicas: 1 },
+  spec: { replicas: 1, selector: {}, template: {} },
   status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1 },
 });
 

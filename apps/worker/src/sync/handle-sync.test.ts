@@ -24,7 +24,7 @@ function olderBy(manager: string): Deployment {
         { manager, fieldsV1: { 'f:metadata': { 'f:annotations': { [`f:${revision}`]: {} } } } },
       ],
     },
-    spec: { replicas: 1 },
+    spec: { replicas: 1, selector: {}, template: {} },
     status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1 },
   };
 }

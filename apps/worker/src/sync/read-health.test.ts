@@ -34,9 +34,9 @@ function clusterOf(objects: Readonly<Record<string, readonly object[]>>): KubeCl
   return { list, listAll: list } as unknown as KubeClient;
 }
 
-const stuck = (name: string): Deployment & KubeObject => ({
+const stuck = (name: string): Deployment => ({
   metadata: { name, namespace: 'busy', uid: name, generation: 1 },
-  spec: { replicas: 1 },
+  spec: { replicas: 1, selector: {}, template: {} },
   status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1 },
 });
 

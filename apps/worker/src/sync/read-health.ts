@@ -136,10 +136,10 @@ async function readEvents(
   const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsAskedMax);
   const lists = await Promise.all(
     [...owners, ...unstable].flatMap((object) => {
-      const uid = object?.metadata?.uid;
+      const uid = object?.metadata.uid;
       if (uid === undefined) return [];
       // A pod's normal events say why the kubelet has stopped a container.
-      const type = owners.includes(object) ? 'type=Warning,' : '';
+      const type = owners.some((owner) => owner === object) ? 'type=Warning,' : '';
       const fieldSelector = `${type}involvedObject.uid=${uid}`;
       return [kube.list(events, { namespace, fieldSelector, limit: eventsPerObjectMax, signal })];
     }),

@@ -156,7 +156,7 @@ describe('a cluster that was created again or restored from a backup', () => {
     await fixture.observed.recordObserved({
       ...row,
       installation: null,
-      running: readRunningFields({ spec: { containers: [{ image: row.image }] } }, ''),
+      running: readRunningFields({ spec: { containers: [{ name: 'app', image: row.image }] } }, ''),
       podHash: row.image,
       isSettled: true,
       resourceVersion: former,

@@ -123,18 +123,6 @@ export const kubeSettings = {
     optional: true,
     description: 'Context in the kubeconfig file. Unset: its current context.',
   }),
-  podApiHost: setting.string({
-    env: 'KUBERNETES_SERVICE_HOST',
-    optional: true,
-    description: 'Address of the Kubernetes API server. Kubernetes sets it in each pod.',
-  }),
-  podApiPort: setting.integer({
-    env: 'KUBERNETES_SERVICE_PORT',
-    default: 443,
-    min: 1,
-    max: 65_535,
-    description: 'Port of the Kubernetes API server. Kubernetes sets it in each pod.',
-  }),
 };
 
 export const telemetrySettings = {

@@ -1,10 +1,24 @@
-/** Builds the request of each call, as data: path, query, headers and body. No I/O. */
+/**
+ * Describes each call in terms of client-node. transport.ts sends it.
+ *
+ * All kinds use CustomObjectsApi, because it passes JSON on unchanged. The typed APIs and
+ * KubernetesObjectApi drop the fields that their version doesn't know.
+ */
+import type { CustomObjectsApi, V1APIResourceList, VersionApi } from '@kubernetes/client-node';
 import { assert } from '@windlass/base';
-import type { HttpRequest } from './http-exchange.ts';
+import type { KubeObject } from '@windlass/kube-types';
 import type { CallSubject } from './kube-error.ts';
-import { logBytesDefault, logBytesMax, logLinesMax } from './limits.ts';
-import type { JsonPatchOperation, KubeInput } from './objects.ts';
-import { apiVersionOf, collectionPath, objectPath, pods, type Resource } from './resources.ts';
+import { logBytesDefault, logBytesMax, logLinesMax, watchGraceMs } from './limits.ts';
+import type { KubeInput, KubeVersion } from './objects.ts';
+import {
+  apiVersionOf,
+  checkKey,
+  checkNamespace,
+  collectionPath,
+  objectPath,
+  pods,
+  type Resource,
+} from './resources.ts';
 
 /** Identifies an object. The namespace is null only for resources without one. */
 export type ObjectKey = { readonly namespace: string | null; readonly name: string };
@@ -46,39 +60,201 @@ export type LogOptions = {
 
 export type FollowLogOptions = Omit<LogOptions, 'limitBytes'>;
 
-/** Returns only the metadata, which is a tenth of the bytes. For lists and watches of names. */
-export const metadataListType = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
-export const metadataType = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
-const jsonType = 'application/json';
+export type Limits = {
+  /** From now to the last byte of the response. */
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | null;
+};
 
-export function getRequest(resource: Resource, key: ObjectKey): HttpRequest {
+export type Apis = {
+  readonly objects: CustomObjectsApi;
+  readonly version: VersionApi;
+  readonly readText: (path: string, bytesMax: number) => Promise<string>;
+};
+
+export type Call<Value> = {
+  readonly subject: CallSubject;
+  readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Makes exactly one request. */
+  readonly send: (apis: Apis) => Promise<unknown>;
+  /** The API server respects its schemas. This only detects responses from something else. */
+  readonly isExpected: (response: unknown) => response is Value;
+};
+
+/** A GET with a long response. */
+export type StreamRequest = {
+  readonly subject: CallSubject;
+  readonly pool: 'watches' | 'logs';
+  /** Path and query below the API server's root. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** From the start of the response. Null: no limit. */
+  readonly durationMsMax: number | null;
+};
+
+/** Returns only the metadata, which is a tenth of the bytes. For lists and watches of names. */
+const metadataListType = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
+const metadataType = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
+
+export function getCall<Kind extends KubeObject>(
+  resource: Resource<Kind>,
+  key: ObjectKey,
+): Call<Kind> {
+  const { namespace, name } = key;
+  checkKey(resource, namespace, name);
+  const request = { ...resource, name };
   return {
     subject: subjectOf('get', resource, key),
     method: 'GET',
-    path: objectPath(resource, key.namespace, key.name),
-    headers: headers(jsonType),
-    body: null,
+    send: ({ objects }) =>
+      namespace === null
+        ? objects.getClusterCustomObject(request)
+        : objects.getNamespacedCustomObject({ ...request, namespace }),
+    isExpected: isOfKind(resource),
   };
 }
 
-export function listRequest(
-  resource: Resource,
-  selection: ListSelection,
-  page: {
-    readonly limit: number;
-    readonly continue: string | null;
-    readonly metadataOnly: boolean;
-  },
-): HttpRequest {
-  const query = new URLSearchParams({ limit: String(page.limit) });
-  if (page.continue !== null) query.set('continue', page.continue);
-  addSelectors(query, selection);
+type ListResponse<Kind> = {
+  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
+  readonly items: readonly Kind[] | null;
+};
+
+export function listCall<Kind extends KubeObject>(
+  resource: Resource<Kind>,
+  selection: ListSelection & { readonly metadataOnly: boolean },
+  page: { readonly limit: number; readonly continue: string | null },
+): Call<ListResponse<Kind>> {
+  const { namespace } = selection;
+  checkNamespace(resource, namespace);
+  const request = {
+    ...resource,
+    ...toSelectors(selection),
+    limit: page.limit,
+    ...(page.continue === null ? {} : { _continue: page.continue }),
+  };
   return {
-    subject: subjectOf('list', resource, { namespace: selection.namespace, name: '' }),
+    subject: subjectOf('list', resource, { namespace, name: '' }),
     method: 'GET',
-    path: `${collectionPath(resource, selection.namespace)}?${query.toString()}`,
-    headers: headers(page.metadataOnly ? metadataListType : jsonType),
-    body: null,
+    headers: selection.metadataOnly ? { Accept: metadataListType } : {},
+    send: ({ objects }) =>
+      namespace === null
+        ? objects.listClusterCustomObject(request)
+        : objects.listNamespacedCustomObject({ ...request, namespace }),
+    isExpected: (list): list is ListResponse<Kind> =>
+      has(list, 'metadata') &&
+      has(list.metadata, 'resourceVersion') &&
+      has(list, 'items') &&
+      (list.items === null || Array.isArray(list.items)),
+  };
+}
+
+export function createCall<Kind extends KubeObject>(
+  resource: Resource<Kind>,
+  object: KubeInput,
+  options: WriteOptions,
+): Call<Kind> {
+  const key = keyOf(resource, object);
+  const { namespace } = key;
+  checkNamespace(resource, namespace);
+  const request = { ...resource, ...toWriteParameters(options), body: bodyOf(resource, object) };
+  return {
+    subject: subjectOf('create', resource, key),
+    method: 'POST',
+    send: ({ objects }) =>
+      namespace === null
+        ? objects.createClusterCustomObject(request)
+        : objects.createNamespacedCustomObject({ ...request, namespace }),
+    isExpected: isOfKind(resource),
+  };
+}
+
+/**
+ * Server-side apply. With a resourceVersion in the metadata, it is a conflict if the object has
+ * changed since. The uid makes it a conflict if the object was deleted. With the version alone,
+ * Kubernetes would create it again.
+ */
+export function applyCall<Kind extends KubeObject>(
+  resource: Resource<Kind>,
+  object: KubeInput,
+  options: WriteOptions & { readonly force?: boolean },
+): Call<Kind> {
+  const { uid, resourceVersion } = object.metadata;
+  const both = (resourceVersion === undefined) === (uid === undefined);
+  assert(both, 'an apply needs both metadata.uid and metadata.resourceVersion, or neither');
+  return patchCall('apply', resource, keyOf(resource, object), bodyOf(resource, object), options);
+}
+
+const patchTypes = {
+  apply: 'application/apply-patch+yaml',
+  json: 'application/json-patch+json',
+  merge: 'application/merge-patch+json',
+} as const;
+
+export function patchCall<Kind extends KubeObject>(
+  type: keyof typeof patchTypes,
+  resource: Resource<Kind>,
+  key: ObjectKey,
+  body: object,
+  options: WriteOptions & { readonly force?: boolean; readonly subresource?: 'status' },
+): Call<Kind> {
+  const { namespace, name } = key;
+  checkKey(resource, namespace, name);
+  const force = type === 'apply' && options.force ? { force: true } : {};
+  const request = { ...resource, ...toWriteParameters(options), ...force, name, body };
+  const status = options.subresource === 'status' ? 'Status' : '';
+  return {
+    subject: subjectOf(type === 'apply' ? 'apply' : 'patch', resource, key),
+    method: 'PATCH',
+    headers: { 'Content-Type': patchTypes[type] },
+    send: ({ objects }) =>
+      namespace === null
+        ? objects[`patchClusterCustomObject${status}`](request)
+        : objects[`patchNamespacedCustomObject${status}`]({ ...request, namespace }),
+    isExpected: isOfKind(resource),
+  };
+}
+
+/** The response is a Status or the object, depending on the kind. */
+export function deleteCall(
+  resource: Resource,
+  key: ObjectKey,
+  options: DeleteOptions,
+): Call<KubeObject> {
+  const { namespace, name } = key;
+  checkKey(resource, namespace, name);
+  const body = {
+    propagationPolicy: options.propagationPolicy ?? 'Background',
+    ...(options.preconditions === undefined ? {} : { preconditions: options.preconditions }),
+    ...(options.dryRun ? { dryRun: ['All'] } : {}),
+  };
+  const request = { ...resource, name, body: { apiVersion: 'v1', kind: 'DeleteOptions', ...body } };
+  return {
+    subject: subjectOf('delete', resource, key),
+    method: 'DELETE',
+    send: ({ objects }) =>
+      namespace === null
+        ? objects.deleteClusterCustomObject(request)
+        : objects.deleteNamespacedCustomObject({ ...request, namespace }),
+    isExpected: (left): left is KubeObject => has(left, 'kind'),
+  };
+}
+
+export const versionCall: Call<KubeVersion> = {
+  subject: { verb: 'get', resource: 'version', kind: '', target: '' },
+  method: 'GET',
+  send: ({ version }) => version.getCode(),
+  isExpected: (info): info is KubeVersion => has(info, 'gitVersion') && Boolean(info.gitVersion),
+};
+
+/** Lists the kinds that the API server has for a group and version. */
+export function discoveryCall({ group, version, plural, kind }: Resource): Call<V1APIResourceList> {
+  return {
+    subject: { verb: 'discover', resource: plural, kind, target: `${group}/${version}` },
+    method: 'GET',
+    send: ({ objects }) => objects.getAPIResources({ group, version }),
+    isExpected: (list): list is V1APIResourceList =>
+      has(list, 'resources') && Array.isArray(list.resources),
   };
 }
 
@@ -88,132 +264,41 @@ export function watchRequest(
   selection: ListSelection,
   resourceVersion: string,
   timeoutSeconds: number,
-): HttpRequest {
+): StreamRequest {
   const query = new URLSearchParams({
     watch: 'true',
     allowWatchBookmarks: 'true',
     resourceVersion,
     timeoutSeconds: String(timeoutSeconds),
+    ...toSelectors(selection),
   });
-  addSelectors(query, selection);
   return {
     subject: subjectOf('watch', resource, { namespace: selection.namespace, name: '' }),
-    method: 'GET',
+    pool: 'watches',
     path: `${collectionPath(resource, selection.namespace)}?${query.toString()}`,
-    headers: headers(metadataType),
-    body: null,
+    headers: { Accept: metadataType },
+    durationMsMax: timeoutSeconds * 1_000 + watchGraceMs,
   };
 }
 
-export function createRequest(
-  resource: Resource,
-  object: KubeInput,
-  options: WriteOptions,
-): HttpRequest {
-  const key = keyOf(resource, object);
-  return {
-    subject: subjectOf('create', resource, key),
-    method: 'POST',
-    path: `${collectionPath(resource, key.namespace)}?${writeQuery(options).toString()}`,
-    headers: headers(jsonType, jsonType),
-    body: bodyOf(resource, object),
-  };
-}
-
-/**
- * Server-side apply. With a resourceVersion in the metadata, it is a conflict if the object has
- * changed since. The uid makes it a conflict if the object was deleted. With the version alone,
- * Kubernetes would create it again.
- */
-export function applyRequest(
-  resource: Resource,
-  object: KubeInput,
-  options: WriteOptions & { readonly force?: boolean },
-): HttpRequest {
-  const key = keyOf(resource, object);
-  const { uid, resourceVersion } = object.metadata;
-  const both = (resourceVersion === undefined) === (uid === undefined);
-  assert(both, 'an apply needs both metadata.uid and metadata.resourceVersion, or neither');
-  const query = writeQuery(options);
-  if (options.force) query.set('force', 'true');
-  return {
-    subject: subjectOf('apply', resource, key),
-    method: 'PATCH',
-    path: `${objectPath(resource, key.namespace, key.name)}?${query.toString()}`,
-    headers: headers(jsonType, 'application/apply-patch+yaml'),
-    body: bodyOf(resource, object),
-  };
-}
-
-export function jsonPatchRequest(
-  resource: Resource,
-  key: ObjectKey,
-  operations: readonly JsonPatchOperation[],
-  options: WriteOptions & { readonly subresource?: 'status' },
-): HttpRequest {
-  const { subresource } = options;
-  const path = objectPath(resource, key.namespace, key.name);
-  return {
-    subject: subjectOf('patch', resource, key),
-    method: 'PATCH',
-    path: `${path}${subresource === undefined ? '' : `/${subresource}`}?${writeQuery(options).toString()}`,
-    headers: headers(jsonType, 'application/json-patch+json'),
-    body: JSON.stringify(operations),
-  };
-}
-
-export function mergePatchRequest(
-  resource: Resource,
-  key: ObjectKey,
-  patch: object,
-  options: WriteOptions,
-): HttpRequest {
-  const path = objectPath(resource, key.namespace, key.name);
-  return {
-    subject: subjectOf('patch', resource, key),
-    method: 'PATCH',
-    path: `${path}?${writeQuery(options).toString()}`,
-    headers: headers(jsonType, 'application/merge-patch+json'),
-    body: JSON.stringify(patch),
-  };
-}
-
-export function deleteRequest(
-  resource: Resource,
-  key: ObjectKey,
-  options: DeleteOptions,
-): HttpRequest {
-  const body = {
-    apiVersion: 'v1',
-    kind: 'DeleteOptions',
-    propagationPolicy: options.propagationPolicy ?? 'Background',
-    ...(options.preconditions === undefined ? {} : { preconditions: options.preconditions }),
-    ...(options.dryRun ? { dryRun: ['All'] } : {}),
-  };
-  return {
-    subject: subjectOf('delete', resource, key),
-    method: 'DELETE',
-    path: objectPath(resource, key.namespace, key.name),
-    headers: headers(jsonType, jsonType),
-    body: JSON.stringify(body),
-  };
-}
-
-export function podLogsRequest(key: ObjectKey, options: LogOptions): HttpRequest {
+export function podLogsCall(key: ObjectKey, options: LogOptions): Call<string> {
   const limitBytes = options.limitBytes ?? logBytesDefault;
   assert(limitBytes > 0 && limitBytes <= logBytesMax, `limitBytes must be 1 to ${logBytesMax}`);
-  return logRequest(key, options, new URLSearchParams({ limitBytes: String(limitBytes) }));
+  const path = toLogPath(key, options, new URLSearchParams({ limitBytes: String(limitBytes) }));
+  return {
+    subject: subjectOf('logs', pods, key),
+    method: 'GET',
+    send: ({ readText }) => readText(path, limitBytes),
+    isExpected: (text) => typeof text === 'string',
+  };
 }
 
-export function followLogsRequest(key: ObjectKey, options: FollowLogOptions): HttpRequest {
-  return logRequest(key, options, new URLSearchParams({ follow: 'true' }));
+export function followLogsRequest(key: ObjectKey, options: FollowLogOptions): StreamRequest {
+  const path = toLogPath(key, options, new URLSearchParams({ follow: 'true' }));
+  return { subject: subjectOf('logs', pods, key), pool: 'logs', path, durationMsMax: null };
 }
 
-function logRequest(
-  key: ObjectKey,
-  options: FollowLogOptions,
-  query: URLSearchParams,
-): HttpRequest {
+function toLogPath(key: ObjectKey, options: FollowLogOptions, query: URLSearchParams): string {
   if (options.tailLines !== undefined) {
     const inBounds = options.tailLines >= 0 && options.tailLines <= logLinesMax;
     assert(inBounds, `tailLines must be 0 to ${logLinesMax}`);
@@ -223,39 +308,7 @@ function logRequest(
   if (options.sinceSeconds !== undefined) query.set('sinceSeconds', String(options.sinceSeconds));
   if (options.previous) query.set('previous', 'true');
   if (options.timestamps) query.set('timestamps', 'true');
-  return {
-    subject: subjectOf('logs', pods, key),
-    method: 'GET',
-    path: `${objectPath(pods, key.namespace, key.name)}/log?${query.toString()}`,
-    headers: headers('*/*'),
-    body: null,
-  };
-}
-
-export function versionRequest(): HttpRequest {
-  return {
-    subject: { verb: 'get', resource: 'version', kind: '', target: '' },
-    method: 'GET',
-    path: '/version',
-    headers: headers(jsonType),
-    body: null,
-  };
-}
-
-/** Lists the kinds that the API server has for a group and version. */
-export function discoveryRequest({ group, version, plural, kind }: Resource): HttpRequest {
-  return {
-    subject: { verb: 'discover', resource: plural, kind, target: `${group}/${version}` },
-    method: 'GET',
-    path: group === '' ? `/api/${version}` : `/apis/${group}/${version}`,
-    headers: headers(jsonType),
-    body: null,
-  };
-}
-
-function headers(accept: string, contentType?: string): Record<string, string> {
-  const common = { Accept: accept, 'User-Agent': 'windlass' };
-  return contentType === undefined ? common : { ...common, 'Content-Type': contentType };
+  return `${objectPath(pods, key.namespace, key.name)}/log?${query.toString()}`;
 }
 
 function subjectOf(verb: string, resource: Resource, key: ObjectKey): CallSubject {
@@ -269,21 +322,31 @@ function keyOf(resource: Resource, object: KubeInput): ObjectKey {
   return { namespace: namespace ?? null, name };
 }
 
-function bodyOf(resource: Resource, object: KubeInput): string {
-  return JSON.stringify({ ...object, apiVersion: apiVersionOf(resource), kind: resource.kind });
+function bodyOf(resource: Resource, object: KubeInput): object {
+  return { ...object, apiVersion: apiVersionOf(resource), kind: resource.kind };
 }
 
 /** Kubernetes rejects unknown fields (Strict). Otherwise, it would ignore a misspelt field. */
-function writeQuery(options: WriteOptions): URLSearchParams {
-  const query = new URLSearchParams({
-    fieldManager: options.fieldManager,
-    fieldValidation: 'Strict',
-  });
-  if (options.dryRun) query.set('dryRun', 'All');
-  return query;
+function toWriteParameters({ fieldManager, dryRun }: WriteOptions) {
+  return { fieldManager, fieldValidation: 'Strict', ...(dryRun ? { dryRun: 'All' } : {}) };
 }
 
-function addSelectors(query: URLSearchParams, selection: ListSelection): void {
-  if (selection.labelSelector) query.set('labelSelector', selection.labelSelector);
-  if (selection.fieldSelector) query.set('fieldSelector', selection.fieldSelector);
+function toSelectors({ labelSelector, fieldSelector }: ListSelection) {
+  return {
+    ...(labelSelector ? { labelSelector } : {}),
+    ...(fieldSelector ? { fieldSelector } : {}),
+  };
+}
+
+function isOfKind<Kind extends KubeObject>({ kind }: Resource<Kind>) {
+  return (object: unknown): object is Kind =>
+    has(object, 'kind') &&
+    object.kind === kind &&
+    has(object, 'metadata') &&
+    typeof object.metadata === 'object' &&
+    object.metadata !== null;
+}
+
+function has<Field extends string>(value: unknown, field: Field): value is Record<Field, unknown> {
+  return typeof value === 'object' && value !== null && field in value;
 }

@@ -1,11 +1,11 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import tls from 'node:tls';
 import { required } from '@windlass/base';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Access, type Credentials, openCredentials } from './credentials.ts';
-import { KubeconfigError } from './login.ts';
+import { KubeconfigError } from './kubeconfig-source.ts';
 
 let folder: string;
 let nowMs: number;
@@ -16,12 +16,19 @@ beforeEach(async () => {
   folder = await mkdtemp(path.join(os.tmpdir(), 'windlass-kube-credentials-'));
   nowMs = 0;
   opened = [];
+  enterPod(undefined, undefined);
 });
 
 afterEach(async () => {
-  for (const credentials of opened) credentials.close();
+  for (const credentials of opened) credentials.connections.close();
+  vi.unstubAllEnvs();
   await rm(folder, { recursive: true });
 });
+
+function enterPod(host: string | undefined, port: string | undefined): void {
+  vi.stubEnv('KUBERNETES_SERVICE_HOST', host);
+  vi.stubEnv('KUBERNETES_SERVICE_PORT', port);
+}
 
 type Parts = {
   readonly user?: object;
@@ -54,7 +61,7 @@ async function writeConfig(parts: Parts = {}, name = 'kubeconfig'): Promise<stri
 }
 
 async function open(kubeconfigPath: string | null, context: string | null = null) {
-  const credentials = await openCredentials({ kubeconfigPath, context }, clock);
+  const credentials = await openCredentials({ kubeconfigPath, context }, clock, folder);
   opened.push(credentials);
   return credentials;
 }
@@ -73,28 +80,22 @@ describe('what a kubeconfig may say', () => {
   it('returns the address and the token of the current context', async () => {
     const credentials = await open(await writeConfig());
     expect(await credentials.access()).toMatchObject({
-      secure: true,
-      host: 'one.example',
-      port: 6443,
-      basePath: '',
+      server: 'https://one.example:6443',
       headers: { Authorization: 'Bearer secret' },
     });
   });
 
   it('returns those of a named context', async () => {
     const file = await writeConfig({ contexts: ['one', 'two'] });
-    expect((await (await open(file, 'two')).access()).host).toBe('two.example');
+    expect((await (await open(file, 'two')).access()).server).toBe('https://two.example:6443');
   });
 
   it('accepts a path, a default port, and an IPv6 address', async () => {
     expect(await accessTo('https://rancher.example/k8s/clusters/c-1/')).toMatchObject({
-      port: 443,
-      basePath: '/k8s/clusters/c-1',
+      server: 'https://rancher.example/k8s/clusters/c-1',
     });
     expect(await accessTo('http://[::1]:8080')).toMatchObject({
-      secure: false,
-      host: '::1',
-      port: 8080,
+      server: 'http://[::1]:8080',
     });
   });
 
@@ -111,8 +112,8 @@ describe('what a kubeconfig may say', () => {
       }),
     );
     const both = [one, two].join(path.delimiter);
-    expect((await (await open(both)).access()).host).toBe('one.example');
-    expect((await (await open(both, 'two')).access()).host).toBe('two.example');
+    expect((await (await open(both)).access()).server).toBe('https://one.example:6443');
+    expect((await (await open(both, 'two')).access()).server).toBe('https://two.example');
   });
 
   it('sends a user and password as basic authentication', async () => {
@@ -144,30 +145,27 @@ describe('what a kubeconfig may say', () => {
 
 describe('a pod', () => {
   it('uses the configured address, and reads renewed files within 10 s', async () => {
-    await writeFile(path.join(folder, 'token'), 'first');
+    const account = path.join(folder, 'var/run/secrets/kubernetes.io/serviceaccount');
+    await mkdir(account, { recursive: true });
+    await writeFile(path.join(account, 'token'), 'first');
     await writeFile(
-      path.join(folder, 'ca.crt'),
+      path.join(account, 'ca.crt'),
       required(tls.rootCertificates[0], 'a certificate'),
     );
-    const podApi = { host: 'fd00::1', port: 443 };
-    const source = { kubeconfigPath: null, context: null, podApi };
-    const credentials = await openCredentials(source, clock, folder);
-    opened.push(credentials);
+    enterPod('fd00::1', '443');
+    const credentials = await open(null);
     expect(await credentials.access()).toMatchObject({
-      secure: true,
-      host: 'fd00::1',
-      port: 443,
+      server: 'https://[fd00::1]',
       headers: { Authorization: 'Bearer first' },
     });
-    await writeFile(path.join(folder, 'token'), 'second');
+    await writeFile(path.join(account, 'token'), 'second');
     nowMs += 10_000;
     expect(await tokenOf(credentials)).toBe('Bearer second');
   });
 
   it('without a service account has no way to log in: the API starts without it', async () => {
-    const podApi = { host: '10.0.0.1', port: 443 };
-    const opening = openCredentials({ kubeconfigPath: null, context: null, podApi }, clock, folder);
-    await expect(opening).rejects.toThrow(KubeconfigError);
+    enterPod('10.0.0.1', '443');
+    await expect(open(null)).rejects.toThrow(KubeconfigError);
   });
 });
 
@@ -200,7 +198,7 @@ describe('credentials that change', () => {
     await writeConfig({ contexts, current: 'two', user: { token: 'new' } });
     nowMs += 10_000;
     expect(await credentials.access()).toMatchObject({
-      host: 'one.example',
+      server: 'https://one.example:6443',
       headers: { Authorization: 'Bearer new' },
     });
   });
@@ -248,15 +246,16 @@ describe('credentials that change', () => {
     await writeFile(caFile, required(oldCa, 'a root certificate'));
     const cluster = { 'certificate-authority': 'ca.crt' };
     const credentials = await open(await writeConfig({ cluster }));
-    const { pools } = await credentials.access();
+    const pool = credentials.connections.getPool('calls');
     await writeConfig({ cluster, user: { token: 'new' } });
     nowMs += 10_000;
     expect(await tokenOf(credentials)).toBe('Bearer new');
-    expect((await credentials.access()).pools).toBe(pools);
+    expect(credentials.connections.getPool('calls')).toBe(pool);
     await writeFile(caFile, required(newCa, 'a root certificate'));
     nowMs += 10_000;
-    expect((await credentials.access()).pools).not.toBe(pools);
-    expect(pools.calls.maxFreeSockets).toBe(0);
+    await credentials.access();
+    expect(credentials.connections.getPool('calls')).not.toBe(pool);
+    expect(pool).toHaveProperty('closed', true);
   });
 
   it('recovers after a partly written file', async () => {

@@ -254,7 +254,11 @@ describe('missing and incomplete responses', () => {
   it('leaves no socket when it is closed', async () => {
     await Promise.all([proxied.client.version(), proxied.client.version()]);
     expect(proxy.openSockets()).toBe(2);
+    proxy.fault = () => ({ kind: 'hang' });
+    const inFlight = failureOf(proxied.client.version());
+    await eventually(() => expect(proxy.requests.length).toBe(3));
     proxied.client.close();
+    expect((await inFlight).reason).toBe('ConnectionFailed');
     await eventually(() => expect(proxy.openSockets()).toBe(0));
   });
 });

@@ -1,8 +1,8 @@
+import type { KubeObject } from '@windlass/kube-types';
 import type { ObjectKey } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
 import type { CallOptions, KubeClient } from './kube-client.ts';
 import { KubeError } from './kube-error.ts';
-import type { KubeObject } from './objects.ts';
 import type { Resource } from './resources.ts';
 
 /** Returns the object, or null if it doesn't exist. All other errors are thrown. */

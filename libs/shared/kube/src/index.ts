@@ -1,4 +1,5 @@
 /** Kubernetes: calls, sorted errors, list-and-watch. Read next: kube-client.ts, error-table.ts. */
+export type * from '@windlass/kube-types';
 export type {
   DeleteOptions,
   ListSelection,
@@ -19,33 +20,12 @@ export {
   type KubeClientOptions,
 } from './kube-client.ts';
 export { isDenied, KubeError, type KubeErrorCause, NoAnswer } from './kube-error.ts';
+export { KubeconfigError, type KubeconfigSource, kubeconfigSourceOf } from './kubeconfig-source.ts';
 export { selectorOf, selectorText } from './label-selector.ts';
 export { logBytesMax, logLinesMax } from './limits.ts';
 export { type ListAndWatch, type ListAndWatchOptions, listAndWatch } from './list-and-watch.ts';
-export { KubeconfigError, type KubeconfigSource, kubeconfigSourceOf } from './login.ts';
 export { fieldManager, type OutsideChange, outsideChanges, ownsField } from './managed-fields.ts';
-export type {
-  ContainerState,
-  ContainerStatus,
-  Deployment,
-  FieldSet,
-  HorizontalPodAutoscaler,
-  JsonPatchOperation,
-  KubeEvent,
-  KubeInput,
-  KubeList,
-  KubeObject,
-  KubeVersion,
-  ManagedFieldsEntry,
-  ObjectCondition,
-  ObjectMeta,
-  OwnerReference,
-  Pod,
-  ReplicaSet,
-  Secret,
-  Service,
-  StatefulSet,
-} from './objects.ts';
+export type { JsonPatchOperation, KubeInput, KubeList, KubeVersion } from './objects.ts';
 export { compareResourceVersions } from './resource-version.ts';
 export {
   deployments,

@@ -1,51 +1,39 @@
 /**
- * The Kubernetes client: typed calls over plain HTTP requests with keep-alive. It doesn't retry,
+ * The Kubernetes client: typed calls through client-node, with limits. It doesn't retry,
  * except for a GET on a socket that the server had just closed. The caller decides about retries,
  * with classifyKubeError.
  */
+
+import { StringDecoder } from 'node:string_decoder';
 import { type Clock, systemClock } from '@windlass/base';
+import type { KubeObject } from '@windlass/kube-types';
 import type { Log, Metrics } from '@windlass/telemetry';
 import {
-  applyRequest,
-  createRequest,
+  applyCall,
+  createCall,
   type DeleteOptions,
-  deleteRequest,
-  discoveryRequest,
+  deleteCall,
+  discoveryCall,
   type FollowLogOptions,
   followLogsRequest,
-  getRequest,
-  jsonPatchRequest,
+  getCall,
+  type Limits,
   type ListSelection,
   type LogOptions,
-  mergePatchRequest,
   type ObjectKey,
-  podLogsRequest,
-  versionRequest,
+  patchCall,
+  podLogsCall,
+  versionCall,
   type WriteOptions,
 } from './calls.ts';
-import { type Credentials, openCredentials } from './credentials.ts';
-import type { ExchangeLimits, HttpRequest } from './http-exchange.ts';
 import { KubeError } from './kube-error.ts';
 import { type KubeMetrics, kubeMetrics } from './kube-metrics.ts';
-import {
-  answerBytesMax,
-  callDeadlineDefaultMs,
-  logBytesDefault,
-  pageLimit,
-  pagesMax,
-} from './limits.ts';
+import type { KubeconfigSource } from './kubeconfig-source.ts';
+import { callDeadlineDefaultMs, pageLimit, pagesMax } from './limits.ts';
 import { readPage, readPages } from './list-pages.ts';
-import { openLogStream } from './log-stream.ts';
-import type { KubeconfigSource } from './login.ts';
-import type {
-  JsonPatchOperation,
-  KubeInput,
-  KubeList,
-  KubeObject,
-  KubeVersion,
-} from './objects.ts';
+import type { JsonPatchOperation, KubeInput, KubeList, KubeVersion } from './objects.ts';
 import type { Resource } from './resources.ts';
-import { createTransport, parseAnswer, type Transport } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 export type CallOptions = {
   /** From now to the last byte of the response. Default: 15 s. */
@@ -128,7 +116,7 @@ export type KubeClient = {
   ) => Promise<boolean>;
   /** For readiness: checks that the API server answers. */
   readonly version: (options?: CallOptions) => Promise<KubeVersion>;
-  /** Closes all sockets, even those in use. Calls in flight fail. */
+  /** Closes all sockets, even those in use. Calls in flight fail, and so do later ones. */
   readonly close: () => void;
   /** Only for listAndWatch. */
   readonly internals: {
@@ -150,15 +138,18 @@ export type KubeClientOptions = KubeconfigSource & {
  * @throws {KubeconfigError} if the kubeconfig or its context isn't usable
  */
 export async function connectKube(options: KubeClientOptions): Promise<KubeClient> {
+  // client-node is only loaded here, so that a process without a cluster doesn't pay for it.
+  const { openCredentials } = await import('./credentials.ts');
+  const { createTransport } = await import('./transport.ts');
   const credentials = await openCredentials(options, systemClock);
   const metrics = kubeMetrics(options.metrics);
   const transport = createTransport(credentials, metrics);
   return {
     ...reads(transport),
     ...writes(transport),
-    followPodLogs: (call) =>
-      openLogStream(transport, followLogsRequest(call, call), limitsOf(call)),
-    close: (credentials satisfies Credentials).close,
+    followPodLogs: async (call) =>
+      decode(await transport.stream(followLogsRequest(call, call), limitsOf(call))),
+    close: credentials.connections.close,
     internals: { transport, metrics, log: options.log, clock: systemClock },
   };
 }
@@ -170,8 +161,7 @@ function reads(
   'get' | 'list' | 'listAll' | 'listMetadata' | 'podLogs' | 'serves' | 'version'
 > {
   return {
-    get: (resource, options) =>
-      callForObject(transport, resource, getRequest(resource, options), limitsOf(options)),
+    get: (resource, options) => transport.call(getCall(resource, options), limitsOf(options)),
     list: (resource, options) =>
       readPage(transport, resource, { ...options, metadataOnly: false }, limitsOf(options), {
         limit: options.limit ?? pageLimit,
@@ -207,16 +197,10 @@ function reads(
       });
       return items;
     },
-    podLogs: async (options) => {
-      const bytesMax = options.limitBytes ?? logBytesDefault;
-      const limits = { ...limitsOf(options), answerBytesMax: bytesMax };
-      return (await transport.call(podLogsRequest(options, options), limits)).body;
-    },
+    podLogs: async (options) => transport.call(podLogsCall(options, options), limitsOf(options)),
     serves: async (resource, options = {}) => {
-      const request = discoveryRequest(resource);
       try {
-        const answer = await transport.call(request, limitsOf(options));
-        const { resources } = parseAnswer(request.subject, answer.body, isDiscovery);
+        const { resources } = await transport.call(discoveryCall(resource), limitsOf(options));
         if (!resources.some(({ name }) => name === resource.plural)) return false;
         const selection = { namespace: options.namespace ?? null, metadataOnly: true };
         await readPage(transport, resource, selection, limitsOf(options), onePageOfOne);
@@ -226,11 +210,7 @@ function reads(
         throw error;
       }
     },
-    version: async (options = {}) => {
-      const request = versionRequest();
-      const answer = await transport.call(request, limitsOf(options));
-      return parseAnswer(request.subject, answer.body, isVersion);
-    },
+    version: (options = {}) => transport.call(versionCall, limitsOf(options)),
   };
 }
 
@@ -239,83 +219,29 @@ function writes(
 ): Pick<KubeClient, 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'> {
   return {
     create: (resource, object, options) =>
-      callForObject(
-        transport,
-        resource,
-        createRequest(resource, object, options),
-        limitsOf(options),
-      ),
+      transport.call(createCall(resource, object, options), limitsOf(options)),
     apply: (resource, object, options) =>
-      callForObject(
-        transport,
-        resource,
-        applyRequest(resource, object, options),
-        limitsOf(options),
-      ),
+      transport.call(applyCall(resource, object, options), limitsOf(options)),
     jsonPatch: (resource, key, operations, options) =>
-      callForObject(
-        transport,
-        resource,
-        jsonPatchRequest(resource, key, operations, options),
-        limitsOf(options),
-      ),
+      transport.call(patchCall('json', resource, key, operations, options), limitsOf(options)),
     mergePatch: (resource, key, patch, options) =>
-      callForObject(
-        transport,
-        resource,
-        mergePatchRequest(resource, key, patch, options),
-        limitsOf(options),
-      ),
+      transport.call(patchCall('merge', resource, key, patch, options), limitsOf(options)),
     delete: async (resource, key, options = {}) => {
-      const request = deleteRequest(resource, key, options);
-      const answer = await transport.call(request, limitsOf(options));
-      const left = parseAnswer(request.subject, answer.body, isAnyObject);
+      const left = await transport.call(deleteCall(resource, key, options), limitsOf(options));
       // For some kinds, the response contains the deleted object.
       return left.metadata?.deletionTimestamp === undefined ? null : left;
     },
   };
 }
 
-async function callForObject<Kind extends KubeObject>(
-  transport: Transport,
-  resource: Resource<Kind>,
-  request: HttpRequest,
-  limits: ExchangeLimits,
-): Promise<Kind> {
-  const answer = await transport.call(request, limits);
-  return parseAnswer(request.subject, answer.body, isOfKind(resource));
-}
-
-function isAnyObject(parsed: object): parsed is KubeObject {
-  return 'kind' in parsed;
-}
-
-/** The API server respects its schemas. This only detects responses from something else. */
-function isOfKind<Kind extends KubeObject>(resource: Resource<Kind>) {
-  return (parsed: object): parsed is Kind =>
-    'kind' in parsed &&
-    parsed.kind === resource.kind &&
-    'metadata' in parsed &&
-    typeof parsed.metadata === 'object' &&
-    parsed.metadata !== null;
-}
-
 const onePageOfOne = { limit: 1, continue: null };
 
-type Discovery = { readonly resources: readonly { readonly name: string }[] };
-
-function isDiscovery(parsed: object): parsed is Discovery {
-  return 'resources' in parsed && Array.isArray(parsed.resources);
+/** A character may be split between two chunks. */
+async function* decode(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  const decoder = new StringDecoder('utf8');
+  for await (const chunk of chunks) yield decoder.write(chunk);
 }
 
-function isVersion(parsed: object): parsed is KubeVersion {
-  return 'gitVersion' in parsed && typeof parsed.gitVersion === 'string';
-}
-
-function limitsOf(options: CallOptions): ExchangeLimits {
-  return {
-    deadlineMs: options.deadlineMs ?? callDeadlineDefaultMs,
-    answerBytesMax,
-    signal: options.signal ?? null,
-  };
+function limitsOf({ deadlineMs = callDeadlineDefaultMs, signal }: CallOptions): Limits {
+  return { deadlineMs, signal: signal ?? null };
 }

@@ -2,7 +2,7 @@
  * The only error of this adapter: the response of Kubernetes, or why there was none. error-table.ts
  * decides what to do about it.
  */
-import type { IncomingHttpHeaders } from 'node:http';
+import type { KubeStatus } from '@windlass/kube-types';
 import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
 /** Our own reasons, in addition to Kubernetes' (NotFound, Conflict, …): no usable response. */
@@ -94,7 +94,7 @@ export function describeCall(subject: CallSubject): string {
 export function errorFromAnswer(
   subject: CallSubject,
   status: number,
-  headers: IncomingHttpHeaders,
+  headers: Readonly<Record<string, unknown>>,
   body: string,
 ): KubeError {
   return errorFromStatus(subject, status, parseStatus(body), {
@@ -163,22 +163,10 @@ export function errorWithoutAnswer(
   );
 }
 
-/** Describes a failure in a response of Kubernetes (meta/v1 Status). */
-export type KubeStatus = {
-  readonly message?: string;
-  readonly reason?: string;
-  readonly code?: number;
-  readonly details?: {
-    readonly name?: string;
-    readonly kind?: string;
-    readonly retryAfterSeconds?: number;
-    readonly causes?: readonly {
-      readonly field?: string;
-      readonly reason?: string;
-      readonly message?: string;
-    }[];
-  };
-};
+/** Label for an error in metrics. Never the error's text, because labels need few values. */
+export function codeLabel(error: KubeError): string {
+  return error.status === 0 ? error.reason : String(error.status);
+}
 
 /** This field contains the resource in some responses, and the kind in others. */
 function aboutOf(subject: CallSubject, details: KubeStatus['details']): 'object' | 'other' | null {
@@ -191,7 +179,7 @@ function aboutOf(subject: CallSubject, details: KubeStatus['details']): 'object'
 function parseStatus(body: string): KubeStatus | null {
   if (!body.startsWith('{')) return null;
   try {
-    const parsed: KubeStatus & { readonly kind?: string } = JSON.parse(body);
+    const parsed: KubeStatus = JSON.parse(body);
     return parsed.kind === 'Status' ? parsed : null;
   } catch (error) {
     if (error instanceof SyntaxError) return null;
@@ -200,8 +188,8 @@ function parseStatus(body: string): KubeStatus | null {
 }
 
 /** Retry-After in whole seconds. Kubernetes never sends a date. */
-function retryAfterMs(header: string | undefined): number | null {
-  if (header === undefined || !/^\d{1,6}$/.test(header)) return null;
+function retryAfterMs(header: unknown): number | null {
+  if (typeof header !== 'string' || !/^\d{1,6}$/.test(header)) return null;
   return Number(header) * 1_000;
 }
 

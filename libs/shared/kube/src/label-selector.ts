@@ -1,4 +1,4 @@
-import type { LabelSelector } from './objects.ts';
+import type { LabelSelector } from '@windlass/kube-types';
 
 /** Selects the objects that have all these labels. */
 export function selectorOf(labels: Readonly<Record<string, string>>): string {

@@ -19,7 +19,6 @@ import {
 import type { KubeClient } from './kube-client.ts';
 import { errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
 import {
-  answerBytesMax,
   listDeadlineMs,
   pageLimit,
   pagesMax,
@@ -158,7 +157,7 @@ async function watchOnce(run: Run): Promise<{ readonly end: WatchEnd; readonly h
   const request = watchRequest(resource, run.options, resumeVersion, timeoutSeconds);
   const startMs = clock.monotonicMs();
   let events = 0;
-  const end = await runWatch(transport, request, { timeoutSeconds, signal }, (event) => {
+  const end = await runWatch(transport, request, signal, (event) => {
     events += 1;
     take(run, event);
   });
@@ -248,7 +247,7 @@ async function listOnce(run: Run): Promise<void> {
     transport,
     resource,
     { ...options, metadataOnly: true, itemsMax: pageLimit * pagesMax },
-    { deadlineMs: listDeadlineMs, answerBytesMax, signal },
+    { deadlineMs: listDeadlineMs, signal },
     {
       begin: (listVersion) => {
         refuseStale(run, seenBefore, listVersion);

@@ -1,12 +1,12 @@
 /** Reads a complete list, page by page. All pages belong to one snapshot. */
-import { type ListSelection, listRequest } from './calls.ts';
+import type { KubeObject } from '@windlass/kube-types';
+import { type Limits, type ListSelection, listCall } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
-import type { ExchangeLimits } from './http-exchange.ts';
 import { type CallSubject, errorWithoutAnswer, NoAnswer } from './kube-error.ts';
 import { listRestartsMax, pageLimit, pagesMax } from './limits.ts';
-import type { KubeList, KubeObject } from './objects.ts';
+import type { KubeList } from './objects.ts';
 import type { Resource } from './resources.ts';
-import { parseAnswer, type Transport } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 export type PageReader<Kind extends KubeObject> = {
   /** Called when a snapshot begins. Called again if its continue token expires before the end. */
@@ -30,7 +30,7 @@ export async function readPages<Kind extends KubeObject>(
   transport: Transport,
   resource: Resource<Kind>,
   options: ListOptions,
-  limits: ExchangeLimits,
+  limits: Limits,
   reader: PageReader<Kind>,
 ): Promise<string> {
   for (let restarts = 0; ; restarts += 1) {
@@ -46,7 +46,7 @@ async function readSnapshot<Kind extends KubeObject>(
   transport: Transport,
   resource: Resource<Kind>,
   options: ListOptions,
-  limits: ExchangeLimits,
+  limits: Limits,
   reader: PageReader<Kind>,
 ): Promise<string> {
   let token: string | null = null;
@@ -73,32 +73,17 @@ async function readSnapshot<Kind extends KubeObject>(
   throw errorWithoutAnswer(subject, NoAnswer.AnswerTooLarge, message);
 }
 
-type ListAnswer<Kind> = {
-  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
-  readonly items: readonly Kind[] | null;
-};
-
 export async function readPage<Kind extends KubeObject>(
   transport: Transport,
   resource: Resource<Kind>,
   options: ListSelection & { readonly metadataOnly: boolean },
-  limits: ExchangeLimits,
+  limits: Limits,
   page: { readonly limit: number; readonly continue: string | null },
 ): Promise<KubeList<Kind>> {
-  const { metadataOnly } = options;
-  const request = listRequest(resource, options, { ...page, metadataOnly });
-  const answer = await transport.call(request, limits);
-  const list = parseAnswer(request.subject, answer.body, isList<Kind>);
+  const list = await transport.call(listCall(resource, options, page), limits);
   return {
     items: list.items ?? [],
     resourceVersion: list.metadata.resourceVersion,
     continue: list.metadata.continue || null,
   };
-}
-
-function isList<Kind>(parsed: object): parsed is ListAnswer<Kind> {
-  if (!('metadata' in parsed) || !('items' in parsed)) return false;
-  const { metadata, items } = parsed;
-  if (typeof metadata !== 'object' || metadata === null) return false;
-  return 'resourceVersion' in metadata && (items === null || Array.isArray(items));
 }

@@ -1,6 +1,6 @@
+import type { KubeObject, ManagedFieldsEntry } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { outsideChanges, ownsField } from './managed-fields.ts';
-import type { KubeObject, ManagedFieldsEntry } from './objects.ts';
 
 /** In the format of an API server. */
 const ours: ManagedFieldsEntry = {

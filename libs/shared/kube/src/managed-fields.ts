@@ -1,5 +1,5 @@
 /** Finds the owners of an object's fields, from metadata.managedFields. */
-import type { FieldSet, KubeObject } from './objects.ts';
+import type { FieldSet, KubeObject } from '@windlass/kube-types';
 
 /** Owner of our fields in Kubernetes (metadata.managedFields). Must never change. */
 export const fieldManager = 'windlass';

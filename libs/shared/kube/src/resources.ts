@@ -3,14 +3,16 @@ import { assert } from '@windlass/base';
 import type {
   Deployment,
   HorizontalPodAutoscaler,
+  Ingress,
   KubeEvent,
   KubeObject,
+  PersistentVolumeClaim,
   Pod,
   ReplicaSet,
   Secret,
   Service,
   StatefulSet,
-} from './objects.ts';
+} from '@windlass/kube-types';
 
 /** Kind is the type of the objects. It only exists for the type checker. */
 export type Resource<Kind extends KubeObject = KubeObject> = {
@@ -59,7 +61,7 @@ export const services: Resource<Service> = {
   kind: 'Service',
   namespaced: true,
 };
-export const ingresses: Resource = {
+export const ingresses: Resource<Ingress> = {
   group: 'networking.k8s.io',
   version: 'v1',
   plural: 'ingresses',
@@ -73,7 +75,7 @@ export const secrets: Resource<Secret> = {
   kind: 'Secret',
   namespaced: true,
 };
-export const persistentVolumeClaims: Resource = {
+export const persistentVolumeClaims: Resource<PersistentVolumeClaim> = {
   group: '',
   version: 'v1',
   plural: 'persistentvolumeclaims',
@@ -114,7 +116,7 @@ export function apiVersionOf(resource: Resource): string {
  * @param namespace null for all namespaces, or if the resource has none
  */
 export function collectionPath(resource: Resource, namespace: string | null): string {
-  assert(resource.namespaced || namespace === null, `${resource.plural} have no namespace`);
+  checkNamespace(resource, namespace);
   const root = resource.group === '' ? '/api' : `/apis/${resource.group}`;
   const scope = namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
   return `${root}/${resource.version}${scope}/${resource.plural}`;
@@ -122,8 +124,20 @@ export function collectionPath(resource: Resource, namespace: string | null): st
 
 /** Path of one object. The namespace is null only for resources without one. */
 export function objectPath(resource: Resource, namespace: string | null, name: string): string {
-  assert(!resource.namespaced || namespace !== null, `${resource.plural} need a namespace`);
-  // With an empty name, this would be the collection, and a DELETE would delete all objects.
-  assert(name !== '' && namespace !== '', `${resource.plural}: the name or namespace is empty`);
+  checkKey(resource, namespace, name);
   return `${collectionPath(resource, namespace)}/${encodeURIComponent(name)}`;
+}
+
+/** In a URL, these names lead to the collection or its parent, which a DELETE would then delete. */
+const unsafeNames = new Set<string | null>(['', '.', '..']);
+
+export function checkNamespace({ namespaced, plural }: Resource, namespace: string | null): void {
+  assert(namespaced || namespace === null, `${plural} have no namespace`);
+  assert(!unsafeNames.has(namespace), `${plural}: the namespace is empty, or only dots`);
+}
+
+export function checkKey(resource: Resource, namespace: string | null, name: string): void {
+  checkNamespace(resource, namespace);
+  assert(!resource.namespaced || namespace !== null, `${resource.plural} need a namespace`);
+  assert(!unsafeNames.has(name), `${resource.plural}: the name is empty, or only dots`);
 }

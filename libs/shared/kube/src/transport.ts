@@ -1,135 +1,227 @@
 /**
- * Adds to each HTTP exchange: credentials, trace context, span and metrics. Converts responses to
- * values or KubeErrors.
+ * Sends requests with client-node, and adds to each: credentials, a reused connection, limits, trace
+ * context, span and metrics. Converts all failures to KubeErrors.
  */
-import { currentTraceparent, type Span, withSpan } from '@windlass/telemetry';
-import type { Access, Credentials } from './credentials.ts';
 import {
-  type ExchangeLimits,
-  exchange,
-  type HttpAnswer,
-  type HttpRequest,
-  limitTime,
-} from './http-exchange.ts';
+  CustomObjectsApi,
+  createConfiguration,
+  type RequestContext,
+  ResponseContext,
+  SelfDecodingBody,
+  ServerConfiguration,
+  VersionApi,
+  wrapHttpLibrary,
+} from '@kubernetes/client-node';
+import { currentTraceparent, withSpan } from '@windlass/telemetry';
+import { type Dispatcher, request as undiciRequest } from 'undici';
+import type { Apis, Call, Limits, StreamRequest } from './calls.ts';
+import type { PoolName } from './connections.ts';
+import type { Credentials } from './credentials.ts';
+import {
+  asKubeError,
+  type Deadline,
+  readBody,
+  startDeadline,
+  untilSocketIsFree,
+} from './exchange.ts';
 import {
   type CallSubject,
+  codeLabel,
   errorFromAnswer,
   errorWithoutAnswer,
   KubeError,
   NoAnswer,
 } from './kube-error.ts';
 import type { KubeMetrics } from './kube-metrics.ts';
+import { answerBytesMax, refusalBytesMax } from './limits.ts';
 
 export type Transport = {
   /** Returns the response if it is successful (2xx). Otherwise throws a KubeError. */
-  readonly call: (request: HttpRequest, limits: ExchangeLimits) => Promise<HttpAnswer>;
-  /** Returns credentials for a stream that the caller runs itself, within the limits. */
-  readonly access: (
-    subject: CallSubject,
-    limits: Pick<ExchangeLimits, 'deadlineMs' | 'signal'>,
-  ) => Promise<Access>;
-  /** Reports a 401 in such a stream. */
-  readonly refused: () => void;
+  readonly call: <Value>(call: Call<Value>, limits: Limits) => Promise<Value>;
+  /** The body of a long response. The deadline is for its start. The signal also ends it later. */
+  readonly stream: (request: StreamRequest, limits: Limits) => Promise<AsyncIterable<Buffer>>;
+};
+
+/** One HTTP request. */
+type Attempt = {
+  readonly subject: CallSubject;
+  readonly server: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly pool: Dispatcher;
+  readonly signal: AbortSignal;
+  /** Of the response. 0 until its headers arrive. */
+  status: number;
 };
 
 export function createTransport(credentials: Credentials, metrics: KubeMetrics): Transport {
-  const access: Transport['access'] = async (subject, limits) => {
-    const found = credentials.access();
-    if (!(found instanceof Promise)) return found;
-    return waitForAccess(found, subject, limits);
+  const { connections } = credentials;
+  /** Pools that have had a response, so they may have idle sockets. */
+  const usedPools = new WeakSet<Dispatcher>();
+
+  const prepare = async (
+    { subject, headers }: Pick<StreamRequest, 'subject' | 'headers'>,
+    poolName: PoolName,
+    { signal, race }: Deadline,
+  ): Promise<Attempt> => {
+    const access = await race(Promise.resolve(credentials.access())).catch((error: unknown) => {
+      signal.throwIfAborted();
+      throw errorWithoutAnswer(subject, NoAnswer.CredentialsFailed, 'no credentials', error);
+    });
+    signal.throwIfAborted();
+    const traceparent = currentTraceparent();
+    const all = {
+      'User-Agent': 'windlass',
+      ...(traceparent === null ? {} : { traceparent }),
+      ...headers,
+      ...access.headers,
+    };
+    const pool = connections.getPool(poolName);
+    return { subject, server: access.server, headers: all, pool, signal, status: 0 };
   };
-  const attempt = async (request: HttpRequest, limits: ExchangeLimits) => {
-    const startMs = performance.now();
-    const found = credentials.access();
-    const ready =
-      found instanceof Promise ? await waitForAccess(found, request.subject, limits) : found;
-    const deadlineMs = Math.max(1, limits.deadlineMs - (performance.now() - startMs));
-    const answer = await exchange(ready, withTraceparent(request), { ...limits, deadlineMs });
-    if (answer.status >= 200 && answer.status < 300) return answer;
-    if (answer.status === 401) credentials.refused();
-    throw errorFromAnswer(request.subject, answer.status, answer.headers, answer.body);
+
+  const fail = (attempt: Attempt, cause: unknown): KubeError => {
+    const { subject, signal, pool } = attempt;
+    const error = asKubeError(subject, signal.aborted ? signal.reason : cause);
+    if (attempt.status === 401) credentials.refused();
+    // The connection may have been dropped silently, and the idle ones too.
+    if (error.reason === NoAnswer.DeadlineExceeded) connections.retire(pool);
+    return error;
   };
-  const call = async (request: HttpRequest, limits: ExchangeLimits, span: Span) => {
-    const { verb, resource } = request.subject;
-    const startMs = performance.now();
-    let code = 'bug';
+
+  const send = async <Value>(call: Call<Value>, deadline: Deadline, mayRetry: boolean) => {
+    const attempt = await prepare(call, 'calls', deadline);
+    const wasUsed = usedPools.has(attempt.pool);
     try {
-      const answer = await attempt(request, limits);
-      code = String(answer.status);
-      return answer;
-    } catch (error) {
-      if (error instanceof KubeError) code = codeLabel(error);
-      throw error;
+      const value = await deadline.race(call.send(createApis(attempt)));
+      return { value, status: attempt.status };
+    } catch (cause) {
+      const error = fail(attempt, cause);
+      const isStale = wasUsed && attempt.status === 0 && cutCodes.has(error.code);
+      if (!isStale || !mayRetry) throw error;
+      connections.retire(attempt.pool);
+      return null;
     } finally {
-      span.setAttribute('http.response.status_code', code);
-      metrics.request(verb, resource, code, (performance.now() - startMs) / 1_000);
+      if (attempt.status !== 0) usedPools.add(attempt.pool);
     }
   };
+
+  const call: Transport['call'] = (call, limits) => {
+    const { method, subject } = call;
+    const { verb, resource, target } = subject;
+    return withSpan(
+      `kubernetes ${verb} ${resource}`,
+      { 'http.request.method': method, 'k8s.resource': resource, 'k8s.object': target },
+      async (span) => {
+        const startMs = performance.now();
+        const deadline = startDeadline(subject, limits);
+        let code = 'bug';
+        try {
+          // The server may close an idle socket while a request is on its way. Only a GET is safe
+          // to repeat. The second attempt uses a new socket, so there is no third one.
+          for (let mayRetry = method === 'GET'; ; mayRetry = false) {
+            const response = await send(call, deadline, mayRetry);
+            if (response === null) continue;
+            code = String(response.status);
+            if (call.isExpected(response.value)) return response.value;
+            const message = 'the response has an unexpected format';
+            throw errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, message);
+          }
+        } catch (error) {
+          if (error instanceof KubeError) code = codeLabel(error);
+          throw error;
+        } finally {
+          deadline.release();
+          span.setAttribute('http.response.status_code', code);
+          metrics.request(verb, resource, code, (performance.now() - startMs) / 1_000);
+        }
+      },
+      'client',
+    );
+  };
+
+  const stream: Transport['stream'] = async (request, limits) => {
+    const deadline = startDeadline(request.subject, limits);
+    let attempt: Attempt | null = null;
+    const end = (cause: unknown) => {
+      deadline.release();
+      if (attempt === null) return cause;
+      const error = fail(attempt, cause);
+      // After a silent watch, the next call would probably wait for its deadline too.
+      if (request.pool === 'watches' && error.reason === NoAnswer.DeadlineExceeded) {
+        connections.retire(connections.getPool('calls'));
+      }
+      return error;
+    };
+    try {
+      attempt = await prepare(request, request.pool, deadline);
+      const body = await deadline.race(sendRequest(attempt, attempt.server + request.path));
+      deadline.restart(request.durationMsMax);
+      return (async function* () {
+        try {
+          yield* body;
+          await untilSocketIsFree();
+        } catch (cause) {
+          throw end(cause);
+        } finally {
+          deadline.release();
+        }
+      })();
+    } catch (cause) {
+      throw end(cause);
+    }
+  };
+  return { call, stream };
+}
+
+/** The other side has closed or reset the connection. */
+const cutCodes = new Set<string | null>(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
+
+/** The APIs of client-node for one attempt. They are only a few small objects. */
+function createApis(attempt: Attempt): Apis {
+  const { subject, server } = attempt;
+  // client-node's default is fetch, which follows redirects and needs much more memory under load.
+  const send = async (request: RequestContext) => {
+    // CustomObjectsApi only knows named groups. The core group has an empty name, and its own path.
+    const url = request.getUrl().replace(`${server}/apis//`, `${server}/api/`);
+    const body = await sendRequest(attempt, url, request);
+    const content = new SelfDecodingBody(
+      Promise.resolve(await readBody(subject, body, answerBytesMax)),
+    );
+    return new ResponseContext(attempt.status, { 'content-type': 'application/json' }, content);
+  };
+  const configuration = createConfiguration({
+    baseServer: new ServerConfiguration(server, {}),
+    httpApi: wrapHttpLibrary({ send }),
+  });
   return {
-    access,
-    refused: credentials.refused,
-    call: (request, limits) =>
-      withSpan(
-        `kubernetes ${request.subject.verb} ${request.subject.resource}`,
-        {
-          'http.request.method': request.method,
-          'k8s.resource': request.subject.resource,
-          'k8s.object': request.subject.target,
-        },
-        (span) => call(request, limits, span),
-        'client',
-      ),
+    objects: new CustomObjectsApi(configuration),
+    version: new VersionApi(configuration),
+    readText: async (path, bytesMax) =>
+      String(await readBody(subject, await sendRequest(attempt, server + path), bytesMax)),
   };
 }
 
-/** Label for an error in metrics. Never the error's text, because labels need few values. */
-export function codeLabel(error: KubeError): string {
-  return error.status === 0 ? error.reason : String(error.status);
-}
-
-/** Parses a response and checks its shape. Any other response was cut or replaced on the way. */
-export function parseAnswer<Value extends object>(
-  subject: CallSubject,
-  body: string,
-  isExpected: (parsed: object) => parsed is Value,
-): Value {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(body);
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-    throw errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, 'the response is not JSON');
-  }
-  if (typeof parsed !== 'object' || parsed === null || !isExpected(parsed)) {
-    throw errorWithoutAnswer(
-      subject,
-      NoAnswer.MalformedAnswer,
-      'the response has an unexpected format',
-    );
-  }
-  return parsed;
-}
-
-export function withTraceparent(request: HttpRequest): HttpRequest {
-  const traceparent = currentTraceparent();
-  if (traceparent === null) return request;
-  return { ...request, headers: { ...request.headers, traceparent } };
-}
-
-/** Waits for credentials, but no longer than the call's limits allow. */
-async function waitForAccess(
-  pending: Promise<Access>,
-  subject: CallSubject,
-  limits: Pick<ExchangeLimits, 'deadlineMs' | 'signal'>,
-): Promise<Access> {
-  const { promise: ended, reject } = Promise.withResolvers<never>();
-  const release = limitTime(subject, limits, reject);
-  try {
-    return await Promise.race([pending, ended]);
-  } catch (error) {
-    if (error instanceof KubeError) throw error;
-    throw errorWithoutAnswer(subject, NoAnswer.CredentialsFailed, 'no credentials', error);
-  } finally {
-    release();
-  }
+/**
+ * Returns the body of a successful response.
+ *
+ * @param request from client-node; default: a GET
+ */
+async function sendRequest(
+  attempt: Attempt,
+  url: string,
+  request?: RequestContext,
+): Promise<AsyncIterable<Buffer>> {
+  const { subject, pool, signal } = attempt;
+  const content = request?.getBody();
+  const { statusCode, headers, body } = await undiciRequest(url, {
+    dispatcher: pool,
+    signal,
+    method: request?.getHttpMethod() ?? 'GET',
+    headers: { ...request?.getHeaders(), ...attempt.headers },
+    body: typeof content === 'string' ? content : null,
+  });
+  attempt.status = statusCode;
+  if (statusCode < 300) return body;
+  const text = String(await readBody(subject, body, request ? answerBytesMax : refusalBytesMax));
+  throw errorFromAnswer(subject, statusCode, headers, text);
 }

@@ -1,12 +1,7 @@
 /** Splits the bytes of a watch into lines, and parses lines as events. No I/O. */
 import { fail, ok, type Result } from '@windlass/base';
-import {
-  type CallSubject,
-  errorFromStatus,
-  type KubeError,
-  type KubeStatus,
-} from './kube-error.ts';
-import type { KubeObject } from './objects.ts';
+import type { KubeObject, KubeStatus } from '@windlass/kube-types';
+import { type CallSubject, errorFromStatus, type KubeError } from './kube-error.ts';
 
 export type WatchedObject = {
   readonly namespace: string;

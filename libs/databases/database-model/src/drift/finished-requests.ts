@@ -4,18 +4,10 @@ import type { RequestDriver } from '../drivers/index.ts';
 import { type ClusterObject, RequestPhase } from '../spec/index.ts';
 import type { FinishedRequest } from './plan-database.ts';
 
-type RequestObject = ClusterObject & {
-  readonly metadata: {
-    readonly name?: string;
-    readonly creationTimestamp?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-  };
-};
-
 /** The successful requests by the name of their resource, oldest first. */
 export function finishedRequests(
   { read, targetNameOf, changeIn }: RequestDriver,
-  requests: readonly RequestObject[],
+  requests: readonly ClusterObject[],
 ): ReadonlyMap<string, readonly FinishedRequest[]> {
   const byTarget = new Map<string, FinishedRequest[]>();
   const finished = requests
@@ -34,6 +26,6 @@ export function finishedRequests(
   return byTarget;
 }
 
-function createdAt({ metadata }: RequestObject): string {
+function createdAt({ metadata }: ClusterObject): string {
   return metadata.creationTimestamp ?? '';
 }

@@ -132,9 +132,7 @@ function versionIn({ spec, status }: ClusterObject): string {
   return textOf(field(spec, 'imageName')) || textOf(field(status, 'image'));
 }
 
-function offers(
-  catalogue: readonly (ClusterObject & { readonly metadata: { readonly name?: string } })[],
-): readonly Offer[] {
+function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
   return catalogue.flatMap(({ metadata: { name = '' }, spec }) => {
     const images = field(spec, 'images');
     if (!Array.isArray(images)) return [];

@@ -32,7 +32,7 @@ export type Driver = {
   readonly toResource: (identity: DatabaseIdentity, spec: DatabaseSpec) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;
   /** The versions that new databases may have. */
-  readonly offers: (catalogue: readonly (ClusterObject & NamedObject)[]) => readonly Offer[];
+  readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
 
   /** How an operation is carried out: see `Method`. */
   readonly methodOf: (type: OperationType) => 'request' | 'change' | 'deletion';
@@ -147,7 +147,7 @@ export type LiveState = {
   readonly logs: readonly string[];
   readonly claims: readonly ClusterObject[];
   /** The operator's versions. Only read for an update. */
-  readonly catalogue: readonly (ClusterObject & NamedObject)[];
+  readonly catalogue: readonly ClusterObject[];
   /** Metadata of the Secret with the credentials; null if it doesn't exist. */
   readonly secret: {
     readonly resourceVersion?: string;
@@ -164,8 +164,6 @@ export type ChangeProgress =
   | 'reached'
   /** The database has rejected the new parameters, for this reason. */
   | { readonly rejection: string };
-
-type NamedObject = { readonly metadata: { readonly name?: string } };
 
 export type RequestInput = {
   readonly name: string;

@@ -238,9 +238,7 @@ function requestPhase(phase: unknown): RequestPhase {
   }
 }
 
-function offers(
-  catalogue: readonly (ClusterObject & { readonly metadata: { readonly name?: string } })[],
-): readonly Offer[] {
+function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
   return catalogue
     .filter(({ spec }) => field(spec, 'deprecated') !== true && field(spec, 'endOfLife') !== true)
     .map(({ metadata, spec }) => ({

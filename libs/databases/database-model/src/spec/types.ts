@@ -1,4 +1,5 @@
 /** The spec of a database, and its state in the cluster. */
+import type { KubeObject, ObjectMeta, WithFields } from '@windlass/kube-types';
 
 export const Engine = { Postgres: 'postgres', MySql: 'mysql', Redis: 'redis' } as const;
 export type Engine = (typeof Engine)[keyof typeof Engine];
@@ -100,20 +101,8 @@ export type RequestPhase = (typeof RequestPhase)[keyof typeof RequestPhase];
 
 export type RequestReading = { readonly phase: RequestPhase; readonly message: string };
 
-/** An object in the cluster, with the fields that are read here. */
-export type ClusterObject = {
-  readonly metadata: {
-    readonly generation?: number;
-    readonly uid?: string;
-    readonly annotations?: Readonly<Record<string, string>>;
-    readonly name?: string;
-    readonly namespace?: string;
-    readonly creationTimestamp?: string;
-    readonly deletionTimestamp?: string;
-  };
-  readonly spec?: unknown;
-  readonly status?: unknown;
-};
+/** A custom resource. Its driver knows its fields. */
+export type ClusterObject = KubeObject & { readonly spec?: unknown; readonly status?: unknown };
 
 /** A kind of Kubernetes object, with the group, version and names that the API server uses. */
 export type ObjectKind = {
@@ -124,22 +113,7 @@ export type ObjectKind = {
   readonly namespaced: boolean;
 };
 
-export type Manifest = {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace: string;
-    readonly labels: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly OwnerReference[];
-  };
+export type Manifest = Required<KubeObject> & {
+  readonly metadata: WithFields<ObjectMeta, 'name' | 'namespace' | 'labels'>;
   readonly spec: Readonly<Record<string, unknown>>;
-};
-
-type OwnerReference = {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly name: string;
-  readonly uid: string;
 };

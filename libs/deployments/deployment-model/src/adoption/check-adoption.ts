@@ -1,4 +1,5 @@
 /** The checks of a running Deployment before its adoption. The caller then checks its spec like any other. */
+
 import {
   canonicalJson,
   fail,
@@ -8,7 +9,7 @@ import {
   type Result,
   type SpecProblem,
 } from '@windlass/base';
-import type { LiveDeployment } from '../changes/index.ts';
+import type { Deployment } from '@windlass/kube-types';
 import {
   type PodSecurityLevel,
   reservedNodeViolations,
@@ -49,7 +50,7 @@ type Adoption = Pick<
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
 
 export function checkAdoption(
-  live: LiveDeployment,
+  live: Deployment,
   input: AdoptionInput,
 ): Result<Adoption, AdoptionRefusal> {
   const message = conflictOf(live, input);
@@ -83,7 +84,7 @@ export function checkAdoption(
 
 /** Our own marks prove nothing, because manifests get copied. The store knows whether we manage the object. */
 function conflictOf(
-  live: LiveDeployment,
+  live: Deployment,
   { from, installation, takeover }: AdoptionInput,
 ): string | null {
   const { metadata } = live;

@@ -1,13 +1,15 @@
 /** Reads the whole spec of a deployment that Windlass has written, but has no record of. */
+
 import { isObject } from '@windlass/base';
-import { type ClusterState, createdFor, type LiveDeployment } from '../changes/index.ts';
+import type { Deployment } from '@windlass/kube-types';
+import { type ClusterState, createdFor } from '../changes/index.ts';
 import { itemsOf } from '../changes/merge-patch.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 
 /** Unlike `readSpec`, it has the Service, the Ingress, and what operations have set. */
 export function readOwnSpec(
-  live: LiveDeployment,
+  live: Deployment,
   container: string,
   others: Pick<ClusterState, 'service' | 'ingress'>,
 ): DeploymentSpec {

@@ -1,13 +1,16 @@
-import type { LiveDeployment } from '../changes/index.ts';
+import type { Deployment } from '@windlass/kube-types';
 import { type DeploymentSpec, readRolloutFields, readRunningFields } from '../spec/index.ts';
 
 /**
  * What a Deployment runs, without the defaults of Kubernetes. It leaves out `paused`, which a PUT can't have. Kubernetes
  * allows more than a spec does, so the caller must validate the result like a new spec.
  */
-export function readSpec({ spec = {} }: LiveDeployment, container: string): DeploymentSpec {
+export function readSpec(
+  { spec = { selector: {}, template: {} } }: Deployment,
+  container: string,
+): DeploymentSpec {
   const fields = Object.entries({
-    ...readRunningFields(spec.template ?? {}, container),
+    ...readRunningFields(spec.template, container),
     ...readRolloutFields(spec),
     replicas: spec.replicas ?? 1,
   }).filter(([, value]) => value !== null);

@@ -2,11 +2,12 @@
  * Nobody can change a selector, and Kubernetes refuses pods that don't match it. This only matters after an
  * adoption: Deployments that we create select by labels that a spec can't have.
  */
+
 import type { SpecProblem } from '@windlass/base';
-import type { LiveDeployment } from '../changes/index.ts';
+import type { Deployment } from '@windlass/kube-types';
 import { type Adopted, type DeploymentSpec, memberPath } from '../spec/index.ts';
 
-export function selectorLabelsOf({ spec }: LiveDeployment): Adopted['selectorLabels'] {
+export function selectorLabelsOf({ spec }: Deployment): Adopted['selectorLabels'] {
   const { matchLabels = {}, matchExpressions = [] } = spec?.selector ?? {};
   const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
   const labels = new Map(Object.entries(spec?.template?.metadata?.labels ?? {}));

@@ -1,6 +1,7 @@
 /** Tools that would undo our changes, or delete the Deployment, and the marks that they leave on it. */
+
 import { labelNames } from '@windlass/base';
-import type { LiveObject } from '../changes/index.ts';
+import type { KubeObject } from '@windlass/kube-types';
 
 export const Tool = { Helm: 'helm', ArgoCd: 'argocd', Flux: 'flux' } as const;
 export type Tool = (typeof Tool)[keyof typeof Tool];
@@ -12,7 +13,7 @@ export const toolTitles: Readonly<Record<Tool, string>> = {
 };
 
 /** Flux and Argo CD also install charts, which have the marks of Helm. So Helm comes last. */
-export function managingTool({ metadata }: LiveObject): Tool | null {
+export function managingTool({ metadata }: KubeObject): Tool | null {
   const { labels = {}, annotations = {}, managedFields = [] } = metadata;
   const has = (name: string) => name in labels || name in annotations;
   if (has('kustomize.toolkit.fluxcd.io/name') || has('helm.toolkit.fluxcd.io/name'))

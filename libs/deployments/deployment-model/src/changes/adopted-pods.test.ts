@@ -77,7 +77,9 @@ it('a rollback only restores pods that have run since the adoption', () => {
   const { metadata, spec: deployment } = toDeployment(spec, adoptedIdentity);
   const { template } = deployment;
   const formerWith = (annotations: Readonly<Record<string, string>>) =>
-    formerTemplate(spec, adoptedIdentity, [{ metadata: { annotations }, spec: { template } }]);
+    formerTemplate(spec, adoptedIdentity, [
+      { metadata: { annotations }, spec: { selector: {}, template } },
+    ]);
   expect(formerWith(metadata.annotations)).toEqual(template);
   expect(formerWith({})).toBeNull();
   const earlier = toDeployment(spec, { ...adoptedIdentity, requestId: 'r-0' });

@@ -1,17 +1,13 @@
 /** What the plans for the Deployment, the Service and the Ingress have in common. */
+
 import { isObject, labelNames } from '@windlass/base';
+import type { KubeObject } from '@windlass/kube-types';
 import { type DeploymentIdentity, readOwnership } from '../spec/index.ts';
-import type {
-  ClusterState,
-  LiveObject,
-  PlannedCall,
-  PlannedKind,
-  WantedChange,
-} from './objects.ts';
+import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 
 /** Other tools, such as Helm, overwrite the managed-by label. With this, each change sets it again. */
-export function unmarked<T extends LiveObject>(manifest: T): T {
+export function unmarked<T extends KubeObject>(manifest: T): T {
   const labels = { ...manifest.metadata.labels, [labelNames.managedBy]: '' };
   return { ...manifest, metadata: { ...manifest.metadata, labels } };
 }
@@ -21,14 +17,14 @@ export function nobody(identity: DeploymentIdentity): DeploymentIdentity {
   return { ...identity, userId: '', userLabel: '', requestId: '', revision: 0 };
 }
 
-export function patchCall(kind: PlannedKind, live: LiveObject, patch: unknown): PlannedCall | null {
+export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): PlannedCall | null {
   if (!isObject(patch)) return null;
   const { resourceVersion } = live.metadata;
   const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
   return { kind, verb: 'patch', patch: { ...patch, metadata: { ...metadata, resourceVersion } } };
 }
 
-export function deletion(kind: PlannedKind, { metadata }: LiveObject): PlannedCall {
+export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
   const { uid = '', resourceVersion = '' } = metadata;
   return { kind, verb: 'delete', uid, resourceVersion };
 }
@@ -36,7 +32,7 @@ export function deletion(kind: PlannedKind, { metadata }: LiveObject): PlannedCa
 /** The call for an object that the spec doesn't have. Objects of others stay. */
 export function removal(
   kind: PlannedKind,
-  live: LiveObject | null,
+  live: KubeObject | null,
   change: WantedChange,
 ): PlannedCall | null {
   if (live === null || !isOursHere(kind, live, change)) return null;

@@ -1,19 +1,13 @@
 import { canonicalJson } from '@windlass/base';
+import type { PodTemplate, ReplicaSet } from '@windlass/kube-types';
 import {
   containerName,
   type DeploymentIdentity,
   type DeploymentSpec,
-  type RunningTemplate,
   readOwnership,
   runningKey,
   toDeployment,
 } from '../spec/index.ts';
-import type { LiveObject } from './objects.ts';
-
-export type LiveReplicaSet = LiveObject & {
-  readonly spec?: { readonly replicas?: number; readonly template?: RunningTemplate };
-  readonly status?: { readonly availableReplicas?: number };
-};
 
 const revisionName = 'deployment.kubernetes.io/revision';
 
@@ -26,20 +20,20 @@ const revisionName = 'deployment.kubernetes.io/revision';
 export function formerTemplate(
   spec: DeploymentSpec,
   identity: DeploymentIdentity,
-  replicaSets: readonly LiveReplicaSet[],
-): RunningTemplate | null {
+  replicaSets: readonly ReplicaSet[],
+): PodTemplate | null {
   const container = containerName(identity);
   const wanted = runningKey(toDeployment(spec, identity).spec.template, container);
   const sets = replicaSets
     .filter((set) => !isBeforeAdoption(set, identity))
     .toSorted((left, right) => revisionOf(right) - revisionOf(left));
   const [newest] = sets;
-  const isWanted = (set: LiveReplicaSet) => runningKey(templateOf(set), container) === wanted;
+  const isWanted = (set: ReplicaSet) => runningKey(templateOf(set), container) === wanted;
   const isFine = newest === undefined || newest.spec?.replicas === 0 || hasAvailablePods(newest);
   // The newest replica set already has the wanted spec, but no available pods. So the problem is a setting that a
   // spec can't have, and a replica set that only differs in a restart has the same problem.
   const isStuck = !isFine && isWanted(newest);
-  const podsOf = ({ spec: each }: LiveReplicaSet) => canonicalJson(each?.template?.spec);
+  const podsOf = ({ spec: each }: ReplicaSet) => canonicalJson(each?.template?.spec);
   const ordered = isStuck
     ? [...sets.filter((set) => podsOf(set) !== podsOf(newest)), newest]
     : sets;
@@ -51,21 +45,21 @@ export function formerTemplate(
  * Nobody has checked such pods, so they may have rights that the adoption would refuse. Kubernetes copies the annotations
  * of a Deployment to its current replica set, so the one that was checked and all later ones have ours.
  */
-function isBeforeAdoption({ metadata }: LiveReplicaSet, identity: DeploymentIdentity): boolean {
+function isBeforeAdoption({ metadata }: ReplicaSet, identity: DeploymentIdentity): boolean {
   return Boolean(identity.adopted) && readOwnership(metadata).requestId !== identity.requestId;
 }
 
 /** Without the label that tells apart the pods of two replica sets. */
-function templateOf({ spec }: LiveReplicaSet): RunningTemplate {
+function templateOf({ spec }: ReplicaSet): PodTemplate {
   const { metadata, ...template } = spec?.template ?? {};
   const { 'pod-template-hash': _hash, ...labels } = metadata?.labels ?? {};
   return { ...template, metadata: { ...metadata, labels } };
 }
 
-function revisionOf({ metadata }: LiveReplicaSet): number {
+function revisionOf({ metadata }: ReplicaSet): number {
   return Number(metadata.annotations?.[revisionName] ?? 0);
 }
 
-function hasAvailablePods({ status }: LiveReplicaSet): boolean {
+function hasAvailablePods({ status }: ReplicaSet): boolean {
   return (status?.availableReplicas ?? 0) > 0;
 }

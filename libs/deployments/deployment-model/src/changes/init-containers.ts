@@ -2,18 +2,17 @@
  * Init containers are replaced as a list, because their order matters. This keeps what others have
  * added to them and a spec can't have.
  */
+import type { Container, PodSpec, PodTemplate } from '@windlass/kube-types';
 import {
   containerName,
   type DeploymentIdentity,
   foreignInitParts,
-  type InitContainerManifest,
+  type InitContainer,
   isSameInit,
   keptMount,
-  type RunningTemplate,
 } from '../spec/index.ts';
 import { withForeignItems } from './foreign-items.ts';
 
-type RunningPod = NonNullable<RunningTemplate['spec']>;
 type Named = { readonly name?: string };
 
 /**
@@ -22,9 +21,9 @@ type Named = { readonly name?: string };
  * @param replaced the names of the containers that the change removes or sets
  */
 export function withForeignInit(
-  wanted: readonly InitContainerManifest[],
+  wanted: readonly Container[],
   replaced: ReadonlySet<string>,
-  pod: RunningPod,
+  pod: PodSpec,
   identity: DeploymentIdentity,
 ): readonly object[] {
   const live = pod.initContainers ?? [];
@@ -33,11 +32,7 @@ export function withForeignInit(
   return withForeignItems<Named>(ours, foreign, live, nameOf);
 }
 
-function withForeignFields(
-  wanted: InitContainerManifest,
-  pod: RunningPod,
-  identity: DeploymentIdentity,
-): Named {
+function withForeignFields(wanted: Container, pod: PodSpec, identity: DeploymentIdentity): Named {
   const main = containerName(identity);
   const live = pod.initContainers?.find(({ name }) => name === wanted.name);
   const foreign = live === undefined ? null : foreignInitParts(live, pod, main);
@@ -67,7 +62,7 @@ function withForeignFields(
   };
 }
 
-const specFields: Readonly<Record<keyof InitContainerManifest, true>> = {
+const specFields: Readonly<Record<keyof InitContainer, true>> = {
   name: true,
   image: true,
   command: true,

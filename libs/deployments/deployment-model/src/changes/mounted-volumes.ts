@@ -1,11 +1,12 @@
 /** A spec has a volume and its mount as one item, but other containers may mount the same volume. */
+
 import { isObject } from '@windlass/base';
+import type { Deployment } from '@windlass/kube-types';
 import { applyMergePatch } from '../spec/index.ts';
 import { itemsOf } from './merge-patch.ts';
-import type { LiveDeployment } from './objects.ts';
 
 /** The patch of a Deployment, without the removal of volumes that a container still mounts. */
-export function keepMountedVolumes(live: LiveDeployment, patch: unknown): unknown {
+export function keepMountedVolumes(live: Deployment, patch: unknown): unknown {
   const pod = podOf(applyMergePatch(live, patch));
   const containers = [...itemsOf(pod['containers']), ...itemsOf(pod['initContainers'])];
   const mounted = namesOf(containers.flatMap((container) => itemsOf(container['volumeMounts'])));

@@ -1,5 +1,7 @@
 /** Finds the fields that a change contains. It sets these fields, even if others have edited them, and no others. */
+
 import { canonicalJson, isObject } from '@windlass/base';
+import type { Deployment } from '@windlass/kube-types';
 import {
   containerName,
   type DeploymentIdentity,
@@ -8,7 +10,7 @@ import {
   readRunningFields,
   toDeployment,
 } from '../spec/index.ts';
-import type { LiveDeployment, WantedChange } from './objects.ts';
+import type { WantedChange } from './objects.ts';
 
 /**
  * The spec before a change, but with a different value in each field that the change contains. So when its manifest is
@@ -50,7 +52,7 @@ export function contraryOfAll({ spec, applied, patch }: WantedChange): Deploymen
 export function withoutUnchanged(
   named: DeploymentSpec,
   { spec, identity }: { readonly spec: DeploymentSpec; readonly identity: DeploymentIdentity },
-  live: LiveDeployment,
+  live: Deployment,
 ): DeploymentSpec {
   const container = containerName(identity);
   const wanted = readRunningFields(toDeployment(spec, identity).spec.template, container);

@@ -1,43 +1,7 @@
 /** The change and the Kubernetes objects that a plan reads, and the calls that it consists of. */
 
-import type { DeploymentIdentity, DeploymentSpec, RunningTemplate } from '../spec/index.ts';
-
-type Metadata = {
-  readonly name?: string;
-  readonly uid?: string;
-  readonly resourceVersion?: string;
-  readonly deletionTimestamp?: string;
-  readonly finalizers?: readonly string[];
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
-  readonly managedFields?: readonly { readonly manager?: string }[];
-  readonly ownerReferences?: readonly {
-    readonly kind: string;
-    readonly name?: string;
-    readonly uid: string;
-    readonly controller?: boolean;
-  }[];
-};
-
-export type LiveObject = { readonly metadata: Metadata };
-
-export type LiveDeployment = LiveObject & {
-  readonly spec?: {
-    readonly replicas?: number;
-    readonly selector?: {
-      readonly matchLabels?: Readonly<Record<string, string>>;
-      readonly matchExpressions?: readonly { readonly key: string }[];
-    };
-    readonly template?: RunningTemplate;
-    readonly [field: string]: unknown;
-  };
-};
-
-export type LiveService = LiveObject & {
-  readonly spec?: { readonly [field: string]: unknown };
-};
-
-export type LiveIngress = LiveService;
+import type { Deployment, Ingress, PodTemplate, Service } from '@windlass/kube-types';
+import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
 
 export type WantedChange = {
   readonly identity: DeploymentIdentity;
@@ -54,16 +18,16 @@ export type WantedChange = {
 };
 
 export type ClusterState = {
-  readonly deployment: LiveDeployment | null;
-  readonly service: LiveService | null;
+  readonly deployment: Deployment | null;
+  readonly service: Service | null;
   /** Also null if it wasn't read, because the deployment can't have one. */
-  readonly ingress: LiveIngress | null;
+  readonly ingress: Ingress | null;
   /** Whether Windlass wrote the Deployment's revision. False if somebody else has restored an older one. */
   readonly isRevisionOurs: boolean;
   /** Name of a HorizontalPodAutoscaler that sets the replicas. Also null if the cluster has the wanted number. */
   readonly autoscaler: string | null;
   /** The pods that a rollback restores. Null for all other changes, and if Kubernetes no longer has them. */
-  readonly formerTemplate: RunningTemplate | null;
+  readonly formerTemplate: PodTemplate | null;
   /** Hash of the Deployment's pod template. Only for an adoption. */
   readonly podHash?: string;
 };

@@ -1,11 +1,12 @@
 import { isManaged } from '@windlass/base';
+import type { KubeObject } from '@windlass/kube-types';
 import { isOurs, readOwnership } from '../spec/index.ts';
-import type { LiveObject, PlannedKind, WantedChange } from './objects.ts';
+import type { PlannedKind, WantedChange } from './objects.ts';
 
 /** Whether a change may write to this object. */
 export function isOursHere(
   kind: PlannedKind,
-  { metadata }: LiveObject,
+  { metadata }: KubeObject,
   {
     identity,
     uid,
@@ -28,8 +29,8 @@ export function isOursHere(
 }
 
 /** The Service or Ingress, if an installation of Windlass has created it for this Deployment. Otherwise null. */
-export function createdFor<T extends LiveObject>(
-  deployment: LiveObject,
+export function createdFor<T extends KubeObject>(
+  deployment: KubeObject,
   object: T | null,
 ): T | null {
   const owner = object?.metadata.ownerReferences?.find(({ controller }) => controller === true);

@@ -1,8 +1,9 @@
 import { labelNames } from '@windlass/base';
+import type { KubeObject } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, mergeSpec, toDeployment } from '../spec/index.ts';
 import { formerTemplate } from './former-template.ts';
-import type { ClusterState, LiveObject } from './objects.ts';
+import type { ClusterState } from './objects.ts';
 import { planDeletion } from './plan-change.ts';
 import { podRevision } from './pod-revision.ts';
 import { type Change, identity, live, plan, spec } from './testing/plan.ts';
@@ -14,7 +15,7 @@ function container(fields: object): object {
 const deleting = { identity, uid: 'u-1', applied: { revision: 1, spec } };
 
 /** The Deployment after the plan's calls. */
-function after(change: Change, deployment: LiveObject, more: Partial<ClusterState> = {}) {
+function after(change: Change, deployment: KubeObject, more: Partial<ClusterState> = {}) {
   const planned = plan(change, { ...more, deployment });
   if (planned.kind !== 'calls') throw new Error(planned.message);
   const call = planned.calls.find(({ kind }) => kind === 'Deployment');
@@ -129,8 +130,8 @@ describe('a change', () => {
   it('restores the pods with settings that a spec lacks, if a replica set still has them', () => {
     const named = (revision: number, template: object, availableReplicas = 0) => ({
       metadata: { annotations: { 'deployment.kubernetes.io/revision': `${revision}` } },
-      spec: { replicas: 2, template },
-      status: { availableReplicas },
+      spec: { selector: {}, replicas: 2, template },
+      status: { replicas: 2, availableReplicas },
     });
     const good = live(toDeployment(spec, identity), {
       metadata: { labels: { tier: 'theirs' } },

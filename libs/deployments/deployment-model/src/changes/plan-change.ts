@@ -5,7 +5,9 @@
  * A call only changes the fields that the revision contains. Edits by others stay, such as a rollback, a new number of
  * replicas or an environment variable that somebody set with kubectl.
  */
+
 import { isManaged, isObject } from '@windlass/base';
+import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-types';
 import {
   containerName,
   containerOf,
@@ -19,7 +21,6 @@ import {
   keptVolume,
   objectName,
   type RunningFields,
-  type RunningTemplate,
   readOwnership,
   readRunningFields,
   toDeployment,
@@ -31,14 +32,7 @@ import { exactPatch, mergePatch } from './merge-patch.ts';
 import { keepMountedVolumes } from './mounted-volumes.ts';
 import { contraryOfAll, contrarySpec, withoutUnchanged } from './named-fields.ts';
 import { nodeAccess } from './node-access.ts';
-import type {
-  ClusterState,
-  LiveDeployment,
-  LiveObject,
-  PlannedCall,
-  PlannedKind,
-  WantedChange,
-} from './objects.ts';
+import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 import { planIngress } from './plan-ingress.ts';
 import { planService } from './plan-service.ts';
@@ -102,7 +96,7 @@ function removedAccess({ deployment, formerTemplate }: ClusterState): Plan | nul
 /** The plan has no calls if the Deployment is gone, or isn't ours. */
 export function planDeletion(
   change: Pick<WantedChange, 'identity' | 'uid' | 'applied'>,
-  live: LiveDeployment | null,
+  live: Deployment | null,
 ): Plan {
   const { identity, applied } = change;
   if (live === null) return { kind: 'calls', calls: [] };
@@ -154,9 +148,9 @@ function planDeployment(change: WantedChange, state: ClusterState): PlannedCall 
 
 /** The patch for everything but the pods, and these pods. */
 function withTemplate(
-  live: LiveDeployment,
+  live: Deployment,
   manifests: readonly DeploymentManifest[],
-  template: RunningTemplate,
+  template: PodTemplate,
 ): unknown {
   const [left, right] = manifests.map(({ spec: { template: _template, ...spec }, ...rest }) => {
     return { ...rest, spec };
@@ -184,7 +178,7 @@ function initNamesOf({ initContainers = [] }: DeploymentSpec): readonly string[]
 /** The manifest, with what others have added to our containers and a spec can't have. */
 function withForeign(
   { metadata, spec, ...rest }: DeploymentManifest,
-  live: LiveDeployment,
+  live: Deployment,
   initNames: ReadonlySet<string>,
   identity: DeploymentIdentity,
 ) {
@@ -248,7 +242,7 @@ function namesReplicas({ patch }: WantedChange): boolean {
   return patch !== null && 'replicas' in patch;
 }
 
-function obstacleIn(kind: PlannedKind, live: LiveObject | null, change: WantedChange): Plan | null {
+function obstacleIn(kind: PlannedKind, live: KubeObject | null, change: WantedChange): Plan | null {
   if (live === null) return null;
   const { identity } = change;
   if (isOursHere(kind, live, change)) {
@@ -270,7 +264,7 @@ function obstacleIn(kind: PlannedKind, live: LiveObject | null, change: WantedCh
 
 function terminating(
   kind: PlannedKind,
-  { metadata }: LiveObject,
+  { metadata }: KubeObject,
   identity: DeploymentIdentity,
 ): Plan {
   const name = kind === 'Deployment' ? objectName(identity) : identity.identifier;

@@ -1,3 +1,4 @@
+import type { KubeObject } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import {
   applyMergePatch,
@@ -6,7 +7,6 @@ import {
   operationChange,
   toIngress,
 } from '../spec/index.ts';
-import type { LiveObject } from './objects.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
 const service = { ports: [{ port: 80 }] };
@@ -14,7 +14,7 @@ const published: DeploymentSpec = { ...spec, service, ingress: { host: 'shop.exa
 const owner = { metadata: { ownerReferences: [{ kind: 'Deployment', uid: 'u-1' }] } };
 const ours = live(toIngress(published, identity), owner);
 
-function planned(patch: object, ingress: LiveObject | null, before = published) {
+function planned(patch: object, ingress: KubeObject | null, before = published) {
   const wanted = mergeSpec(before, patch) as DeploymentSpec;
   return plan({ patch, spec: wanted, applied: { revision: 1, spec: before } }, { ingress });
 }
@@ -26,7 +26,7 @@ function callOf(...args: Parameters<typeof planned>) {
   return result.calls.find(({ kind }) => kind === 'Ingress');
 }
 
-function after(patch: object, ingress: LiveObject): unknown {
+function after(patch: object, ingress: KubeObject): unknown {
   const call = callOf(patch, ingress);
   return call?.verb === 'patch' ? applyMergePatch(ingress, call.patch) : ingress;
 }

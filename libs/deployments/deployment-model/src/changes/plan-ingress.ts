@@ -1,8 +1,9 @@
 /** Plans the call for the Ingress of a deployment. */
+import type { Ingress } from '@windlass/kube-types';
 import { type DeploymentSpec, type IngressManifest, toIngress } from '../spec/index.ts';
 import { nobody, patchCall, removal, unmarked, wasRemoved } from './calls.ts';
 import { itemsOf, mergePatch } from './merge-patch.ts';
-import type { ClusterState, LiveIngress, PlannedCall, WantedChange } from './objects.ts';
+import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
 
 /** @param named the spec to compare with (see `contrarySpec`) */
 export function planIngress(
@@ -27,8 +28,8 @@ export function planIngress(
 }
 
 /** A spec can't name a certificate, so the one that somebody else has chosen stays. */
-function withCertificate(manifest: IngressManifest, { spec }: LiveIngress): IngressManifest {
+function withCertificate(manifest: IngressManifest, { spec }: Ingress): IngressManifest {
   const [theirs] = itemsOf(spec?.['tls']);
-  const [ours] = manifest.spec.tls;
+  const [ours] = manifest.spec.tls ?? [];
   return { ...manifest, spec: { ...manifest.spec, tls: [{ ...theirs, ...ours }] } };
 }

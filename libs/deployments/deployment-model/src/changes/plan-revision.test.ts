@@ -1,7 +1,8 @@
 /** Adopted Deployments. apps/single-pod tests the usual way on a real API server. */
+import type { Deployment } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
-import type { ClusterState, LiveDeployment, WantedChange } from './objects.ts';
+import type { ClusterState, WantedChange } from './objects.ts';
 import { planRevision } from './plan-revision.ts';
 import { identity as created, live } from './testing/plan.ts';
 
@@ -32,7 +33,7 @@ const container = {
   readinessProbe: { httpGet: { port: 80, httpHeaders: [{ name: 'Host', value: 'shop' }] } },
   volumeMounts: [{ name: 'keys', mountPath: '/keys' }],
 };
-const original: LiveDeployment = live({
+const original: Deployment = live({
   metadata: { name: 'web', labels: { 'app.kubernetes.io/managed-by': 'Helm' }, annotations: {} },
   spec: {
     replicas: 2,
@@ -72,15 +73,11 @@ const state = {
   formerTemplate: null,
 };
 
-function planFor(
-  change: WantedChange,
-  deployment: LiveDeployment,
-  more: Partial<ClusterState> = {},
-) {
+function planFor(change: WantedChange, deployment: Deployment, more: Partial<ClusterState> = {}) {
   return planRevision(change, { ...state, deployment, podHash: 'checked', ...more });
 }
 
-function after(change: WantedChange, deployment: LiveDeployment): LiveDeployment {
+function after(change: WantedChange, deployment: Deployment): Deployment {
   const plan = planFor(change, deployment);
   if (plan.kind === 'obstacle') throw new Error(plan.message);
   return live(deployment, ...plan.calls.map((call) => (call.verb === 'patch' ? call.patch : {})));

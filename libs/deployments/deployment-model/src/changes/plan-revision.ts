@@ -1,5 +1,7 @@
 /** Chooses the plan for a revision, and plans adoptions and their end. Neither changes the pods. */
+
 import { isManaged } from '@windlass/base';
+import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   isMadeElsewhere,
   objectName,
@@ -9,13 +11,7 @@ import {
   withoutMarks,
 } from '../spec/index.ts';
 import { patchCall } from './calls.ts';
-import type {
-  ClusterState,
-  LiveDeployment,
-  LiveObject,
-  PlannedKind,
-  WantedChange,
-} from './objects.ts';
+import type { ClusterState, PlannedKind, WantedChange } from './objects.ts';
 import { createdFor, isOursHere } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion } from './plan-change.ts';
 
@@ -49,7 +45,7 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
 }
 
 /** After a restore of PostgreSQL, an unadopted Deployment has a record again. Deleting that must not delete it. */
-function findGivenBack({ identity }: WantedChange, live: LiveDeployment | null): Plan | null {
+function findGivenBack({ identity }: WantedChange, live: Deployment | null): Plan | null {
   if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
   if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
   const message =
@@ -58,14 +54,14 @@ function findGivenBack({ identity }: WantedChange, live: LiveDeployment | null):
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
-function planAdoption(change: WantedChange, live: LiveDeployment, state: ClusterState): Plan {
+function planAdoption(change: WantedChange, live: Deployment, state: ClusterState): Plan {
   const { identity, spec } = change;
   const { adopted } = identity;
   const { installation } = readOwnership(live.metadata);
   const isChecked =
     (!adopted || state.podHash === adopted.podHash) &&
     (!isMadeElsewhere(live.metadata, identity) || installation === adopted?.installation);
-  const isMarked = ({ metadata }: LiveObject) => {
+  const isMarked = ({ metadata }: KubeObject) => {
     const { requestId, revision } = readOwnership(metadata);
     return requestId === identity.requestId && revision === identity.revision;
   };
@@ -76,7 +72,7 @@ function planAdoption(change: WantedChange, live: LiveDeployment, state: Cluster
     return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
   }
   const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
-  const mark = (kind: PlannedKind, object: LiveObject | null) =>
+  const mark = (kind: PlannedKind, object: KubeObject | null) =>
     object === null || isMarked(object) ? null : patchCall(kind, object, { metadata });
   const calls = [
     mark('Deployment', live),
@@ -88,7 +84,7 @@ function planAdoption(change: WantedChange, live: LiveDeployment, state: Cluster
 
 /** What we have created for the Deployment stays too, because it carries the traffic. */
 function planUnadoption(change: WantedChange, state: ClusterState): Plan {
-  const release = (kind: PlannedKind, live: LiveObject | null, managedBy: string | null) =>
+  const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
     live !== null && isOursHere(kind, live, change)
       ? patchCall(kind, live, { metadata: withoutMarks(live.metadata, managedBy) })
       : null;

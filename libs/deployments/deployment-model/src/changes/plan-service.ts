@@ -1,9 +1,11 @@
 /** Plans the call for the Service of a deployment. */
+
 import { isObject } from '@windlass/base';
+import type { Service } from '@windlass/kube-types';
 import { type DeploymentSpec, type ServiceManifest, toService } from '../spec/index.ts';
 import { nobody, patchCall, removal, unmarked, wasRemoved } from './calls.ts';
 import { itemsOf, mergePatch } from './merge-patch.ts';
-import type { ClusterState, LiveService, PlannedCall, WantedChange } from './objects.ts';
+import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
 import { podSelector } from './pod-selector.ts';
 
 /** @param named the spec to compare with (see `contrarySpec`) */
@@ -35,8 +37,8 @@ export function planService(
  * one, and a load balancer in front of the nodes would lose the application. So a port keeps it as long as its name, its
  * number or its target stays the same. If several ports could have it, the name decides.
  */
-function withForeignPorts(manifest: ServiceManifest, { spec }: LiveService): ServiceManifest {
-  const { ports } = manifest.spec;
+function withForeignPorts(manifest: ServiceManifest, { spec }: Service): ServiceManifest {
+  const { ports = [] } = manifest.spec;
   const live = itemsOf(spec?.['ports']);
   const former = new Map<(typeof ports)[number], (typeof live)[number]>();
   for (const field of ['name', 'port', 'targetPort'] as const) {

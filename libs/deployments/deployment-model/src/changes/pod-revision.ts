@@ -1,5 +1,5 @@
+import type { ReplicaSet } from '@windlass/kube-types';
 import { readOwnership } from '../spec/index.ts';
-import type { LiveReplicaSet } from './former-template.ts';
 
 /**
  * The revision of a replica set's pods: the last one that wanted them. Kubernetes copies the annotations of a Deployment
@@ -8,7 +8,7 @@ import type { LiveReplicaSet } from './former-template.ts';
  * Null if the replica set is from before the adoption.
  */
 export function podRevision(
-  { metadata }: Pick<LiveReplicaSet, 'metadata'>,
+  { metadata }: Pick<ReplicaSet, 'metadata'>,
   requestId: string,
 ): number | null {
   const ownership = readOwnership(metadata);

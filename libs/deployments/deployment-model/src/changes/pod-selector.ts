@@ -1,10 +1,9 @@
-import type { LiveDeployment } from './objects.ts';
-
 /**
  * The labels by which a Deployment selects its pods. A Service can't have expressions, so for these it takes the values
  * of the pod template.
  */
-export function podSelector({ spec }: LiveDeployment): Readonly<Record<string, string>> {
+import type { Deployment } from '@windlass/kube-types';
+export function podSelector({ spec }: Deployment): Readonly<Record<string, string>> {
   const { matchLabels, matchExpressions = [] } = spec?.selector ?? {};
   const labels = Object.entries(spec?.template?.metadata?.labels ?? {});
   const matched = labels.filter(([name]) => matchExpressions.some(({ key }) => key === name));

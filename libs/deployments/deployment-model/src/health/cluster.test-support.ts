@@ -15,17 +15,22 @@
  *
  * An empty text is a cluster without the deployment. Missing counts are 0.
  */
+
 import { required } from '@windlass/base';
 import type {
-  ContainerSpec,
+  Container as ContainerSpec,
   ContainerState,
   ContainerStatus,
-  EventObject,
-  PodObject,
-  ReplicaSetObject,
-  RolloutInput,
-  StatusCondition,
-} from './objects.ts';
+  Deployment,
+  KubeEvent,
+  ObjectCondition,
+  Pod,
+  ReplicaSet,
+} from '@windlass/kube-types';
+import type { RolloutInput } from './objects.ts';
+
+/** Has only the fields that matter for the health. */
+type Sketch<Type> = { readonly [Field in keyof Type]?: Sketch<Type[Field]> | undefined };
 
 type Line = {
   readonly kind: string;
@@ -39,12 +44,13 @@ export function readCluster(text: string): RolloutInput {
   const all = lines.map(readLine);
   const of = (kind: string) => all.filter((line) => line.kind === kind);
   const head = of('deployment')[0];
-  return {
+  const cluster: Sketch<RolloutInput> = {
     deployment: head === undefined ? null : readDeployment(head, of('condition')),
     replicaSets: of('rs').map(readReplicaSet),
     pods: of('pod').map((pod) => readPod(pod, of('pod-condition'), of('container'))),
     events: of('event').map(readEvent),
   };
+  return cluster as RolloutInput;
 }
 
 function readLine(text: string): Line {
@@ -58,7 +64,7 @@ function readLine(text: string): Line {
   return { kind, words, named: new Map(named), message };
 }
 
-function readDeployment(line: Line, conditions: readonly Line[]): RolloutInput['deployment'] {
+function readDeployment(line: Line, conditions: readonly Line[]): Sketch<Deployment> {
   const count = (name: string, otherwise = 0) => Number(line.named.get(name) ?? otherwise);
   return {
     metadata: {
@@ -84,7 +90,7 @@ function readDeployment(line: Line, conditions: readonly Line[]): RolloutInput['
   };
 }
 
-function readCondition(line: Line): StatusCondition {
+function readCondition(line: Line): Sketch<ObjectCondition> {
   const [type, status] = required(
     [...line.named].find(([name]) => name !== 'reason' && name !== 'since'),
     'a condition',
@@ -99,7 +105,7 @@ function readCondition(line: Line): StatusCondition {
   };
 }
 
-function readReplicaSet(line: Line): ReplicaSetObject {
+function readReplicaSet(line: Line): Sketch<ReplicaSet> {
   const name = required(line.words[0], 'the name of a replica set');
   return {
     metadata: {
@@ -112,7 +118,11 @@ function readReplicaSet(line: Line): ReplicaSetObject {
   };
 }
 
-function readPod(line: Line, conditions: readonly Line[], containers: readonly Line[]): PodObject {
+function readPod(
+  line: Line,
+  conditions: readonly Line[],
+  containers: readonly Line[],
+): Sketch<Pod> {
   const name = required(line.words[0], 'the name of a pod');
   const mine = (other: Line) => other.words[0] === name;
   const statuses = containers.filter(mine);
@@ -138,7 +148,7 @@ function readPod(line: Line, conditions: readonly Line[], containers: readonly L
   };
 }
 
-function readContainerSpec(line: Line): ContainerSpec {
+function readContainerSpec(line: Line): Sketch<ContainerSpec> {
   const probes = (line.named.get('probes') ?? 'readiness').split(',');
   return {
     name: line.words[1],
@@ -146,13 +156,13 @@ function readContainerSpec(line: Line): ContainerSpec {
   };
 }
 
-function readContainer(line: Line): ContainerStatus {
+function readContainer(line: Line): Sketch<ContainerStatus> {
   const waiting = line.named.get('waiting');
   const terminated = line.named.get('terminated');
   const last = line.named.get('last');
   // By default, it has just restarted, or has run for an hour.
   const startedAt = second(line.named.get('started') ?? (last === undefined ? '-3600' : '58'));
-  const state: ContainerState = {
+  const state: Sketch<ContainerState> = {
     waiting: waiting === undefined ? undefined : { reason: waiting, message: line.message },
     running: line.words.includes('running') ? { startedAt } : undefined,
     terminated: terminated === undefined ? undefined : readExit(terminated),
@@ -180,10 +190,11 @@ function readExit(text: string) {
 }
 
 /** The object is a name from above, or `deployment`. */
-function readEvent(line: Line): EventObject {
+function readEvent(line: Line): Sketch<KubeEvent> {
   const [name, reason] = line.words;
   const fieldPath = `spec.containers{${line.named.get('container') ?? 'web'}}`;
   return {
+    metadata: {},
     involvedObject: { uid: `uid-${name}`, name, fieldPath },
     type: line.words.includes('normal') ? 'Normal' : 'Warning',
     reason,

@@ -1,3 +1,4 @@
+import type { ContainerStateTerminated } from '@windlass/kube-types';
 import {
   type Container,
   findPeriodEnd,
@@ -11,7 +12,6 @@ import {
   longRunMs,
 } from './container.ts';
 import { findNewestEvent, seenAtMs } from './events.ts';
-import type { Terminated } from './objects.ts';
 import type { Trouble } from './trouble.ts';
 
 /** Reasons for waiting that are part of a normal start. */
@@ -99,7 +99,7 @@ function readyTrouble(container: Container, nowMs: number): Trouble | null {
   return { ...starting, message, untilMs };
 }
 
-function exitTrouble(container: Container, exit: Terminated): Trouble {
+function exitTrouble(container: Container, exit: ContainerStateTerminated): Trouble {
   const { name, status } = container;
   const { restartCount = 0, state } = status;
   const exits = restartCount + (state?.terminated === undefined ? 0 : 1);
@@ -126,7 +126,7 @@ function exitTrouble(container: Container, exit: Terminated): Trouble {
 }
 
 /** The kubelet drops most events of a pod that keeps failing. So an older one counts too, if the exit code fits. */
-function findStopCause({ events }: Container, exit: Terminated) {
+function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
   const stop = findNewestEvent(
     events,
     ({ reason, message = '' }) =>
@@ -145,7 +145,7 @@ function findStopCause({ events }: Container, exit: Terminated) {
 }
 
 /** Events expire after an hour. */
-function guessCause({ spec }: Container, { reason, exitCode }: Terminated): string {
+function guessCause({ spec }: Container, { reason, exitCode }: ContainerStateTerminated): string {
   const isProbed = spec.livenessProbe !== undefined || spec.startupProbe !== undefined;
   const isStop = reason !== 'OOMKilled' && stopCodes.has(exitCode);
   return isProbed && isStop ? '; a failed probe may have stopped it' : '';

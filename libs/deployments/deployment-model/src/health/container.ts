@@ -1,11 +1,11 @@
 /** A container's spec, status and events together, and how long it must run to count as stable. */
 import type {
-  ContainerSpec,
+  Container as ContainerSpec,
+  ContainerStateTerminated,
   ContainerStatus,
-  EventObject,
-  PodObject,
-  Terminated,
-} from './objects.ts';
+  KubeEvent,
+  Pod,
+} from '@windlass/kube-types';
 
 export type Container = {
   readonly name: string;
@@ -15,7 +15,7 @@ export type Container = {
   /** When the API server got the pod's newest status; 0 if that isn't known. */
   readonly reportedAtMs: number;
   /** Only those of this container. */
-  readonly events: readonly EventObject[];
+  readonly events: readonly KubeEvent[];
 };
 
 /** After a run of this length, an exit counts as the first one. The kubelet also forgets earlier exits then. */
@@ -39,26 +39,23 @@ const restartMarginMs = 10_000;
 /** A single restart must not delay a rollout for long. */
 const singleRestartMsMax = 120_000;
 
-export function getContainers(
-  pod: PodObject,
-  events: readonly EventObject[],
-): readonly Container[] {
+export function getContainers(pod: Pod, events: readonly KubeEvent[]): readonly Container[] {
   const { initContainers = [], containers = [] } = pod.spec ?? {};
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
-  const reports = (pod.metadata?.managedFields ?? [])
+  const reports = (pod.metadata.managedFields ?? [])
     .filter(({ subresource }) => subresource === 'status')
     .map(({ time }) => Date.parse(time ?? '') || 0);
   return [...initContainerStatuses, ...containerStatuses].map((status) => {
-    const { name = '' } = status;
+    const { name } = status;
     return {
       name,
       isInit: initContainerStatuses.includes(status),
-      spec: [...initContainers, ...containers].find((spec) => spec.name === name) ?? {},
+      spec: [...initContainers, ...containers].find((spec) => spec.name === name) ?? { name },
       status,
       reportedAtMs: Math.max(0, ...reports),
       events: events.filter(
         ({ involvedObject: about }) =>
-          about?.uid === pod.metadata?.uid && about?.fieldPath?.endsWith(`{${name}}`),
+          about?.uid === pod.metadata.uid && about?.fieldPath?.endsWith(`{${name}}`),
       ),
     };
   });
@@ -76,7 +73,7 @@ export function getSeenMs(container: Container): number {
 }
 
 /** A container that couldn't be started has the start time 1970. */
-export function getRunMs({ startedAt, finishedAt }: Terminated): number {
+export function getRunMs({ startedAt, finishedAt }: ContainerStateTerminated): number {
   const startMs = Date.parse(startedAt ?? '');
   return startMs > 0 ? Date.parse(finishedAt ?? '') - startMs : 0;
 }

@@ -1,15 +1,15 @@
+import type { KubeEvent, KubeObject } from '@windlass/kube-types';
 import { compareText } from './newest-pods.ts';
-import type { EventObject, ReplicaSetObject } from './objects.ts';
 
 export type Warning = { readonly reason: string; readonly message: string };
 
 /** The latest warning about an object whose reason passes the filter; null if there is none. */
 export function newestWarning(
-  about: ReplicaSetObject,
-  events: readonly EventObject[],
+  about: KubeObject,
+  events: readonly KubeEvent[],
   wanted: (reason: string) => boolean = () => true,
 ): Warning | null {
-  const uid = about.metadata?.uid;
+  const uid = about.metadata.uid;
   if (uid === undefined) return null;
   const newest = findNewestEvent(
     events,
@@ -21,9 +21,9 @@ export function newestWarning(
 }
 
 export function findNewestEvent(
-  events: readonly EventObject[],
-  wanted: (event: EventObject) => boolean,
-): EventObject | null {
+  events: readonly KubeEvent[],
+  wanted: (event: KubeEvent) => boolean,
+): KubeEvent | null {
   const newestFirst = events
     .filter(wanted)
     .toSorted(
@@ -36,12 +36,12 @@ export function findNewestEvent(
 }
 
 /** 0 if the event has no time. */
-export function seenAtMs(event: EventObject): number {
+export function seenAtMs(event: KubeEvent): number {
   const text =
     event.series?.lastObservedTime ??
     event.lastTimestamp ??
     event.eventTime ??
-    event.metadata?.creationTimestamp;
+    event.metadata.creationTimestamp;
   const ms = Date.parse(text ?? '');
   return Number.isNaN(ms) ? 0 : ms;
 }

@@ -1,28 +1,29 @@
 /** Finds the pods with the newest template. Older replica sets say nothing about the current rollout. */
-import type { DeploymentObject, PodObject, ReplicaSetObject, RolloutInput } from './objects.ts';
+import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
+import type { RolloutInput } from './objects.ts';
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
 
 export type NewestPods = {
-  readonly replicaSet: ReplicaSetObject | null;
+  readonly replicaSet: ReplicaSet | null;
   /** Without those that are being deleted, sorted by name. */
-  readonly pods: readonly PodObject[];
+  readonly pods: readonly Pod[];
 };
 
-export function newestPods(deployment: DeploymentObject, input: RolloutInput): NewestPods {
+export function newestPods(deployment: Deployment, input: RolloutInput): NewestPods {
   const replicaSet = newestReplicaSet(
     input.replicaSets.filter((candidate) => isOwnedBy(candidate, deployment)),
   );
   if (replicaSet === null) return { replicaSet, pods: [] };
   const pods = input.pods
     .filter((pod) => isOwnedBy(pod, replicaSet))
-    .filter((pod) => pod.metadata?.deletionTimestamp === undefined)
+    .filter((pod) => pod.metadata.deletionTimestamp === undefined)
     .sort((left, right) => compareText(nameOf(left), nameOf(right)));
   return { replicaSet, pods };
 }
 
 /** The deployment controller numbers its replica sets; a rollback gives an old one the newest number. */
-function newestReplicaSet(replicaSets: readonly ReplicaSetObject[]): ReplicaSetObject | null {
+function newestReplicaSet(replicaSets: readonly ReplicaSet[]): ReplicaSet | null {
   const newestFirst = replicaSets.toSorted(
     (left, right) =>
       revisionOf(right) - revisionOf(left) ||
@@ -32,23 +33,23 @@ function newestReplicaSet(replicaSets: readonly ReplicaSetObject[]): ReplicaSetO
   return newestFirst[0] ?? null;
 }
 
-function revisionOf(replicaSet: ReplicaSetObject): number {
-  const revision = Number(replicaSet.metadata?.annotations?.[revisionAnnotation]);
+function revisionOf(replicaSet: ReplicaSet): number {
+  const revision = Number(replicaSet.metadata.annotations?.[revisionAnnotation]);
   return Number.isSafeInteger(revision) ? revision : 0;
 }
 
-function createdAt(replicaSet: ReplicaSetObject): string {
-  return replicaSet.metadata?.creationTimestamp ?? '';
+function createdAt(replicaSet: ReplicaSet): string {
+  return replicaSet.metadata.creationTimestamp ?? '';
 }
 
-function isOwnedBy(child: PodObject | ReplicaSetObject, owner: DeploymentObject): boolean {
-  const uid = owner.metadata?.uid;
-  const owners = child.metadata?.ownerReferences ?? [];
+function isOwnedBy(child: KubeObject, owner: KubeObject): boolean {
+  const uid = owner.metadata.uid;
+  const owners = child.metadata.ownerReferences ?? [];
   return uid !== undefined && owners.some((reference) => reference.uid === uid);
 }
 
-export function nameOf(object: PodObject | ReplicaSetObject): string {
-  return object.metadata?.name ?? '';
+export function nameOf(object: KubeObject): string {
+  return object.metadata.name ?? '';
 }
 
 export function compareText(left: string, right: string): number {

@@ -1,26 +1,22 @@
+import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findWatchEnd, getContainers, longRunMs } from './container.ts';
 import { containerTrouble } from './container-trouble.ts';
 import { newestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
-import type { EventObject, PodObject, StatusCondition } from './objects.ts';
 import { rankOf, type Trouble } from './trouble.ts';
 
 /** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
 
 /** The worst problem of a pod; null if there is none (yet). */
-export function podTrouble(
-  pod: PodObject,
-  events: readonly EventObject[],
-  nowMs: number,
-): Trouble | null {
+export function podTrouble(pod: Pod, events: readonly KubeEvent[], nowMs: number): Trouble | null {
   const containers = getContainers(pod, events).map((each) => containerTrouble(each, nowMs));
   if (pod.status?.phase === 'Failed') return failedPodTrouble(pod.status, worst(containers));
   return worst([...conditionTroubles(pod), ...containers, ...startTroubles(pod, events)]);
 }
 
 /** The pods whose events can change the health, those with the worst problems first. */
-export function findUnstablePods(pods: readonly PodObject[], nowMs: number): readonly PodObject[] {
+export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly Pod[] {
   return pods
     .filter((pod) => !hasEnded(pod))
     .flatMap((pod) => {
@@ -35,19 +31,19 @@ export function findUnstablePods(pods: readonly PodObject[], nowMs: number): rea
 }
 
 /** Until when healthy pods need rechecks. Undefined if they need none. */
-export function findRecheckMs(pods: readonly PodObject[], nowMs: number): number | undefined {
+export function findRecheckMs(pods: readonly Pod[], nowMs: number): number | undefined {
   const containers = pods.flatMap((pod) => getContainers(pod, []));
   const ends = containers.flatMap((each) => findWatchEnd(each, nowMs) ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends);
 }
 
 /** Such a pod was replaced. Kubernetes keeps it until somebody deletes it. */
-export function hasEnded({ status }: PodObject): boolean {
+export function hasEnded({ status }: Pod): boolean {
   return status?.phase === 'Failed' || status?.phase === 'Succeeded';
 }
 
 /** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
-export function evictionLoop(pods: readonly PodObject[], nowMs: number): Trouble | null {
+export function evictionLoop(pods: readonly Pod[], nowMs: number): Trouble | null {
   const [newest, before] = pods
     .filter(
       ({ status }) => status?.reason === 'Evicted' && /exceed.* limit/.test(status.message ?? ''),
@@ -67,13 +63,13 @@ export function evictionLoop(pods: readonly PodObject[], nowMs: number): Trouble
  * If the pod was evicted, or refused by its node, another pod replaces it, and may work. If it failed
  * without such a reason, its containers have failed, and nothing starts them again.
  */
-function failedPodTrouble(status: NonNullable<PodObject['status']>, exit: Trouble | null): Trouble {
+function failedPodTrouble(status: NonNullable<Pod['status']>, exit: Trouble | null): Trouble {
   const reason = status.reason ?? 'PodFailed';
   const failed = { reason, message: status.message ?? reason, stuck: false };
   return status.reason !== undefined || exit === null ? failed : { ...exit, stuck: true };
 }
 
-function conditionTroubles(pod: PodObject): readonly Trouble[] {
+function conditionTroubles(pod: Pod): readonly Trouble[] {
   const troubles: Trouble[] = [];
   const scheduled = condition(pod, 'PodScheduled');
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') {
@@ -92,7 +88,7 @@ function conditionTroubles(pod: PodObject): readonly Trouble[] {
 }
 
 /** If a pod doesn't start, only its events say why, such as FailedMount. */
-function startTroubles(pod: PodObject, events: readonly EventObject[]): readonly Trouble[] {
+function startTroubles(pod: Pod, events: readonly KubeEvent[]): readonly Trouble[] {
   const started = (pod.status?.containerStatuses ?? []).some(
     (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,
   );
@@ -100,7 +96,7 @@ function startTroubles(pod: PodObject, events: readonly EventObject[]): readonly
   // The kubelet pulls images after it has mounted all volumes. A pull can take minutes, and the warning stays.
   const isMounted = events.some(
     ({ reason, involvedObject }) =>
-      involvedObject?.uid === pod.metadata?.uid && (reason === 'Pulling' || reason === 'Pulled'),
+      involvedObject?.uid === pod.metadata.uid && (reason === 'Pulling' || reason === 'Pulled'),
   );
   if (isMounted) return [];
   const missing = events.filter(({ message = '' }) => missingSource.test(message));
@@ -110,7 +106,7 @@ function startTroubles(pod: PodObject, events: readonly EventObject[]): readonly
   return warning === null ? [] : [{ ...warning, stuck: false }];
 }
 
-function condition(pod: PodObject, type: string): StatusCondition | undefined {
+function condition(pod: Pod, type: string): ObjectCondition | undefined {
   return pod.status?.conditions?.find((candidate) => candidate.type === type);
 }
 

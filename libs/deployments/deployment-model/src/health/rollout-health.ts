@@ -22,15 +22,10 @@
  * Pods of older replica sets are ignored. The deadline is the Deployment's `progressDeadlineSeconds`. Kubernetes only
  * applies it to rollouts. After a complete one, it counts from when too few pods are available.
  */
+import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { newestWarning } from './events.ts';
 import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
-import type {
-  DeploymentObject,
-  EventObject,
-  PodObject,
-  RolloutInput,
-  StatusCondition,
-} from './objects.ts';
+import type { RolloutInput } from './objects.ts';
 import { evictionLoop, findRecheckMs, hasEnded, podTrouble } from './pod-trouble.ts';
 import { getPatienceEndMs, rankOf, type Trouble } from './trouble.ts';
 import { Health, type RolloutHealth } from './types.ts';
@@ -74,7 +69,7 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
  * True if replica sets, pods and events can change the result. Otherwise the Deployment is enough,
  * and the lists can be empty.
  */
-export function needsPods(deployment: DeploymentObject | null): boolean {
+export function needsPods(deployment: Deployment | null): boolean {
   return deployment !== null && settledHealth(deployment) === null;
 }
 
@@ -85,7 +80,7 @@ const missing: RolloutHealth = {
 };
 
 /** The health, if the Deployment alone determines it; null if the pods are needed too. */
-function settledHealth(deployment: DeploymentObject): RolloutHealth | null {
+function settledHealth(deployment: Deployment): RolloutHealth | null {
   const { metadata, spec } = deployment;
   if (metadata?.deletionTimestamp !== undefined) {
     const { finalizers = [] } = metadata;
@@ -105,21 +100,21 @@ function settledHealth(deployment: DeploymentObject): RolloutHealth | null {
   return { health: Health.Healthy, reason: 'ScaledToZero', message: 'the number of replicas is 0' };
 }
 
-function isObserved({ metadata, status }: DeploymentObject): boolean {
+function isObserved({ metadata, status }: Deployment): boolean {
   return (metadata?.generation ?? 0) <= (status?.observedGeneration ?? 0);
 }
 
 /** Whether Kubernetes counts all replicas as available. That includes pods between two crashes. */
-export function isComplete(deployment: DeploymentObject): boolean {
+export function isComplete(deployment: Deployment): boolean {
   const { desired, current, updated, available } = countsOf(deployment);
   const counted = updated >= desired && current <= updated && available >= updated;
   return isObserved(deployment) && counted && deadlineCondition(deployment) === null;
 }
 
 function completeHealth(
-  deployment: DeploymentObject,
+  deployment: Deployment,
   { pods }: NewestPods,
-  events: readonly EventObject[],
+  events: readonly KubeEvent[],
   nowMs: number,
 ): RolloutHealth {
   const live = pods.filter((pod) => !hasEnded(pod));
@@ -146,7 +141,7 @@ function toHealth(trouble: Trouble, isPastDeadline: boolean, nowMs: number): Rol
   };
 }
 
-function progress(deployment: DeploymentObject): RolloutHealth {
+function progress(deployment: Deployment): RolloutHealth {
   const { desired, current, updated, available, ready } = countsOf(deployment);
   const health = Health.Progressing;
   if (updated < desired) {
@@ -169,7 +164,7 @@ type Counts = {
   readonly ready: number;
 };
 
-function countsOf({ spec, status }: DeploymentObject): Counts {
+function countsOf({ spec, status }: Deployment): Counts {
   return {
     desired: spec?.replicas ?? 1,
     current: status?.replicas ?? 0,
@@ -179,14 +174,14 @@ function countsOf({ spec, status }: DeploymentObject): Counts {
   };
 }
 
-function deadlineCondition(deployment: DeploymentObject): StatusCondition | null {
+function deadlineCondition(deployment: Deployment): ObjectCondition | null {
   const progressing = condition(deployment, 'Progressing');
   const past = progressing?.status === 'False' && progressing.reason === 'ProgressDeadlineExceeded';
   return past ? progressing : null;
 }
 
 /** The passed deadline of the newest replica set. */
-function deadlineOf(newest: NewestPods, deployment: DeploymentObject): StatusCondition | null {
+function deadlineOf(newest: NewestPods, deployment: Deployment): ObjectCondition | null {
   const past = deadlineCondition(deployment);
   return isAboutOlder(past, newest) ? null : past;
 }
@@ -195,17 +190,13 @@ function deadlineOf(newest: NewestPods, deployment: DeploymentObject): StatusCon
  * After a rollback to an existing replica set, the condition is still about the replaced one for a moment. Only the
  * message says so: `ReplicaSet "web-1" has timed out progressing.`
  */
-function isAboutOlder(progressing: StatusCondition | null, { replicaSet }: NewestPods): boolean {
+function isAboutOlder(progressing: ObjectCondition | null, { replicaSet }: NewestPods): boolean {
   const about = /^ReplicaSet "([^"]+)"/.exec(progressing?.message ?? '')?.[1];
   return about !== undefined && replicaSet !== null && about !== nameOf(replicaSet);
 }
 
 /** True if too few pods of a complete rollout have been available for longer than its deadline. */
-function isLongUnavailable(
-  deployment: DeploymentObject,
-  newest: NewestPods,
-  nowMs: number,
-): boolean {
+function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: number): boolean {
   const { current, updated } = countsOf(deployment);
   const progressing = condition(deployment, 'Progressing');
   const isRolledOut = progressing?.reason === 'NewReplicaSetAvailable';
@@ -225,31 +216,31 @@ function isLongUnavailable(
 }
 
 /** This failure leaves observedGeneration as it was. If the generation was observed, the condition is outdated. */
-function creationFailure(deployment: DeploymentObject): Trouble | null {
+function creationFailure(deployment: Deployment): Trouble | null {
   const failure = condition(deployment, 'Progressing');
   const failed = failure?.status === 'False' && failure.reason === 'ReplicaSetCreateError';
   return failed && !isObserved(deployment) ? troubleOf(failure) : null;
 }
 
-function replicaFailure(deployment: DeploymentObject): Trouble | null {
+function replicaFailure(deployment: Deployment): Trouble | null {
   const failure = condition(deployment, 'ReplicaFailure');
   return failure?.status === 'True' ? troubleOf(failure) : null;
 }
 
-function troubleOf(failure: StatusCondition): Trouble {
+function troubleOf(failure: ObjectCondition): Trouble {
   const reason = failure.reason ?? 'ReplicaFailure';
   const { lastTransitionTime: since, message = reason } = failure;
   return { reason, message, stuck: true, since };
 }
 
-function condition(deployment: DeploymentObject, type: string): StatusCondition | undefined {
+function condition(deployment: Deployment, type: string): ObjectCondition | undefined {
   return deployment.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
 /** The worst problem of the new pods. If several pods have it, it names the first one. */
 function worstPod(
-  pods: readonly PodObject[],
-  events: readonly EventObject[],
+  pods: readonly Pod[],
+  events: readonly KubeEvent[],
   nowMs: number,
 ): Trouble | null {
   const isPatient = (trouble: Trouble) => Number(nowMs < getPatienceEndMs(trouble));
@@ -258,7 +249,7 @@ function worstPod(
       const trouble = podTrouble(pod, events, nowMs);
       if (trouble === null) return [];
       return [
-        { name: nameOf(pod), trouble: { since: pod.metadata?.creationTimestamp, ...trouble } },
+        { name: nameOf(pod), trouble: { since: pod.metadata.creationTimestamp, ...trouble } },
       ];
     })
     // The sort is stable, so pods with the same rank stay sorted by name.
@@ -281,9 +272,9 @@ function worstPod(
 
 /** If new pods are missing: the newest warning about the replica set or the deployment. */
 function missingPods(
-  deployment: DeploymentObject,
+  deployment: Deployment,
   newest: NewestPods,
-  events: readonly EventObject[],
+  events: readonly KubeEvent[],
 ): Trouble | null {
   if (newest.pods.length >= countsOf(deployment).desired) return null;
   const warning =

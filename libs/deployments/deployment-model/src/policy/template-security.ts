@@ -2,8 +2,9 @@
  * The Pod Security Standards (v1.36) for a whole pod template, with all that a spec can't have. Whoever may set the image
  * of an adopted Deployment gets the rights of its pods. For specs, see pod-security.ts.
  */
+
 import { isObject } from '@windlass/base';
-import type { RunningTemplate } from '../spec/index.ts';
+import type { PodTemplate } from '@windlass/kube-types';
 import { capabilitiesBaseline } from './pod-security.ts';
 import { PodSecurityLevel, type Violation } from './policy.ts';
 
@@ -98,7 +99,7 @@ const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 
 /** All violations of this level. Their fields are paths in the Deployment. */
 export function templateViolations(
-  template: RunningTemplate,
+  template: PodTemplate,
   level: PodSecurityLevel,
 ): readonly Violation[] {
   if (level === PodSecurityLevel.Privileged) return [];
@@ -126,7 +127,7 @@ function violationsOf(root: Found, { rule, paths, allowed }: Control): readonly 
     });
 }
 
-function appArmorViolations({ metadata }: RunningTemplate): readonly Violation[] {
+function appArmorViolations({ metadata }: PodTemplate): readonly Violation[] {
   return Object.entries(metadata?.annotations ?? {})
     .filter(([name]) => name.startsWith(appArmorPrefix))
     .filter(([, value]) => !/^(?:$|runtime\/default$|localhost\/)/.test(value))

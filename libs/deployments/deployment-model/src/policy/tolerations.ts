@@ -1,5 +1,6 @@
 /** Keeps the pods of users away from the nodes on which the cluster itself runs. */
-import type { DeploymentSpec, RunningTemplate, Toleration } from '../spec/index.ts';
+import type { PodTemplate } from '@windlass/kube-types';
+import type { DeploymentSpec, Toleration } from '../spec/index.ts';
 import type { Violation } from './policy.ts';
 
 const rule = 'Reserved Nodes';
@@ -32,9 +33,9 @@ export function tolerationViolations(
 }
 
 /** The same for a running Deployment, which has further ways to such nodes. The fields are paths in it. */
-export function reservedNodeViolations({ spec }: RunningTemplate): readonly Violation[] {
-  const { nodeName, priorityClassName }: Readonly<Record<string, unknown>> = { ...spec };
-  const isSystem = typeof priorityClassName === 'string' && priorityClassName.startsWith('system-');
+export function reservedNodeViolations({ spec }: PodTemplate): readonly Violation[] {
+  const { nodeName, priorityClassName = '' } = spec ?? {};
+  const isSystem = priorityClassName.startsWith('system-');
   const refusals = [
     ...(spec?.tolerations ?? []).map((toleration, index) => ({
       path: `tolerations[${index}].key`,
@@ -56,7 +57,10 @@ export function reservedNodeViolations({ spec }: RunningTemplate): readonly Viol
   );
 }
 
-function refusalOf({ key = '', operator }: Toleration): string | null {
+function refusalOf({
+  key = '',
+  operator,
+}: Partial<Record<'key' | 'operator', string>>): string | null {
   if (key === '' && operator === 'Exists') {
     return 'must be set, because the pods would tolerate all taints, also those of the control plane';
   }

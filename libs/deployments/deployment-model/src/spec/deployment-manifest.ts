@@ -3,15 +3,13 @@
  * Windlass sets, so it doesn't overwrite the defaults of Kubernetes or the fields of others.
  */
 import type {
-  ContainerManifest,
-  ContainerSecurityContext,
-  DeploymentManifest,
-  EnvironmentManifest,
-  InitContainerManifest,
+  Container,
+  SecurityContext as ContainerSecurityContext,
+  EnvVar,
   PodSecurityContext,
-  PodSpec,
-  VolumeManifest,
-} from './manifest-types.ts';
+  Volume as PodVolume,
+} from '@windlass/kube-types';
+import type { DeploymentManifest, PodManifest } from './manifest-types.ts';
 import {
   annotationNames,
   containerName,
@@ -79,14 +77,14 @@ function podAnnotations(spec: DeploymentSpec): Record<string, string> | undefine
   return { ...spec.annotations, [annotationNames.restartedAt]: spec.restartedAt };
 }
 
-function podSpec(spec: DeploymentSpec, identity: DeploymentIdentity): PodSpec {
-  return present<PodSpec>({
+function podSpec(spec: DeploymentSpec, identity: DeploymentIdentity): PodManifest {
+  return present<PodManifest>({
     containers: [container(spec, identity)],
     initContainers: nonEmpty(spec.initContainers)?.map(initContainer),
     volumes: nonEmpty(spec.volumes)
       ?.filter(isFirstMount)
       .map((volume) =>
-        present<VolumeManifest>({
+        present<PodVolume>({
           name: volume.name,
           configMap: volume.configMap,
           secret: volume.secret,
@@ -111,8 +109,8 @@ function isFirstMount({ name }: Volume, index: number, volumes: readonly Volume[
   return volumes.findIndex((volume) => volume.name === name) === index;
 }
 
-function container(spec: DeploymentSpec, identity: DeploymentIdentity): ContainerManifest {
-  return present<ContainerManifest>({
+function container(spec: DeploymentSpec, identity: DeploymentIdentity): Container {
+  return present<Container>({
     name: containerName(identity),
     ...containerFields(spec),
     ports: nonEmpty(spec.ports)?.map((port) => ({
@@ -135,8 +133,8 @@ function container(spec: DeploymentSpec, identity: DeploymentIdentity): Containe
   });
 }
 
-function initContainer(wanted: InitContainer): InitContainerManifest {
-  return present<InitContainerManifest>({
+function initContainer(wanted: InitContainer): Container {
+  return present<Container>({
     name: wanted.name,
     ...containerFields(wanted),
     volumeMounts: nonEmpty(wanted.volumeMounts),
@@ -151,18 +149,18 @@ function containerFields(wanted: ContainerFields) {
     args: nonEmpty(wanted.args),
     env: nonEmpty(wanted.env)?.map(environment),
     envFrom: nonEmpty(wanted.envFrom),
-    resources: presentOrNothing<NonNullable<ContainerManifest['resources']>>({
+    resources: presentOrNothing<NonNullable<Container['resources']>>({
       requests: nonEmptyRecord(wanted.resources?.requests),
       limits: nonEmptyRecord(wanted.resources?.limits),
     }),
   };
 }
 
-function environment(variable: EnvironmentVariable): EnvironmentManifest {
+function environment(variable: EnvironmentVariable): EnvVar {
   const { name, value, secretKeyRef, configMapKeyRef } = variable;
   if (secretKeyRef !== undefined) return { name, valueFrom: { secretKeyRef } };
   if (configMapKeyRef !== undefined) return { name, valueFrom: { configMapKeyRef } };
-  return present<EnvironmentManifest>({ name, value, valueFrom: undefined });
+  return present<EnvVar>({ name, value, valueFrom: undefined });
 }
 
 /** User and group apply to the whole pod. `fsGroup` only exists at this level. */

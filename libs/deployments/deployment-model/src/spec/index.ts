@@ -52,7 +52,6 @@ export {
   keptMount,
   keptVolume,
   type RunningFields,
-  type RunningTemplate,
   readRunningFields,
 } from './running-fields.ts';
 export { nobody, runningKey, runsTheSame } from './runs-the-same.ts';

@@ -1,6 +1,7 @@
 /** Whose a Deployment is, from its labels and annotations. Only this file writes and reads the annotations. */
 
 import { isManaged, labelNames, managerName } from '@windlass/base';
+import type { ObjectMeta } from '@windlass/kube-types';
 import type { DeploymentIdentity } from './types.ts';
 
 export const annotationNames = {
@@ -16,11 +17,6 @@ export const annotationNames = {
 /** Not allowed as identifiers, because the API's routes use them (`/api/v1/deployments/requests`). */
 export const reservedIdentifiers: readonly string[] = ['requests'];
 
-type Metadata = {
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly annotations?: Readonly<Record<string, string>> | undefined;
-};
-
 /** What it takes to find a deployment's Deployment and its container. */
 export type DeploymentNames = Pick<DeploymentIdentity, 'identifier' | 'adopted'>;
 
@@ -35,7 +31,7 @@ export function containerName({ identifier, adopted }: DeploymentNames): string 
 
 /** False if the object only has the right name: it has replaced the adopted one, or has another identifier. */
 export function isObjectOf(
-  metadata: Metadata & { readonly uid?: string | undefined },
+  metadata: ObjectMeta,
   { identifier, adopted }: DeploymentNames,
 ): boolean {
   if (adopted) return metadata.uid === adopted.uid;
@@ -47,7 +43,7 @@ export function isObjectOf(
  * the managed-by label. Old objects have no installation ID: they are ours if we know their UID.
  */
 export function isOurs(
-  metadata: Metadata & { readonly uid?: string | undefined },
+  metadata: ObjectMeta,
   known: DeploymentNames & { readonly installation: string; readonly uid: string | null },
 ): boolean {
   const { installation, uid, adopted } = known;
@@ -59,7 +55,7 @@ export function isOurs(
 
 /** Whether another installation created the object. `kubectl expose` copies our labels, but not this annotation. */
 export function isMadeElsewhere(
-  metadata: Metadata,
+  metadata: ObjectMeta,
   { installation }: { readonly installation: string },
 ): boolean {
   const maker = metadata.annotations?.[annotationNames.installation];
@@ -78,7 +74,7 @@ export type Ownership = {
   readonly installation: string | null;
 };
 
-export function readOwnership(metadata: Metadata): Ownership {
+export function readOwnership(metadata: ObjectMeta): Ownership {
   const annotations = metadata.annotations ?? {};
   const revisionText = annotations[annotationNames.revision] ?? '';
   return {
@@ -117,7 +113,7 @@ export function ownAnnotations(identity: DeploymentIdentity): Record<string, str
  *
  * @param managedBy the label's value to restore, unless another tool has already set its own
  */
-export function withoutMarks(metadata: Metadata, managedBy: string | null): object {
+export function withoutMarks(metadata: ObjectMeta, managedBy: string | null): object {
   const { restartedAt: _restartedAt, ...marks } = annotationNames;
   return {
     labels: {

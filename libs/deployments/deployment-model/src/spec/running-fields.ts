@@ -1,13 +1,17 @@
 /** The reverse of deployment-manifest.ts: reads pods in the cluster in the form of a spec. */
+
 import { canonicalJson } from '@windlass/base';
-import { isUserName } from './checks/metadata.ts';
 import type {
-  ContainerManifest,
+  Container,
+  EnvVar,
   PodSpec,
-  ProbeManifest,
-  VolumeManifest,
-} from './manifest-types.ts';
-import type { EnvironmentVariable, KeyReference, VolumeMount } from './types.ts';
+  PodTemplate,
+  Probe,
+  Volume,
+  VolumeMount,
+} from '@windlass/kube-types';
+import { isUserName } from './checks/metadata.ts';
+import type { EnvironmentVariable, KeyReference } from './types.ts';
 
 type Field =
   | 'command'
@@ -38,38 +42,9 @@ export type RunningFields = {
   readonly nodeSelector: Readonly<Record<string, string>> | null;
 } & Readonly<Record<Field, unknown>>;
 
-type Variable = {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: {
-    readonly secretKeyRef?: KeyReference;
-    readonly configMapKeyRef?: KeyReference;
-    readonly [source: string]: unknown;
-  };
-};
-
-type RunningContainer = Partial<Omit<ContainerManifest, 'env'>> & {
-  readonly env?: readonly Variable[];
-};
-
-/** As Kubernetes returns it: it can have further fields and containers. */
-export type RunningPod = Omit<PodSpec, 'containers' | 'initContainers'> & {
-  readonly containers: readonly RunningContainer[];
-  readonly initContainers?: readonly RunningContainer[];
-};
-
-/** The template of a Deployment's pods. */
-export type RunningTemplate = {
-  readonly metadata?: {
-    readonly labels?: Readonly<Record<string, string>> | undefined;
-    readonly annotations?: Readonly<Record<string, string>> | undefined;
-  };
-  readonly spec?: RunningPod;
-};
-
 /** @param name of the container: see `containerName` */
 export function readRunningFields(
-  { metadata, spec: pod = { containers: [] } }: RunningTemplate,
+  { metadata, spec: pod = { containers: [] } }: PodTemplate,
   name: string,
 ): RunningFields {
   const container = containerOf(pod, name);
@@ -107,7 +82,7 @@ export function readRunningFields(
   };
 }
 
-function readContainerFields(container: RunningContainer) {
+function readContainerFields(container: Container) {
   return {
     image: container.image ?? null,
     command: container.command ?? null,
@@ -118,7 +93,7 @@ function readContainerFields(container: RunningContainer) {
   };
 }
 
-function readInitContainer(container: RunningContainer, pod: RunningPod, main: string): object {
+function readInitContainer(container: Container, pod: PodSpec, main: string): object {
   const mounts = container.volumeMounts?.filter((mount) => isSpecVolume(pod, main, mount.name));
   const fields = {
     name: container.name,
@@ -130,7 +105,7 @@ function readInitContainer(container: RunningContainer, pod: RunningPod, main: s
 }
 
 /** A spec only has the volumes that its main container mounts. */
-function isSpecVolume(pod: RunningPod, main: string, name: string): boolean {
+function isSpecVolume(pod: PodSpec, main: string, name: string): boolean {
   const { volumeMounts = [] } = containerOf(pod, main);
   return volumeMounts.some((mount) => mount.name === name) && readVolume(pod, name) !== null;
 }
@@ -139,7 +114,7 @@ function isSpecVolume(pod: RunningPod, main: string, name: string): boolean {
  * Whether a spec can have this init container. It can't have sidecars. Neither can it have those with rights that the
  * policy doesn't see, because another image would get these rights.
  */
-function isPlain(container: RunningContainer, { volumes = [] }: RunningPod): boolean {
+function isPlain(container: Container, { volumes = [] }: PodSpec): boolean {
   const { securityContext = {}, volumeMounts = [] } = container;
   const isOfHost = ({ name }: VolumeMount) =>
     volumes.some((volume) => volume.name === name && 'hostPath' in volume);
@@ -161,9 +136,9 @@ function ofUsers(names: Readonly<Record<string, string>> = {}): Readonly<Record<
  * files. Others have added them.
  */
 export function foreignParts(
-  pod: RunningPod,
+  pod: PodSpec,
   name: string,
-): { readonly env: readonly Variable[]; readonly volumeMounts: readonly VolumeMount[] } {
+): { readonly env: readonly EnvVar[]; readonly volumeMounts: readonly VolumeMount[] } {
   const { env = [], volumeMounts = [] } = containerOf(pod, name);
   return {
     env: env.filter((variable) => readVariable(variable).length === 0),
@@ -177,8 +152,8 @@ export function foreignParts(
  * @param main the name of the main container
  */
 export function foreignInitParts(
-  container: RunningContainer,
-  pod: RunningPod,
+  container: Container,
+  pod: PodSpec,
   main: string,
 ): ReturnType<typeof foreignParts> | null {
   if (!isPlain(container, pod)) return null;
@@ -191,13 +166,13 @@ export function foreignInitParts(
 
 /** Whether the wanted init container runs what the live one does. Only its resources may differ. */
 export function isSameInit(
-  wanted: RunningContainer,
-  live: RunningContainer,
-  pod: RunningPod,
+  wanted: Container,
+  live: Container,
+  pod: PodSpec,
   main: string,
 ): boolean {
   const { volumeMounts = [] } = wanted;
-  const keyOf = (container: RunningContainer) =>
+  const keyOf = (container: Container) =>
     canonicalJson({ ...readInitContainer(container, pod, main), resources: null });
   const hasNewVolume = volumeMounts.some(({ name }) => !isSpecVolume(pod, main, name));
   return !hasNewVolume && keyOf(wanted) === keyOf(live);
@@ -210,18 +185,15 @@ export function keptMount(wanted: VolumeMount, live: readonly VolumeMount[] = []
 }
 
 /** The same for a volume, with details such as `defaultMode`. */
-export function keptVolume(wanted: VolumeManifest, pod: RunningPod): VolumeManifest {
+export function keptVolume(wanted: Volume, pod: PodSpec): Volume {
   const live = pod.volumes?.find(({ name }) => name === wanted.name);
   const key = canonicalJson(readVolume({ containers: [], volumes: [wanted] }, wanted.name));
   return live !== undefined && canonicalJson(readVolume(pod, live.name)) === key ? live : wanted;
 }
 
 /** Others may have added containers before ours. */
-export function containerOf(
-  { containers }: RunningPod,
-  name: string,
-): RunningPod['containers'][number] {
-  return containers.find((each) => each.name === name) ?? containers[0] ?? {};
+export function containerOf({ containers }: PodSpec, name: string): Container {
+  return containers.find((each) => each.name === name) ?? containers[0] ?? { name };
 }
 
 /** The fields of a spec, with the defaults of Kubernetes. Null: no default. */
@@ -275,14 +247,16 @@ function filled<Value extends object>(value: Value | undefined): Value | null {
 }
 
 /** Leaves out variables that a spec can't have, such as the pod's IP address. */
-function readVariable({ name, value = '', valueFrom }: Variable): EnvironmentVariable[] {
+function readVariable({ name, value = '', valueFrom }: EnvVar): EnvironmentVariable[] {
   if (valueFrom === undefined) return [{ name, value }];
   const { secretKeyRef, configMapKeyRef } = valueFrom;
-  if (secretKeyRef !== undefined) return [{ name, secretKeyRef }];
-  return configMapKeyRef === undefined ? [] : [{ name, configMapKeyRef }];
+  if (secretKeyRef !== undefined) return [{ name, secretKeyRef: { name: '', ...secretKeyRef } }];
+  return configMapKeyRef === undefined
+    ? []
+    : [{ name, configMapKeyRef: { name: '', ...configMapKeyRef } }];
 }
 
-function readProbe(probe: ProbeManifest | undefined): object | null {
+function readProbe(probe: Probe | undefined): object | null {
   if (probe === undefined) return null;
   const { httpGet, grpc } = probe;
   return {
@@ -293,7 +267,7 @@ function readProbe(probe: ProbeManifest | undefined): object | null {
 }
 
 /** Null for volumes that a spec can't have, such as claims, or single keys of a Secret. */
-function readVolume({ volumes = [] }: RunningPod, name: string): object | null {
+function readVolume({ volumes = [] }: PodSpec, name: string): object | null {
   const { configMap, secret, emptyDir } = volumes.find((each) => each.name === name) ?? {};
   if ('items' in (configMap ?? secret ?? {})) return null;
   if (configMap) return { configMap: known(configMap, { name: null, optional: false }) };

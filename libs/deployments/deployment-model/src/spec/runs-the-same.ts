@@ -1,6 +1,7 @@
 import { canonicalJson, quantityNanos } from '@windlass/base';
+import type { PodTemplate } from '@windlass/kube-types';
 import { toDeployment } from './deployment-manifest.ts';
-import { type RunningTemplate, readRunningFields } from './running-fields.ts';
+import { readRunningFields } from './running-fields.ts';
 import type { DeploymentSpec, Quantities, Resources } from './types.ts';
 
 /** For manifests that are only compared. */
@@ -25,7 +26,7 @@ export function podsKey(spec: DeploymentSpec): string {
 }
 
 /** The same text for all pods that run the same, as far as a spec can tell. @param name of the container */
-export function runningKey(template: RunningTemplate, name: string): string {
+export function runningKey(template: PodTemplate, name: string): string {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- read from a pod
   return canonicalJson(withAmounts(readRunningFields(template, name) as Sized));
 }

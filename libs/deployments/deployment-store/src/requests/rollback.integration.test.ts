@@ -31,7 +31,7 @@ const rollingBack = (rollbackTo: number | null, identifier = 'rollback') =>
 
 const running = ({ image }: { readonly image: string }) => ({
   image,
-  running: readRunningFields({ spec: { containers: [{ image }] } }, ''),
+  running: readRunningFields({ spec: { containers: [{ name: 'app', image }] } }, ''),
   podHash: image,
 });
 

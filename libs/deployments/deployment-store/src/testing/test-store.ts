@@ -193,7 +193,10 @@ export function observing(
     conditions: [],
     labels: {},
     outsideChanges: [],
-    running: readRunningFields({ spec: { containers: [{ image: 'nginx:1.27' }] } }, ''),
+    running: readRunningFields(
+      { spec: { containers: [{ name: 'app', image: 'nginx:1.27' }] } },
+      '',
+    ),
     podHash: 'nginx:1.27',
     isSettled: false,
     createdAt: new Date('2026-01-01T00:00:00Z'),

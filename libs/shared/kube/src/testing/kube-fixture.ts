@@ -4,6 +4,7 @@ import { createLog, createMetrics, type Log, type Metrics } from '@windlass/tele
 import { eventually } from '@windlass/testkit';
 import { expect } from 'vitest';
 import {
+  type ConfigMap,
   compareResourceVersions,
   connectKube,
   type Deployment,
@@ -16,8 +17,6 @@ import {
   type ObjectChange,
   type Resource,
 } from '../index.ts';
-
-type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
 
 /** Small objects that only the test changes. */
 export const configMaps: Resource<ConfigMap> = {

@@ -1,3 +1,4 @@
+import type { Pod, WithFields } from '@windlass/kube-types';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../eventually.ts';
 import { type KubeRequester, kubeRequester } from '../servers/kubernetes/kube-request.ts';
@@ -19,19 +20,6 @@ afterAll(async () => {
 /** The controllers and KWOK also handle the pods of other tests. */
 const rolloutDeadlineMs = 45_000;
 
-type PodStatus = {
-  readonly phase?: string;
-  readonly podIP?: string;
-  readonly containerStatuses?: readonly {
-    readonly ready: boolean;
-    readonly restartCount: number;
-    readonly state: {
-      readonly waiting?: { readonly reason: string };
-      readonly terminated?: { readonly exitCode: number };
-    };
-  }[];
-};
-
 async function deploy(name: string, labels: Record<string, string> = {}): Promise<void> {
   const template = {
     metadata: { labels: { app: name, ...labels } },
@@ -50,7 +38,7 @@ async function deploy(name: string, labels: Record<string, string> = {}): Promis
   expect(response).toMatchObject({ status: 201 });
 }
 
-async function podsOf(name: string): Promise<{ metadata: { name: string }; status: PodStatus }[]> {
+async function podsOf(name: string): Promise<WithFields<Pod, 'status'>[]> {
   const response = await requester.send(
     'GET',
     `/api/v1/namespaces/${kubernetes.namespace}/pods?labelSelector=app%3D${name}`,

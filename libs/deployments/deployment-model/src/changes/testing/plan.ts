@@ -1,4 +1,5 @@
 /** Plans changes of a deployment that was created as revision 1. */
+import type { KubeObject } from '@windlass/kube-types';
 import {
   applyMergePatch,
   type DeploymentIdentity,
@@ -6,7 +7,7 @@ import {
   mergeSpec,
   toDeployment,
 } from '../../spec/index.ts';
-import type { ClusterState, LiveObject, WantedChange } from '../objects.ts';
+import type { ClusterState, WantedChange } from '../objects.ts';
 import { planChange } from '../plan-change.ts';
 
 export const identity: DeploymentIdentity = {
@@ -38,10 +39,10 @@ export const spec: DeploymentSpec = {
 };
 
 /** The object in the cluster, after edits by others: each is a JSON Merge Patch. */
-export function live(wanted: object | null, ...edits: readonly object[]): LiveObject {
+export function live(wanted: object | null, ...edits: readonly object[]): KubeObject {
   const version = { metadata: { uid: 'u-1', resourceVersion: '7' } };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has metadata
-  return [version, ...edits].reduce(applyMergePatch, wanted) as LiveObject;
+  return [version, ...edits].reduce(applyMergePatch, wanted) as KubeObject;
 }
 
 export type Change = Partial<WantedChange> & { readonly patch: object | null };

@@ -1,13 +1,7 @@
 /** Nodes, namespaces and service accounts: what a new cluster needs before pods can run. */
+import type { KubeNode } from '@windlass/kube-types';
 import { kwokNodeAnnotation } from './components.ts';
 import type { KubeRequester, KubeResponse } from './kube-request.ts';
-
-type Node = {
-  readonly spec: { readonly taints?: readonly unknown[] };
-  readonly status: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-  };
-};
 
 /**
  * Creates the missing nodes. They have KWOK's default size, which is practically unlimited.
@@ -40,11 +34,11 @@ export async function makeNodes(
 export async function nodesAreReady(requester: KubeRequester, count: number): Promise<boolean> {
   const response = await requester.send('GET', '/api/v1/nodes');
   refuseFailure(response);
-  const { items }: { items: readonly Node[] } = JSON.parse(response.text);
+  const { items }: { items: readonly KubeNode[] } = JSON.parse(response.text);
   const ready = items.filter(
     ({ spec, status }) =>
-      (spec.taints ?? []).length === 0 &&
-      (status.conditions ?? []).some((each) => each.type === 'Ready' && each.status === 'True'),
+      (spec?.taints ?? []).length === 0 &&
+      (status?.conditions ?? []).some((each) => each.type === 'Ready' && each.status === 'True'),
   );
   return ready.length >= count;
 }

@@ -1,0 +1,80 @@
+/** The limits of one request, in time and in bytes, and the errors of its connection. */
+import { setImmediate } from 'node:timers/promises';
+import type { Limits } from './calls.ts';
+import { type CallSubject, errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
+
+export type Deadline = {
+  /** Aborts at the deadline, or with the caller's signal. Its reason is a KubeError. */
+  readonly signal: AbortSignal;
+  /** Rejects as soon as the signal aborts, even if the work ignores it. */
+  readonly race: <Value>(work: Promise<Value>) => Promise<Value>;
+  /** Sets a new deadline, from now. Null: none. */
+  readonly restart: (deadlineMs: number | null) => void;
+  /** Call it once the outcome is known. */
+  readonly release: () => void;
+};
+
+export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
+  const controller = new AbortController();
+  const { promise: ended, resolve } = Promise.withResolvers<KubeError>();
+  let timer: NodeJS.Timeout | undefined;
+  const end = (reason: NoAnswer, message: string, cause?: unknown) => {
+    const error = errorWithoutAnswer(subject, reason, message, cause);
+    controller.abort(error);
+    resolve(error);
+  };
+  const restart = (deadlineMs: number | null) => {
+    clearTimeout(timer);
+    if (deadlineMs === null) return;
+    const message = `no response within ${deadlineMs} ms`;
+    timer = setTimeout(() => end(NoAnswer.DeadlineExceeded, message), deadlineMs);
+  };
+  const onAbort = () => end(NoAnswer.Aborted, 'aborted', limits.signal?.reason);
+  restart(limits.deadlineMs);
+  limits.signal?.addEventListener('abort', onAbort, { once: true });
+  if (limits.signal?.aborted) onAbort();
+  return {
+    signal: controller.signal,
+    race: (work) => Promise.race([work, ended.then((error) => Promise.reject(error))]),
+    restart,
+    release: () => {
+      clearTimeout(timer);
+      limits.signal?.removeEventListener('abort', onAbort);
+    },
+  };
+}
+
+/** undici frees a socket in the turn after its response. An earlier request would open another one. */
+export const untilSocketIsFree = setImmediate;
+
+/** Reads a complete response, up to a maximum size. */
+export async function readBody(
+  subject: CallSubject,
+  body: AsyncIterable<Buffer>,
+  bytesMax: number,
+): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > bytesMax) {
+      const message = `the response is larger than ${bytesMax} bytes`;
+      throw errorWithoutAnswer(subject, NoAnswer.AnswerTooLarge, message);
+    }
+    chunks.push(chunk);
+  }
+  await untilSocketIsFree();
+  return Buffer.concat(chunks);
+}
+
+/** Converts errors of sockets, TLS, HTTP and JSON to KubeErrors. Anything else is a bug, and is thrown. */
+export function asKubeError(subject: CallSubject, error: unknown): KubeError {
+  if (error instanceof KubeError) return error;
+  if (error instanceof SyntaxError) {
+    return errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, 'the response is not JSON');
+  }
+  if (!(error instanceof Error) || error instanceof TypeError) throw error;
+  const isMalformed = error.name === 'HTTPParserError';
+  const reason = isMalformed ? NoAnswer.MalformedAnswer : NoAnswer.ConnectionFailed;
+  return errorWithoutAnswer(subject, reason, error.message, error);
+}
