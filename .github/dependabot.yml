@@ -13,9 +13,9 @@ updates:
     versioning-strategy: increase
     # A package belongs to the first group that matches. Other major updates come one by one.
     groups:
-      prisma: { patterns: [prisma, '@prisma/*'] }
-      vitest: { patterns: [vitest, '@vitest/*'] }
-      protobuf: { patterns: ['@bufbuild/*'] }
+      prisma: { patterns: [prisma, "@prisma/*"] }
+      vitest: { patterns: [vitest, "@vitest/*"] }
+      protobuf: { patterns: ["@bufbuild/*"] }
       npm: { update-types: [minor, patch] }
     ignore:
       # Update Node.js by hand, together with NODE_VERSION in the Dockerfiles.
@@ -23,10 +23,10 @@ updates:
       - dependency-name: node-bin-*
       - dependency-name: node-darwin-*
       - dependency-name: node-linux-*
-      - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
       # It must match the engine of the Prisma version.
-      - dependency-name: '@prisma/schema-engine-wasm'
+      - dependency-name: "@prisma/schema-engine-wasm"
       # docker-compose.yml and the manifests name these versions.
       - dependency-name: dynalite
       - dependency-name: kinesis-local
@@ -40,7 +40,7 @@ updates:
     schedule: { interval: monthly }
     cooldown: { default-days: 7 }
     groups:
-      go: { patterns: ['*'] }
+      go: { patterns: ["*"] }
     ignore:
       # Update these by hand, together with the `replace` lines of tools/infra/go.mod.
       - dependency-name: k8s.io/*
@@ -58,7 +58,7 @@ updates:
     ignore:
       # A new major version can't read existing volumes.
       - dependency-name: postgres
-        update-types: ['version-update:semver-major']
+        update-types: ["version-update:semver-major"]
   - package-ecosystem: docker-compose
     directory: /
     multi-ecosystem-group: images
@@ -67,11 +67,11 @@ updates:
       - dependency-name: postgres
     ignore:
       - dependency-name: postgres
-        update-types: ['version-update:semver-major']
+        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }
     cooldown: { default-days: 7 }
     groups:
-      actions: { patterns: ['*'] }
+      actions: { patterns: ["*"] }

@@ -35,7 +35,7 @@ jobs:
           git show-ref --quiet refs/heads/main || git branch main origin/main
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: '1.26'
+          go-version: "1.26"
           check-latest: true
           # The compiled servers are cached instead. They are much smaller.
           cache: false
@@ -64,7 +64,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: '1.26'
+          go-version: "1.26"
           check-latest: true
           cache: false
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0

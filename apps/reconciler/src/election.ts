@@ -9,7 +9,7 @@ import { createLockClient } from '@windlass/lock-client';
 import type { Log } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
 
-export type Term = {
+type Term = {
   readonly id: string;
   /** Aborts when the term is over, or may be over. */
   readonly signal: AbortSignal;

@@ -20,14 +20,14 @@ import {
   type KubeObject,
 } from '@windlass/kube';
 
-export type ObservedResource = {
+type ObservedResource = {
   readonly reading: Reading;
   /** ID of the last operation that was submitted; empty if the resource names none. */
   readonly operation: string;
   readonly requests: readonly FinishedRequest[];
 };
 
-export type ClusterState = {
+type ClusterState = {
   /** The kinds that could be read. The state of other databases is unknown. */
   readonly kinds: ReadonlySet<string>;
   /** Why the other kinds couldn't be read. Without those that the cluster has no operator for. */

@@ -1,4 +1,3 @@
 /** The watcher as a library, for main.ts and for apps that run several parts in one process. */
 export { startWatcher } from './app.ts';
-export { settings, type WatcherSettings } from './config.ts';
-export type { WatcherDeps } from './deps.ts';
+export { settings } from './config.ts';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { required } from '@windlass/base';
 import { succeed } from '@windlass/testkit';
 
-export type Instruction = { readonly keyword: string; readonly rest: string };
+type Instruction = { readonly keyword: string; readonly rest: string };
 
 export type Stage = {
   readonly name: string;

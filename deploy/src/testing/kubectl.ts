@@ -2,7 +2,7 @@
 import { locateServers, succeed } from '@windlass/testkit';
 
 /** Objects for `-f -`. */
-export type ObjectList = { readonly items: readonly object[] };
+type ObjectList = { readonly items: readonly object[] };
 
 /** Returns the standard output. If it fails, rejects with the output. */
 export type Kubectl = (args: readonly string[], input?: ObjectList) => Promise<string>;

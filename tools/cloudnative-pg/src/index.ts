@@ -3,6 +3,5 @@
 export { clusters, Phase } from './cluster.ts';
 export {
   type CloudNativePg,
-  type CloudNativePgOptions,
   startCloudNativePg,
 } from './start.ts';

@@ -19,7 +19,7 @@ export type ClientPod = {
   readonly start: <Result>(program: string, ...args: readonly string[]) => Promise<Client<Result>>;
 };
 
-export type Client<Result> = {
+type Client<Result> = {
   /** Stops the program, and returns its result. @throws with its output, if it has failed */
   readonly finish: () => Promise<Result>;
 };

@@ -8,7 +8,7 @@ import { apply, helm, kubectl, podTimeout, testLabel } from './cluster.ts';
 import { images, root, settings } from './settings.ts';
 
 /** Further arguments for `helm upgrade --install`, by the name of the release. */
-export type HelmArguments = Readonly<Record<string, readonly string[]>>;
+type HelmArguments = Readonly<Record<string, readonly string[]>>;
 
 export type RunOptions = {
   readonly helm?: HelmArguments;

@@ -16,7 +16,7 @@ const startDeadlineMs = 300_000;
 /** A KCL worker waits up to 60 s for its processors. */
 const endDeadlineMs = 90_000;
 
-export type Line = 'kcl' | 'windlass';
+type Line = 'kcl' | 'windlass';
 
 export type Worker = {
   readonly name: string;
@@ -103,7 +103,7 @@ export async function startKcl(
   return workerOf('kcl', worker);
 }
 
-export function recordFile(folder: string, name: string): string {
+function recordFile(folder: string, name: string): string {
   return join(folder, `${name}.jsonl`);
 }
 

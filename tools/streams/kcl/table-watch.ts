@@ -11,7 +11,7 @@ import { standInAws } from '@windlass/testkit/streams';
 import type { TableRows } from './judge.ts';
 
 export type Row = Readonly<Record<string, AttributeValue>>;
-export type Rows = ReadonlyMap<string, Row>;
+type Rows = ReadonlyMap<string, Row>;
 
 export type TableWatch = {
   /** The rows of the last read, by key. Empty before the table exists. */

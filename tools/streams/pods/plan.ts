@@ -9,7 +9,7 @@ export type PodSeen = {
   readonly graceMs: number;
 };
 
-export type ProcessSeen = {
+type ProcessSeen = {
   readonly pod: string;
   /** UID of the pod that it was started for. */
   readonly uid: string;

@@ -14,7 +14,7 @@ import {
 } from '@windlass/proto/stream/v1/status';
 
 /** Workers send a message every 5 s. One can get lost, and the next can be late. */
-export const silentAfterMs = 12_000;
+const silentAfterMs = 12_000;
 /** A worker that is gone, and isn't missed, is still shown for this long. */
 const shownMs = 600_000;
 /** A worker that nobody has replaced stays a problem for this long, also over a long weekend. */
@@ -32,7 +32,7 @@ export const workerStates = [
   'failed',
   'silent',
 ] as const;
-export type WorkerState = (typeof workerStates)[number];
+type WorkerState = (typeof workerStates)[number];
 
 export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> & {
   readonly name: string;
@@ -47,7 +47,7 @@ export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> &
   readonly isReplaced: boolean;
 };
 
-export type Move = LeaseMove & { readonly atMs: number };
+type Move = LeaseMove & { readonly atMs: number };
 
 type Stall = { readonly shard: ShardStatus; readonly heardMs: number };
 

@@ -66,7 +66,7 @@ export function oddText(random: Random): string {
   return random.pick(oddTexts);
 }
 
-export function oddValue(random: Random): unknown {
+function oddValue(random: Random): unknown {
   // Copied, because the result may be mutated further.
   return structuredClone(random.pick(oddValues));
 }

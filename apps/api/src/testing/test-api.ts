@@ -31,7 +31,7 @@ export type Answer = {
   readonly body: any;
 };
 
-export type CallOptions = {
+type CallOptions = {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
@@ -152,7 +152,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   };
 }
 
-export function settingsOf(env: Readonly<Record<string, string>>) {
+function settingsOf(env: Readonly<Record<string, string>>) {
   const parsed = parseSettings(definition, env);
   if (!parsed.ok)
     throw new Error(parsed.error.map((each) => `${each.env} ${each.message}`).join('\n'));

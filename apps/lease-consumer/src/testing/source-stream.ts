@@ -42,7 +42,7 @@ export type SourceStream = {
   readonly close: () => Promise<void>;
 };
 
-export type PutBatch = {
+type PutBatch = {
   readonly entries: number;
   readonly isAggregated?: boolean;
   /** Minimum size of each record. */

@@ -20,7 +20,7 @@ export type OneWayNetwork = {
   readonly close: () => Promise<void>;
 };
 
-export type NetworkNode = { readonly name: string; readonly address: string };
+type NetworkNode = { readonly name: string; readonly address: string };
 
 /** A caller's connection to an address. */
 type Tunnel = {

@@ -11,7 +11,7 @@ export type SweepDeps = {
 };
 
 /** Identifiers per sweep. The next sweep finds the rest. */
-export const sweepBatchMax = 500;
+const sweepBatchMax = 500;
 
 /** @returns how many revisions were woken */
 export async function sweep(deps: SweepDeps): Promise<number> {

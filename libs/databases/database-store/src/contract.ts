@@ -193,7 +193,7 @@ export type OperationInput = Accepting & {
   readonly plan: (database: DatabaseRecord) => Result<PlannedOperation, unknown>;
 };
 
-export type AcceptedOperation = {
+type AcceptedOperation = {
   /** replayed: the same key was already accepted with the same payload. */
   readonly kind: 'accepted' | 'replayed';
   readonly database: DatabaseRecord;

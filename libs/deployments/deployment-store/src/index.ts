@@ -2,7 +2,6 @@
 export {
   type DeploymentState,
   isRevisionOfOurs,
-  type PlannedTarget,
   podHashOf,
   readDeploymentState,
   readRunningSpec,

@@ -37,7 +37,7 @@ export type CallOptions = {
 };
 
 /** The unary methods of a service. Failed calls reject with a GrpcError. */
-export type UnaryCalls<Methods extends GenServiceMethods> = {
+type UnaryCalls<Methods extends GenServiceMethods> = {
   readonly [Name in keyof Methods as Methods[Name]['methodKind'] extends 'unary' ? Name : never]: (
     request: MessageInitShape<Methods[Name]['input']>,
     options: CallOptions,

@@ -3,7 +3,7 @@
 import type { Metadata } from '@grpc/grpc-js';
 import type { AuthContext } from '@grpc/grpc-js/build/src/auth-context.js';
 
-export type PeerCertificate = {
+type PeerCertificate = {
   readonly commonName: string;
   /** Organizations (O) of the subject. These are groups, as in Kubernetes. */
   readonly organizations: readonly string[];

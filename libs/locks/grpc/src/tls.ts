@@ -30,7 +30,7 @@ export type ClientTlsFiles = {
 };
 
 /** Soon enough: Kubernetes takes a minute to update a mounted secret, days before it expires. */
-export const reloadIntervalMs = 10_000;
+const reloadIntervalMs = 10_000;
 
 /** The credentials, and a function that stops the checks. Throws if the files are invalid. */
 export function serverCredentials(

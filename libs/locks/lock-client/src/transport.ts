@@ -55,7 +55,7 @@ export type CallFailure = {
   readonly cause: unknown;
 };
 
-export type ByteStream = {
+type ByteStream = {
   readonly messages: AsyncIterable<Uint8Array>;
   readonly cancel: () => void;
 };

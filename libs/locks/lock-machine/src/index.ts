@@ -1,8 +1,8 @@
 /** The deterministic state machine of the lock manager. Start at lock-machine.ts. */
 export { SnapshotInspection, type SnapshotSummary } from './inspection.ts';
-export { defaultLimits, holdCountMax, shownPerLockMax } from './limits.ts';
-export { LockMachine, type MachineRestore } from './lock-machine.ts';
-export type { RestoreError } from './restore.ts';
+export { defaultLimits } from './limits.ts';
+export { LockMachine } from './lock-machine.ts';
+
 export type { LockScan } from './scan.ts';
 export * from './types.ts';
 export {

@@ -17,7 +17,7 @@ import {
 } from '@windlass/lock-wire';
 import { type Hold, lastExclusiveTokenOf, Session, type Waiter } from './records.ts';
 
-export const formatVersion = 1;
+const formatVersion = 1;
 
 export const RecordKind = {
   Header: 1,

@@ -4,14 +4,9 @@
  */
 export {
   clientNameBytesMax,
-  frameBytesMax,
   heldPerFrameMax,
-  keyBytesMax,
-  metadataBytesMax,
-  type OperationBounds,
   operationBounds,
   operationsPerFrameMax,
-  permitsMax,
 } from './bounds.ts';
 export { decodeCommands } from './command-reader.ts';
 export { encodeCommands } from './command-writer.ts';

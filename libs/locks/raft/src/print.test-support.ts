@@ -32,7 +32,7 @@ export function printEntry(entry: Entry): string {
 }
 
 /** voters(1 2 3), with outgoing if the configuration is joint, and with learners. */
-export function printConfiguration(configuration: Configuration): string {
+function printConfiguration(configuration: Configuration): string {
   const { voters, outgoing, learners } = configuration;
   const parts = [`voters(${voters.join(' ')})`];
   if (outgoing.length > 0) parts.push(`outgoing(${outgoing.join(' ')})`);

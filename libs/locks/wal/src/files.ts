@@ -10,7 +10,7 @@ import { mkdir, open as openHandle, readdir, rename, rm } from 'node:fs/promises
 import { dirname, resolve as resolvePath } from 'node:path';
 import { lockFile } from './folder-lock.ts';
 
-export type WriteDone = (error: Error | null, written: number) => void;
+type WriteDone = (error: Error | null, written: number) => void;
 export type SyncDone = (error: Error | null) => void;
 
 export type WalFile = {

@@ -11,7 +11,7 @@
 import { crc32c } from './crc32c.ts';
 import { damaged, WalDamageKind } from './damage.ts';
 
-export const formatVersion = 1;
+const formatVersion = 1;
 /** The rest of the header starts here. */
 export const preambleBytes = 24;
 const checksumAt = 12;

@@ -22,7 +22,7 @@ import { crc32c } from './crc32c.ts';
 import { readUint64, writeUint64 } from './numbers.ts';
 
 export const recordHeaderBytes = 32;
-export const recordAlignmentBytes = 8;
+const recordAlignmentBytes = 8;
 /** Neither ASCII nor a small number, so it is rare in data. */
 const magicBytes = Buffer.from([0xd7, 0x9c, 0xe1, 0xb5]);
 const magic = magicBytes.readUInt32LE(0);

@@ -197,7 +197,7 @@ class WatchedSource {
 }
 
 /** The chunks of a file. Each iteration opens the file again. */
-export function storedPieces(
+function storedPieces(
   settings: Pick<StoreSettings, 'files' | 'folder' | 'logId'>,
   name: string,
 ): AsyncIterable<Uint8Array> {

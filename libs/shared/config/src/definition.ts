@@ -11,13 +11,13 @@ export type SettingProblem = {
 };
 
 /** A rule between settings. It is checked once all settings that it reads are valid. */
-export type SettingsRule = {
+type SettingsRule = {
   readonly keys: readonly string[];
   readonly check: (settings: Readonly<Record<string, unknown>>) => readonly SettingProblem[];
 };
 
 /** Creates a rule: the keys that it reads, and a function that returns their problems. */
-export type RuleMaker<Map extends AnySettings> = <const Key extends keyof Map & string>(
+type RuleMaker<Map extends AnySettings> = <const Key extends keyof Map & string>(
   keys: readonly Key[],
   check: (settings: Pick<SettingsOfMap<Map>, Key>) => readonly SettingProblem[],
 ) => SettingsRule;

@@ -2,7 +2,7 @@
 import { fail, ok, type Result, required } from '@windlass/base';
 
 /** The type of the value in a settings file, where types matter; see settings-file.ts. */
-export type SettingForm = 'text' | 'number' | 'duration' | 'boolean' | 'list';
+type SettingForm = 'text' | 'number' | 'duration' | 'boolean' | 'list';
 
 /** One setting. Always created with the functions of `setting`. */
 export type Setting<Value> = {

@@ -12,7 +12,7 @@ import type { AnySettings, Setting } from './setting.ts';
 export const configFileVariable = 'CONFIG_FILE';
 
 /** The value as it would be in the environment, and its position: `config.yaml:3 raft.x`. */
-export type FileValue = { readonly text: string; readonly place: string };
+type FileValue = { readonly text: string; readonly place: string };
 
 export type FileSettings = {
   /** By variable: the setting's, or the one for the file of a secret (`ADMIN_TOKEN_FILE`). */

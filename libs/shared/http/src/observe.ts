@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { pathOf } from './raw-answers.ts';
 
 /** Routes that probes and scrapers call every few seconds: logged at debug, without spans. */
-export const probePaths: ReadonlySet<string> = new Set([
+const probePaths: ReadonlySet<string> = new Set([
   '/health',
   '/actuator/health',
   '/actuator/health/liveness',

@@ -5,7 +5,7 @@ import type * as k8s from '@kubernetes/client-node';
  * A model of client-node as read-only JSON. Times are RFC 3339 strings, and fields that it renames,
  * such as `_from`, have their real names.
  */
-export type Json<Model> = unknown extends Model
+type Json<Model> = unknown extends Model
   ? Model
   : Model extends Date
     ? string
@@ -49,7 +49,7 @@ export type KubeEvent = Omit<Stored<k8s.CoreV1Event>, EventTime> & {
 };
 
 export type Container = Json<k8s.V1Container>;
-export type ContainerPort = Json<k8s.V1ContainerPort>;
+type ContainerPort = Json<k8s.V1ContainerPort>;
 export type ContainerState = Json<k8s.V1ContainerState>;
 export type ContainerStateTerminated = Json<k8s.V1ContainerStateTerminated>;
 export type ContainerStatus = Json<k8s.V1ContainerStatus>;

@@ -86,7 +86,7 @@ export type CallSubject = {
   readonly target: string;
 };
 
-export function describeCall(subject: CallSubject): string {
+function describeCall(subject: CallSubject): string {
   return `${subject.verb} ${subject.resource} ${subject.target}`.trim();
 }
 

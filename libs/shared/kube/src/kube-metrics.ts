@@ -2,7 +2,7 @@
 import type { Metrics } from '@windlass/telemetry';
 
 /** State of one list-and-watch, for the gauges. */
-export type WatchReading = {
+type WatchReading = {
   readonly resource: string;
   /** Milliseconds since the last event, bookmark or complete list. */
   readonly signalAgeMs: () => number;

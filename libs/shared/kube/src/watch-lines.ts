@@ -22,7 +22,7 @@ export type WatchEvent =
 export type MalformedLine = { readonly message: string };
 
 /** Maximum line length. etcd allows 1.5 MiB per object by default, and JSON escapes double it. */
-export const lineBytesMax = 4 * 1024 * 1024;
+const lineBytesMax = 4 * 1024 * 1024;
 
 const newline = 0x0a;
 

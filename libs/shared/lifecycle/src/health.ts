@@ -6,11 +6,9 @@ import { assert } from '@windlass/base';
 import { withDeadline } from './deadline.ts';
 
 /** Healthy if it returns or resolves. The error is the reason. */
-export type HealthCheck = () => unknown;
+type HealthCheck = () => unknown;
 
-export type ComponentHealth =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly error: unknown };
+type ComponentHealth = { readonly ok: true } | { readonly ok: false; readonly error: unknown };
 
 export type HealthReport = {
   /** True if all components are ok, except for optional ones. Also true without components. */

@@ -3,11 +3,11 @@
  * streams/definitions.ts, publish/publish.ts, consume/consume.ts, max-deliveries.ts.
  */
 export { type ActivityPublisher, createActivityPublisher } from './activity.ts';
-export { type Bus, type ConnectOptions, connectNats } from './connection/bus.ts';
+export { type Bus, connectNats } from './connection/bus.ts';
 export { natsOptionsOf } from './connection/options-of.ts';
-export type { NatsCredentials, NatsTls } from './connection/servers.ts';
-export { type ConsumeOptions, type Consumption, consume } from './consume/consume.ts';
-export type { HandlerContext } from './consume/handlers.ts';
+
+export { type Consumption, consume } from './consume/consume.ts';
+
 export { typedHandler } from './consume/typed.ts';
 export type { Verdict } from './consume/verdict.ts';
 export { deadLetterOf, publishDeadLetter } from './dead-letters.ts';
@@ -27,28 +27,21 @@ export {
   streamNameLengthMax,
   subjects,
 } from './names.ts';
-export { type BucketOptions, payloadBytesMax, putObject, type StoredObject } from './objects.ts';
+export { type BucketOptions, payloadBytesMax, putObject } from './objects.ts';
 export {
-  type AtomicBatch,
   type AtomicFailure,
   type AtomicMessage,
-  atomicMessagesMax,
-  type LastOnSubject,
   lastOnSubject,
   publishAtomic,
 } from './publish/atomic.ts';
-export { type CorePublication, publishCore, subscribeCore } from './publish/core.ts';
+export { publishCore, subscribeCore } from './publish/core.ts';
 export {
-  type Publication,
-  type Published,
-  type PublishFailure,
-  type PublishResult,
   publish,
   publishMany,
   publishOrThrow,
 } from './publish/publish.ts';
 export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
 export { ensureStreams } from './streams/ensure.ts';
-export type { StreamOutcome } from './streams/keeper.ts';
+
 export { listRecordStreams, type Replication, readReplication } from './streams/replication.ts';
 export { purgeAcknowledged, type StreamSpace, streamSpace } from './streams/space.ts';

@@ -20,7 +20,7 @@ import {
 import { fail, ok, type Result } from '@windlass/base';
 import { type MsgHdrs, headers as newHeaders } from 'nats';
 
-export const Header = {
+const Header = {
   Type: 'Windlass-Type',
   Id: 'Nats-Msg-Id',
   Traceparent: 'traceparent',

@@ -6,7 +6,7 @@ export type ConnectionMeters = {
   readonly event: (event: string) => void;
 };
 
-export type Verdicts = 'ack' | 'retry' | 'dead' | 'lost';
+type Verdicts = 'ack' | 'retry' | 'dead' | 'lost';
 
 export type ConsumerMeters = {
   readonly message: (verdict: Verdicts) => void;

@@ -52,7 +52,7 @@ export function postgresTls(settings: {
 }
 
 /** Connecting takes one round trip. If it takes longer than this, the server counts as down. */
-export const connectDeadlineMs = 5_000;
+const connectDeadlineMs = 5_000;
 
 export type ConnectionOptions = {
   readonly connectionString: string;

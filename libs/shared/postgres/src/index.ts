@@ -4,8 +4,8 @@
  *
  * Read next: connect.ts, journal/contract.ts, docs/schema.md.
  */
-export { type ConnectOptions, connectPostgres, type Postgres } from './connect.ts';
-export { type PostgresTls, postgresOptionsOf } from './connection-options.ts';
+export { connectPostgres, type Postgres } from './connect.ts';
+export { postgresOptionsOf } from './connection-options.ts';
 export * from './contract.ts';
 export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';

@@ -24,7 +24,7 @@ export type Log = {
   readonly flush: () => void;
 };
 
-export type LogDestination = { readonly write: (line: string) => void };
+type LogDestination = { readonly write: (line: string) => void };
 
 export type LogOptions = {
   readonly app: string;

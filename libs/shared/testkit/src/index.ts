@@ -5,16 +5,16 @@
  * a separate export.
  */
 
-export { type CommandOptions, type CommandOutcome, run, succeed } from './command.ts';
+export { type CommandOutcome, run, succeed } from './command.ts';
 export {
   documentedArguments,
   runExample,
   runTypescript,
   shellExamples,
 } from './documentation.ts';
-export { type EventuallyOptions, eventually } from './eventually.ts';
+export { eventually } from './eventually.ts';
 export { findChromium, isMissing } from './installed-programs.ts';
-export { type MovingName, movingName } from './moving-name.ts';
+export { movingName } from './moving-name.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';
@@ -24,23 +24,21 @@ export { type TestNats, testNats } from './run/test-nats.ts';
 export {
   isPooled,
   type TestPostgres,
-  type TestPostgresOptions,
   testPostgres,
 } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
-export { type Handler, runScripts } from './scripts/run-scripts.ts';
+export { runScripts } from './scripts/run-scripts.ts';
 export {
   findOnPath,
   locateServers,
-  type ServerBinaries,
   ServersMissingError,
 } from './servers/binaries.ts';
-export { type CertificateRequest, tlsOf, writeCertificates } from './servers/certificates.ts';
+export { tlsOf, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
-export { type DynamodbOptions, type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
+export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
 export { endProcess, signalProcess } from './servers/end-process.ts';
 export { plainEnv, startProcess } from './servers/keeper.ts';
-export { type KinesisOptions, type RunningKinesis, startKinesis } from './servers/kinesis.ts';
+export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';
 export { prepareCredentials } from './servers/kubernetes/credentials.ts';
 export { startKubernetes } from './servers/kubernetes/kubernetes.ts';
@@ -65,14 +63,12 @@ export {
   liveHolder,
   ownIdentity,
   type ProcessIdentity,
-  readIdentity,
 } from './servers/process-identity.ts';
 export { processTree } from './servers/process-tree.ts';
 export { type LockmgrRegions, startRegions } from './servers/regions.ts';
-export { logSize, ServerStartError, whenReady } from './servers/starting.ts';
+export { logSize, whenReady } from './servers/starting.ts';
 export {
   type IssuedCertificate,
-  type TestAuthority,
   testAuthority,
 } from './servers/test-authority.ts';
 export * from './servers/types.ts';

@@ -14,9 +14,9 @@ import { type LockLoad, nameOf } from './lock-loads.ts';
  * With one client, the code runs only a hundred times per second, and V8 compiles it after half a
  * minute. Until then, a pair takes twice as long. Servers that run for days don't have this.
  */
-export const warmUpMs = 30_000;
+const warmUpMs = 30_000;
 
-export const durationMs = 8_000;
+const durationMs = 8_000;
 
 /** Extra time of a run, to open and close the sessions, and for one lock that times out. */
 const runGraceMs = 120_000;

@@ -30,8 +30,8 @@ export type StackProcesses = {
   readonly unready: () => string | null;
 };
 
-export type Signalled = { readonly pid: number; readonly endIfAlive: () => boolean };
-export type Frozen = { readonly pid: number; readonly thaw: () => void };
+type Signalled = { readonly pid: number; readonly endIfAlive: () => boolean };
+type Frozen = { readonly pid: number; readonly thaw: () => void };
 
 const goodStates: ReadonlySet<string> = new Set([
   ComponentState.Running,

@@ -16,7 +16,7 @@ export const members = [
 ] as const;
 export type Member = (typeof members)[number];
 
-export type Action =
+type Action =
   | { readonly kind: 'none' }
   | { readonly kind: 'migrate' }
   | { readonly kind: 'replace'; readonly member: Member; readonly age: Age };

@@ -25,7 +25,7 @@ import type { ProbeAnswer, SimulatedNode } from './node.ts';
 import { emptyMachine, type Image, imageOf, restored } from './programs.ts';
 import { askForVersions } from './version-probes.ts';
 
-export const tickMs = 10;
+const tickMs = 10;
 
 /** All input within this time becomes one turn, as on the event loop of a real node. */
 const turnPauseMs = 1;

@@ -16,7 +16,7 @@ import { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { hashEntry, type RaftChecker } from './raft-checker.ts';
 
-export const tickMs = 10;
+const tickMs = 10;
 /** Often, so that lagging nodes need snapshots. */
 const snapshotEveryEntries = 60;
 const keptEntries = 20;

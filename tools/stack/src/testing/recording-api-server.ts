@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { portOf } from './port-of.ts';
 
-export type RecordedRequest = {
+type RecordedRequest = {
   readonly method: string;
   readonly path: string;
   readonly headers: IncomingHttpHeaders;

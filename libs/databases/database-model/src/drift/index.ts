@@ -7,7 +7,6 @@ export {
   DriftAction,
   type DriftPolicy,
   type FinishedRequest,
-  type Fix,
   nextFix,
   planDatabase,
 } from './plan-database.ts';

@@ -15,7 +15,6 @@ export {
 export {
   type PutPlan,
   type PutRefusal,
-  type PutRequest,
   type PutTarget,
   planPut,
 } from './plan-put.ts';

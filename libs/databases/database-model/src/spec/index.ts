@@ -12,7 +12,6 @@ export {
 } from './choose-version.ts';
 export { missedBackups, missedBackupsMax } from './missed-backups.ts';
 export {
-  databaseLabels,
   nameLengthMax,
   possibleResourceNames,
   requestNameOf,

@@ -5,7 +5,6 @@ export { createdFor } from './ownership.ts';
 export {
   Obstacle,
   type Plan,
-  planChange,
   planDeletion,
 } from './plan-change.ts';
 export { type PutSpec, type PutState, planPut } from './plan-put.ts';

@@ -1,5 +1,5 @@
 /** Checks a deployment against the operator's policy. Pure. Start with policy.ts. */
-export { type DatabaseOwner, type SecretUser, secretNames } from './allow-lists.ts';
+export { type SecretUser, secretNames } from './allow-lists.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
 export { imagePatternProblem } from './image-pattern.ts';
 export { isReservedNamespace, type NamespaceContext, namespaceViolations } from './namespaces.ts';

@@ -4,7 +4,6 @@ export {
   nextRequestState,
   operationType,
   type Refusal,
-  type RequestEvent,
   type RequestState,
 } from './machine.ts';
 export * from './types.ts';

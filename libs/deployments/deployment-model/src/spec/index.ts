@@ -5,7 +5,6 @@
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
 export {
-  type DatabaseConnection,
   type DatabaseConnections,
   databaseNames,
   databaseProblems,
@@ -14,8 +13,8 @@ export {
   withDatabasesOf,
 } from './database-variables.ts';
 export { toDeployment } from './deployment-manifest.ts';
-export { describeRevision, type SpecDifference, specDifferences } from './describe-change.ts';
-export { diffManifests, type ManifestDifference } from './diff-manifests.ts';
+export { describeRevision, specDifferences } from './describe-change.ts';
+export { diffManifests } from './diff-manifests.ts';
 export { everyField } from './every-field.ts';
 export { ingressAddress, ingressUrl, toIngress } from './ingress-manifest.ts';
 export type * from './manifest-types.ts';
@@ -32,12 +31,10 @@ export {
   ownAnnotations,
   ownLabels,
   readOwnership,
-  reservedIdentifiers,
   selectorLabels,
   withoutMarks,
 } from './names.ts';
 export {
-  type OperationCall,
   operationChange,
   rebasedSpec,
   type SpecChange,

@@ -10,10 +10,7 @@ import type {
   WithFields,
 } from '@windlass/kube-types';
 
-export type ManifestMetadata = WithFields<
-  ObjectMeta,
-  'name' | 'namespace' | 'labels' | 'annotations'
->;
+type ManifestMetadata = WithFields<ObjectMeta, 'name' | 'namespace' | 'labels' | 'annotations'>;
 
 type Manifest<Kind extends Deployment | Service | Ingress> = WithFields<
   Kind,

@@ -41,10 +41,10 @@ export type DeploymentSpec = {
   readonly restartedAt?: string;
 };
 
-export const Protocol = { Tcp: 'TCP', Udp: 'UDP', Sctp: 'SCTP' } as const;
-export type Protocol = (typeof Protocol)[keyof typeof Protocol];
+const Protocol = { Tcp: 'TCP', Udp: 'UDP', Sctp: 'SCTP' } as const;
+type Protocol = (typeof Protocol)[keyof typeof Protocol];
 
-export type ContainerPort = {
+type ContainerPort = {
   readonly name?: string;
   readonly containerPort: number;
   readonly protocol?: Protocol;
@@ -72,7 +72,7 @@ export const databaseKeys = ['host', 'port', 'database', 'username', 'password']
 export type DatabaseKey = (typeof databaseKeys)[number];
 
 /** All keys of an object as variables. Exactly one of secretRef and configMapRef. */
-export type EnvironmentSource = {
+type EnvironmentSource = {
   readonly prefix?: string;
   readonly secretRef?: { readonly name: string; readonly optional?: boolean };
   readonly configMapRef?: { readonly name: string; readonly optional?: boolean };
@@ -161,7 +161,7 @@ export type Strategy =
       readonly maxUnavailable?: number | string;
     };
 
-export type ServiceSpec = {
+type ServiceSpec = {
   readonly type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
   readonly ports: readonly {
     readonly name?: string;

@@ -37,13 +37,13 @@ export function requestRecord(row: Model.RequestRow): RequestRecord {
   };
 }
 
-export type RevisionRow = Omit<
+type RevisionRow = Omit<
   Model.Revision,
   'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
 >;
 
 /** The columns of RevisionRow, for SQL on revisions as r. */
-export const revisionColumns = `
+const revisionColumns = `
   r.identifier, r.revision, r.request_id AS "requestId", r.operation, r.status, r.spec,
   r.healthy AND NOT EXISTS (
     SELECT FROM working_specs s
@@ -52,7 +52,7 @@ export const revisionColumns = `
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt"`;
 
-export function revisionRecord(row: RevisionRow): RevisionRecord {
+function revisionRecord(row: RevisionRow): RevisionRecord {
   return {
     identifier: row.identifier,
     revision: Number(row.revision),

@@ -154,7 +154,7 @@ export type DeploymentRecord = {
 };
 
 /** A Deployment's condition, as Kubernetes reports it. */
-export type Condition = {
+type Condition = {
   readonly type: string;
   readonly status: string;
   readonly reason: string;
@@ -163,7 +163,7 @@ export type Condition = {
 };
 
 /** A change that wasn't made by Windlass. */
-export type OutsideChange = {
+type OutsideChange = {
   /** Name from Kubernetes, such as `kubectl-edit`. */
   readonly manager: string;
   /** RFC 3339. Null if the cluster doesn't report it. */

@@ -10,7 +10,7 @@ import type { AcceptInput, ChangeInput, RequestRecord } from '../requests/reques
 import type { ClaimedRevision, ClaimInput } from '../revisions/revisions.ts';
 import { createDeploymentStores } from '../stores.ts';
 
-export const noQuota = { deploymentsMax: 0, replicasMax: 0 } as const;
+const noQuota = { deploymentsMax: 0, replicasMax: 0 } as const;
 
 /** The methods of all four stores in one object, because a test plays both the API and the worker. */
 export function allStores(postgres: Postgres) {

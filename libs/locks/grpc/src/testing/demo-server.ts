@@ -13,7 +13,7 @@ import { bearerToken, type PeerIdentity } from '../peer.ts';
 import { type GrpcServerOptions, type RunningGrpcServer, startGrpcServer } from '../server.ts';
 import type { UnaryContext } from '../unary-context.ts';
 
-export type Seen = {
+type Seen = {
   readonly traces: (string | null)[];
   readonly peers: PeerIdentity[];
   readonly tokens: (string | null)[];

@@ -13,7 +13,7 @@ import type { LockOutput } from './types.ts';
 export type LockOperation = Operation<ModelInput, LockOutput>;
 
 /** An operation that saw a hold, so the hold existed at some moment during its window. */
-export type Sighting = {
+type Sighting = {
   readonly operation: number;
   /** Null if the operation doesn't show the session. */
   readonly session: number | null;

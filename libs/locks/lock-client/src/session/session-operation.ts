@@ -93,7 +93,7 @@ export function wireBytes({ fields }: SessionOperation): number {
 }
 
 /** The remaining waiting time of an acquire, in milliseconds, in the wire format. */
-export function remainingWaitMs(waitEndMs: number, nowMs: number): number {
+function remainingWaitMs(waitEndMs: number, nowMs: number): number {
   if (waitEndMs === Number.POSITIVE_INFINITY) return waitForever;
   if (waitEndMs === Number.NEGATIVE_INFINITY) return 0;
   // At least 1. With 0, the acquire would become a try, which gets a different answer.

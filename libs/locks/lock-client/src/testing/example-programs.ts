@@ -17,7 +17,7 @@ const runDeadlineMs = 90_000;
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 const packageFolder = fileURLToPath(new URL('../../', import.meta.url));
-export const examplesFolder = join(packageFolder, 'examples');
+const examplesFolder = join(packageFolder, 'examples');
 const protoFolder = join(root, 'proto');
 const protoFile = 'windlass/lock/v1/lock.proto';
 

@@ -22,7 +22,7 @@ export type LockAnswer<Value> =
   | { readonly kind: 'broken'; readonly message: string }
   | { readonly kind: 'silent' };
 
-export type AskOptions = {
+type AskOptions = {
   /** Timeout of one attempt. */
   readonly tryMs: number;
   /** A time of performance.now(). The last attempt starts before it. */

@@ -39,7 +39,7 @@ export function generatedRequest(
   };
 }
 
-export function generatedOperation(operation: Operation): MessageInitShape<typeof OperationSchema> {
+function generatedOperation(operation: Operation): MessageInitShape<typeof OperationSchema> {
   return { sequence: BigInt(operation.sequence), kind: generatedKind(operation) };
 }
 

@@ -34,16 +34,16 @@ const integers = [
 ];
 const smallIntegers = integers.filter((value) => value < 2 ** 32);
 
-export function anyInteger(random: Random): number {
+function anyInteger(random: Random): number {
   if (random.chance(0.5)) return random.pick(integers);
   return Math.floor(2 ** random.integer(0, 52) * (1 + random.next()) - 1);
 }
 
-export function anyUint32(random: Random): number {
+function anyUint32(random: Random): number {
   return random.chance(0.5) ? random.pick(smallIntegers) : random.integer(0, 2 ** 32 - 1);
 }
 
-export function anyText(random: Random): string {
+function anyText(random: Random): string {
   const alphabet = Array.from(random.pick(alphabets));
   const length = random.pick([0, 1, 7, 8, 9, 16, 31, 32, 33, 63, 64, 65, 127, 128, 200]);
   return Array.from({ length }, () => random.pick(alphabet)).join('');
@@ -53,7 +53,7 @@ export function anyBytes(random: Random, lengths = [0, 0, 1, 20, 127, 128, 500])
   return Uint8Array.from({ length: random.pick(lengths) }, () => random.integer(0, 255));
 }
 
-export function anyOperation(random: Random): Operation {
+function anyOperation(random: Random): Operation {
   const sequence = anyInteger(random);
   const key = anyText(random);
   const token = anyInteger(random);

@@ -12,7 +12,7 @@ import path from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
 import { assert, required } from '@windlass/base';
 
-export type Fault =
+type Fault =
   /** Responds instead of the API server. */
   | {
       readonly kind: 'answer';
@@ -29,7 +29,7 @@ export type Fault =
   /** Passes on this many bytes of the response body, then sends RST. */
   | { readonly kind: 'cut'; readonly bytes: number };
 
-export type ProxiedRequest = {
+type ProxiedRequest = {
   readonly method: string;
   readonly url: URL;
   readonly isWatch: boolean;

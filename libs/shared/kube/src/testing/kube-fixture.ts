@@ -27,7 +27,7 @@ export const configMaps: Resource<ConfigMap> = {
   namespaced: true,
 };
 
-export const selected = 'windlass.test/selected=yes';
+const selected = 'windlass.test/selected=yes';
 
 export function configMap(namespace: string, name: string, value = '0'): KubeInput {
   const labels = { 'windlass.test/selected': 'yes' };

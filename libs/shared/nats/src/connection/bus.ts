@@ -57,7 +57,7 @@ export type Bus = {
   readonly internal: BusInternals;
 };
 
-export type BusInternals = {
+type BusInternals = {
   readonly link: Link;
   readonly log: Log;
   readonly meters: Meters;

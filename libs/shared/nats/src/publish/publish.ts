@@ -39,7 +39,7 @@ export type Publication = {
   readonly deadlineMs?: number;
 };
 
-export type Published = {
+type Published = {
   readonly stream: string;
   /** Position in the stream. For a duplicate, the position of the first one. */
   readonly sequence: number;
@@ -47,7 +47,7 @@ export type Published = {
   readonly duplicate: boolean;
 };
 
-export type PublishFailure = {
+type PublishFailure = {
   readonly kind: /** Not acknowledged in time, but may be stored. Retry with the same ID. */
     | 'unavailable'
     /** The stream is full, or this process publishes faster than the server stores. Not stored. */

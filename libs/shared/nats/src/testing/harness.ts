@@ -33,7 +33,7 @@ export function afterTest(cleanUp: () => Promise<unknown>): void {
   cleanUps.push(cleanUp);
 }
 
-export type LogLine = Readonly<Record<string, unknown>> & { readonly msg: string };
+type LogLine = Readonly<Record<string, unknown>> & { readonly msg: string };
 
 export type TestBus = Bus & {
   readonly lines: readonly LogLine[];

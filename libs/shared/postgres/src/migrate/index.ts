@@ -1,3 +1,3 @@
 /** Migrations of the database. Read next: migrate.ts, and main.ts for the command. */
-export { type PostgresTls, postgresTls } from '../connection-options.ts';
-export { type MigrateOptions, type MigrateResult, migrate } from './migrate.ts';
+export { postgresTls } from '../connection-options.ts';
+export { migrate } from './migrate.ts';

@@ -32,7 +32,7 @@ export type Directive = {
   readonly location: string;
 };
 
-export type Step = {
+type Step = {
   readonly directive: Directive;
   /** Without the final line break. */
   readonly expected: string;

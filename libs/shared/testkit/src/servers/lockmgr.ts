@@ -101,7 +101,7 @@ export type LockmgrCluster = {
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-export type LockmgrRoles = {
+type LockmgrRoles = {
   readonly leader: LockmgrNode;
   readonly followers: readonly [LockmgrNode, LockmgrNode, ...LockmgrNode[]];
 };

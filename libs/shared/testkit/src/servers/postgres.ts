@@ -27,8 +27,8 @@ import { logSize, retryTakenPort, startError, whenReady } from './starting.ts';
 import { errorCode } from './system-error.ts';
 import type { PostgresOptions, RunningPostgres, ServerProcess, ServerTls } from './types.ts';
 
-export const postgresUserName = 'windlass';
-export const postgresDatabaseName = 'windlass';
+const postgresUserName = 'windlass';
+const postgresDatabaseName = 'windlass';
 
 /** A start takes 0.1 s. Recovery after a crash takes some seconds, or more on a loaded machine. */
 const startDeadlineMs = 60_000;

@@ -3,9 +3,7 @@
  * that only uses the lease table shouldn't load the Kinesis client.
  */
 export {
-  type CredentialsProvider,
   rereadFiles,
-  type WithFreshCredentials,
   withFreshCredentials,
 } from './fresh-credentials.ts';
 export { needlessMiddleware } from './needless-middleware.ts';

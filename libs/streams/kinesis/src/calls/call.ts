@@ -4,7 +4,7 @@ import { failureOf, type KinesisFailure } from './failure.ts';
 import type { Timing } from './timing.ts';
 
 /** Options for the SDK. */
-export type SendOptions = { readonly abortSignal: AbortSignal };
+type SendOptions = { readonly abortSignal: AbortSignal };
 
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 

@@ -2,7 +2,7 @@
  * Errors of a call, as values. Sources for the exception names: Amazon Kinesis Data Streams API
  * reference, "Errors" of each action and "Common Errors".
  */
-export type KinesisFailureKind =
+type KinesisFailureKind =
   /** Too many calls or too much data for the shard, the stream or the account. Retry later. */
   | 'throttled'
   /** 5xx, a connection error, or a timeout. Usually temporary. */

@@ -22,7 +22,7 @@ export const patience = { deadlineMs: 60_000 } as const;
 
 const readsMax = 300;
 
-export type ReaderOptions = Partial<FanOutOptions> & { readonly from?: OpenShard['from'] };
+type ReaderOptions = Partial<FanOutOptions> & { readonly from?: OpenShard['from'] };
 
 export type FanOutTest = {
   readonly harness: () => Harness;

@@ -24,7 +24,7 @@ export type CallOptions = {
   readonly signal?: AbortSignal;
 };
 
-export type TryOutcome = 'done' | Trouble['kind'] | 'deadline';
+type TryOutcome = 'done' | Trouble['kind'] | 'deadline';
 
 /** The report of one call, for metrics. */
 export type CallReport = {
@@ -41,7 +41,7 @@ export type CallReport = {
   readonly units: number | null;
 };
 
-export type RetryPolicy = {
+type RetryPolicy = {
   /** Maximum number of requests per call, including the first one. */
   readonly triesMax: number;
   /** Upper limit of the first delay. Doubles with each try. */
@@ -51,20 +51,20 @@ export type RetryPolicy = {
   readonly callDeadlineMs: number;
 };
 
-export const defaultRetryPolicy: RetryPolicy = {
+const defaultRetryPolicy: RetryPolicy = {
   triesMax,
   initialMs: retryInitialMs,
   maxMs: retryMaxMs,
   callDeadlineMs,
 };
 
-export type CallSpec = {
+type CallSpec = {
   readonly operation: string;
   readonly tableName: string;
   readonly access: CallReport['access'];
 };
 
-export type CallResult<Output> =
+type CallResult<Output> =
   | { readonly kind: 'done'; readonly output: Output; readonly mayHaveHappened: boolean }
   | {
       readonly kind: 'condition-failed';

@@ -12,16 +12,16 @@ import type { Condition } from '../rows/row-update.ts';
 import type { KclPlace } from './layout.ts';
 import { decodeLeader, encodeLeader, leaderEntityType, leaderKey } from './leader-row.ts';
 
-export type LeaderConflict = { readonly kind: 'conflict'; readonly current: LeaderLock | null };
+type LeaderConflict = { readonly kind: 'conflict'; readonly current: LeaderLock | null };
 
 export type LeaderWritten =
   | { readonly kind: 'done'; readonly lock: LeaderLock }
   | LeaderConflict
   | DynamodbFailure;
 
-export type LeaderReleased = { readonly kind: 'done' } | LeaderConflict | DynamodbFailure;
+type LeaderReleased = { readonly kind: 'done' } | LeaderConflict | DynamodbFailure;
 
-export type LeaderTake = {
+type LeaderTake = {
   readonly ownerName: string;
   /** KCL uses 120,000. */
   readonly leaseDurationMs: number;

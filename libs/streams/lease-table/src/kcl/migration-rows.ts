@@ -1,7 +1,7 @@
 /** KCL's rows about its migrations: from 2.x to 3.x, and from three tables to one. */
 import type { DynamodbRow } from '../client/failures.ts';
 
-export const clientVersionKey = 'Migration3.0';
+const clientVersionKey = 'Migration3.0';
 export const tableMigrationKey = 'TableMigration3.5';
 
 /** `cv` in the row about the migration from 2.x. null for all other rows. */

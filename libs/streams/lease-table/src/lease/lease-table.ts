@@ -34,19 +34,19 @@ import {
 import { type LeaseTableView, viewOf } from './table-view.ts';
 
 /** Has the current lease. null: the row doesn't exist. */
-export type LeaseConflict = Extract<Written<Lease>, { readonly kind: 'conflict' }>;
+type LeaseConflict = Extract<Written<Lease>, { readonly kind: 'conflict' }>;
 
 export type LeaseWritten =
   | { readonly kind: 'done'; readonly lease: Lease }
   | LeaseConflict
   | DynamodbFailure;
 
-export type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
+type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
 
-export type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
+type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
 /** News about the shard. Missing values aren't written. */
-export type RenewOptions = CallOptions & Partial<ShardNews>;
+type RenewOptions = CallOptions & Partial<ShardNews>;
 
 export type LeaseTable = {
   readonly tableName: string;

@@ -29,23 +29,23 @@ import {
 } from './rows.ts';
 
 /** A conflict has the row of the worker that was faster. */
-export type CoordinatorWritten =
+type CoordinatorWritten =
   | { readonly kind: 'done'; readonly coordinator: CoordinatorRow }
   | { readonly kind: 'conflict'; readonly current: CoordinatorRow | null }
   | DynamodbFailure;
 
 /** A conflict has the row of the other process, or null if the row was deleted. */
-export type WorkerWritten =
+type WorkerWritten =
   | { readonly kind: 'done'; readonly worker: WorkerRow }
   | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
   | DynamodbFailure;
 
-export type WorkerDeleted =
+type WorkerDeleted =
   | { readonly kind: 'done' }
   | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
   | DynamodbFailure;
 
-export type MetadataScanned =
+type MetadataScanned =
   | {
       readonly kind: 'read';
       readonly coordinator: CoordinatorRow | null;
@@ -56,7 +56,7 @@ export type MetadataScanned =
   | DynamodbFailure;
 
 /** A conflict has the stream that the tables belong to. */
-export type StreamClaimed =
+type StreamClaimed =
   | { readonly kind: 'done' }
   | { readonly kind: 'conflict'; readonly current: StreamIdentity }
   | DynamodbFailure;

@@ -23,7 +23,7 @@ import {
 export type ReadRow = { readonly kind: 'read'; readonly row: DynamodbRow | null } | DynamodbFailure;
 
 /** A conflict has the current row. null: the row doesn't exist. */
-export type RowConflict = {
+type RowConflict = {
   readonly kind: 'conflict';
   readonly row: DynamodbRow | null;
   /** An earlier try got no answer. It may have been done, and somebody may have written since. */

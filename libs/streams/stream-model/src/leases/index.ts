@@ -11,15 +11,10 @@ export {
 export { leasesPerWorkerMax, maxLeasesPerWorker, recommendedReplicas } from './maximum.ts';
 export { planLeases } from './plan.ts';
 export type {
-  Alert,
-  HotShardPolicy,
   LeasePlan,
   LeaseView,
-  Move,
   MoveReason,
   PlanPolicy,
   PlanView,
-  Unassigned,
-  WorkerView,
 } from './types.ts';
 export { ordinalOf } from './workers.ts';

@@ -30,10 +30,7 @@ export function quotasForAble(
  * already have more, so that fewer leases move, then the others, both in the given order. They aren't sorted
  * by their number of leases: this order changes while leases move, so views of different age would disagree.
  */
-export function quotasFor(
-  members: readonly Member[],
-  leaseCount: number,
-): ReadonlyMap<string, number> {
+function quotasFor(members: readonly Member[], leaseCount: number): ReadonlyMap<string, number> {
   if (members.length === 0) return new Map();
   const level = Math.floor(leaseCount / members.length);
   const first = [

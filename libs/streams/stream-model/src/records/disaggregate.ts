@@ -29,7 +29,7 @@ import { type Cursor, cursorOver, nextField, textOf } from './wire.ts';
  * indices without an entry, partition keys that are too long, or invalid explicit hash keys. `too-many`: more
  * than `subRecordsMax`.
  */
-export type PlainReason = 'no-magic' | 'too-short' | 'bad-digest' | 'malformed' | 'too-many';
+type PlainReason = 'no-magic' | 'too-short' | 'bad-digest' | 'malformed' | 'too-many';
 
 /** The parts of a Kinesis record, in order. */
 export type Part =

@@ -1,15 +1,4 @@
 /** Splits and creates records that the KPL has aggregated. Pure. Start with types.ts. */
-export {
-  type AggregatedRecord,
-  aggregate,
-  recordBytesMax,
-  type TooLarge,
-} from './aggregate.ts';
-export {
-  type DisaggregationBounds,
-  disaggregate,
-  disaggregationBounds,
-  type Part,
-  type PlainReason,
-} from './disaggregate.ts';
-export type { Md5, ShardHashRange, SubRecord, UserRecord } from './types.ts';
+export { aggregate } from './aggregate.ts';
+export { disaggregate } from './disaggregate.ts';
+export type { ShardHashRange, UserRecord } from './types.ts';

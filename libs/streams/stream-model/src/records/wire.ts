@@ -2,7 +2,7 @@
  * The parts of Protobuf's wire format that are needed here. The cursor reads bytes without creating objects,
  * and detects bytes that aren't a message. Groups count as malformed: they are deprecated, and KPL has none.
  */
-export type Field = {
+type Field = {
   number: number;
   isVarint: boolean;
   /** Length-delimited: the content is bytes `start` to `end`. */

@@ -5,7 +5,7 @@
 import type { OperationType } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 
-export type Promised = {
+type Promised = {
   readonly database: string;
   /** The X-Request-ID. */
   readonly key: string;

@@ -13,7 +13,7 @@ import {
 } from '@windlass/kube';
 import type { Ledger, Meddling } from './ledger.ts';
 
-export type MeddlerTarget = {
+type MeddlerTarget = {
   readonly engine: Engine;
   readonly namespace: string;
   readonly resourceName: string | null;

@@ -10,7 +10,7 @@ import { type Answer, type Api, type Call, member } from '../api.ts';
 import type { Ledger } from './ledger.ts';
 import { deletion, nextOrder, type Order, viewOf } from './orders.ts';
 
-export type Slot = {
+type Slot = {
   readonly userId: string;
   readonly name: string;
   readonly engine: Engine;

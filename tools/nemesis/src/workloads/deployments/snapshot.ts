@@ -6,7 +6,7 @@ import { type Api, listAll, member } from '../api.ts';
 import { queryOnce } from '../query.ts';
 import type { Intent } from './intent.ts';
 
-export type RequestRow = {
+type RequestRow = {
   readonly id: string;
   readonly key: string;
   readonly userId: string;
@@ -32,8 +32,8 @@ export type RevisionRow = {
   readonly endedAtMs: number | null;
 };
 
-export type KeyRow = { readonly userId: string; readonly key: string; readonly revision: number };
-export type AuditRow = {
+type KeyRow = { readonly userId: string; readonly key: string; readonly revision: number };
+type AuditRow = {
   readonly target: string;
   readonly revision: number;
   readonly action: string;

@@ -15,7 +15,7 @@ const clients = {
   'kubelet-client': { user: 'kube-apiserver', group: masters },
 } as const;
 
-export type KubeUser = keyof typeof clients;
+type KubeUser = keyof typeof clients;
 
 const users: readonly KubeUser[] = [
   'admin',
