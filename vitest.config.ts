@@ -58,10 +58,11 @@ const lacksServer =
 const slowTests =
   /\/(?:console|two-groups|region-changes|region-faults|fan-out-reader|outages|examples|rules|apps)\.integration/;
 
+const rank = ({ moduleId }: TestSpecification) => (slowTests.test(moduleId) ? 0 : 1);
+
 /** Without times from an earlier run, Vitest only orders files by their size. */
 class SlowTestsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => (slowTests.test(moduleId) ? 0 : 1);
     return (await super.sort(files)).toSorted((left, right) => rank(left) - rank(right));
   }
 }

@@ -3,11 +3,9 @@
  * Without a bound claim, the scheduler ignores the pods.
  */
 import {
-  type PersistentVolumeClaim as Claim,
   persistentVolumeClaims as claims,
   findObject,
   type KubeClient,
-  type KubeObject,
   listAndWatch,
   type Resource,
 } from '@windlass/kube';

@@ -36,7 +36,7 @@ export async function openSse(
       events.push({ id, event, data: JSON.parse(data) }),
     onComment: () => (comments += 1),
   });
-  response.setEncoding('utf8').on('data', parser.feed);
+  response.setEncoding('utf8').on('data', (text: string) => parser.feed(text));
   const ended = Promise.withResolvers<void>();
   response.on('close', ended.resolve);
   response.on('error', () => ended.resolve());

@@ -1,4 +1,4 @@
-import type { Deployment, KubeClient, KubeObject } from '@windlass/kube';
+import type { Deployment, KubeClient } from '@windlass/kube';
 import { expect, it } from 'vitest';
 import { readHealth, readHealthQuickly } from './read-health.ts';
 

@@ -101,8 +101,8 @@ function adaptServer(
       const streamKind = requestStream ? 'bidi_streaming' : 'server_streaming';
       const handler = adapted({
         kind: responseStream ? streamKind : 'unary',
-        // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- one kind per package
         handler: (input) =>
+          // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- one kind per package
           responseStream ? onStream(input as never, handle) : call(handle, input),
         serialize,
         observer: observe(path),

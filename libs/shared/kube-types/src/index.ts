@@ -49,7 +49,6 @@ export type KubeEvent = Omit<Stored<k8s.CoreV1Event>, EventTime> & {
 };
 
 export type Container = Json<k8s.V1Container>;
-type ContainerPort = Json<k8s.V1ContainerPort>;
 export type ContainerState = Json<k8s.V1ContainerState>;
 export type ContainerStateTerminated = Json<k8s.V1ContainerStateTerminated>;
 export type ContainerStatus = Json<k8s.V1ContainerStatus>;

@@ -32,14 +32,15 @@ beforeEach(async () => {
   received = [];
   connections = 0;
   response = { body: { kind: 'Deployment', metadata: { resourceVersion: '1' }, items: [] } };
-  server = http.createServer(async (request, outgoing) => {
+  const respond = async (request: http.IncomingMessage, outgoing: http.ServerResponse) => {
     const { method, headers, url = '' } = request;
     const { pathname: path, searchParams } = new URL(url, 'http://api');
     const body: unknown = JSON.parse((await text(request)) || 'null');
     received.push({ method, headers, path, query: Object.fromEntries(searchParams), body });
     const all = { 'content-type': 'application/json', ...response.headers };
     outgoing.writeHead(response.status ?? 200, all).end(JSON.stringify(response.body));
-  });
+  };
+  server = http.createServer((request, outgoing) => void respond(request, outgoing));
   server.on('connection', () => {
     connections += 1;
   });

@@ -96,7 +96,7 @@ describe('tidy', () => {
     const inputs = [{ projects: ['lockmgr-node'], input: 'production' }];
     const withNx = (nx: object) => ({
       'libs/base/package.json': JSON.stringify({ scripts: { integration: '' }, nx }),
-      'libs/base/src/a.integration.test.ts': `await ${'startLockmgr'}({ nodes: 1 });`,
+      'libs/base/src/a.integration.test.ts': ['await startLockmgr', '({ nodes: 1 });'].join(''),
     });
     expect(findings(withNx({ targets: { integration: { inputs } } }))).toEqual([]);
     expect(findings(withNx({}))).toEqual([

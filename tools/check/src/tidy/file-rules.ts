@@ -61,9 +61,13 @@ const startedProjects = {
 export function startedProjectFindings(project: Project, tree: SourceTree): readonly Finding[] {
   if (!project.scripts.has('integration') || project.tags.includes('testkit')) return [];
   const path = `${project.folder}/package.json`;
+  const isListed = (name: string) =>
+    [name, ...(tree.has(`apps/${name}/package.json`) ? ['tag:app'] : [])].some((each) =>
+      tree.get(path)?.includes(`"${each}"`),
+    );
   const texts = [...tree].filter(([file]) => file.startsWith(`${project.folder}/`));
   return Object.entries(startedProjects)
-    .filter(([name]) => !project.folder.endsWith(name) && !tree.get(path)?.includes(`"${name}"`))
+    .filter(([name]) => !project.folder.endsWith(name) && !isListed(name))
     .filter(([, call]) => texts.some(([, text]) => call.test(text)))
     .map(([name]) => ({
       path,

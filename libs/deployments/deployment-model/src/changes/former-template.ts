@@ -33,9 +33,8 @@ export function formerTemplate(
   // The newest replica set already has the wanted spec, but no available pods. So the problem is a setting that a
   // spec can't have, and a replica set that only differs in a restart has the same problem.
   const isStuck = !isFine && isWanted(newest);
-  const podsOf = ({ spec: each }: ReplicaSet) => canonicalJson(each?.template?.spec);
   const ordered = isStuck
-    ? [...sets.filter((set) => podsOf(set) !== podsOf(newest)), newest]
+    ? [...sets.filter((set) => getPodKey(set) !== getPodKey(newest)), newest]
     : sets;
   const found = ordered.find(isWanted);
   return found === undefined ? null : templateOf(found);
@@ -54,6 +53,10 @@ function templateOf({ spec }: ReplicaSet): PodTemplate {
   const { metadata, ...template } = spec?.template ?? {};
   const { 'pod-template-hash': _hash, ...labels } = metadata?.labels ?? {};
   return { ...template, metadata: { ...metadata, labels } };
+}
+
+function getPodKey({ spec }: ReplicaSet): string {
+  return canonicalJson(spec?.template?.spec);
 }
 
 function revisionOf({ metadata }: ReplicaSet): number {

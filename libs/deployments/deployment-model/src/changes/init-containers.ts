@@ -2,7 +2,7 @@
  * Init containers are replaced as a list, because their order matters. This keeps what others have
  * added to them and a spec can't have.
  */
-import type { Container, PodSpec, PodTemplate } from '@windlass/kube-types';
+import type { Container, PodSpec } from '@windlass/kube-types';
 import {
   containerName,
   type DeploymentIdentity,

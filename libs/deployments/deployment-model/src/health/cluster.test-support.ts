@@ -30,7 +30,9 @@ import type {
 import type { RolloutInput } from './objects.ts';
 
 /** Has only the fields that matter for the health. */
-type Sketch<Type> = { readonly [Field in keyof Type]?: Sketch<Type[Field]> | undefined };
+type Sketch<Type> = Type extends object
+  ? { readonly [Field in keyof Type]?: Sketch<Type[Field]> | undefined }
+  : Type;
 
 type Line = {
   readonly kind: string;
@@ -50,6 +52,7 @@ export function readCluster(text: string): RolloutInput {
     pods: of('pod').map((pod) => readPod(pod, of('pod-condition'), of('container'))),
     events: of('event').map(readEvent),
   };
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the other fields aren't read
   return cluster as RolloutInput;
 }
 

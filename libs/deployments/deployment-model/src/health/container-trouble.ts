@@ -73,7 +73,7 @@ function runningTrouble(container: Container, nowMs: number): Trouble | null {
   if (exit !== undefined && recoveredAtMs !== null) {
     return { ...exitTrouble(container, exit), runningSinceMs: startMs, untilMs: recoveredAtMs };
   }
-  if (status.ready === true) return readyTrouble(container, nowMs);
+  if (status.ready) return readyTrouble(container, nowMs);
   // An init container doesn't have to be ready.
   if (isInit) return null;
   const probe = findNewestEvent(events, ({ reason }) => reason === 'Unhealthy');
@@ -101,7 +101,7 @@ function readyTrouble(container: Container, nowMs: number): Trouble | null {
 
 function exitTrouble(container: Container, exit: ContainerStateTerminated): Trouble {
   const { name, status } = container;
-  const { restartCount = 0, state } = status;
+  const { restartCount, state } = status;
   const exits = restartCount + (state?.terminated === undefined ? 0 : 1);
   const isBackOff = state?.waiting?.reason === 'CrashLoopBackOff';
   const isRepeated = isBackOff || (exits > exitsForgiven && getRunMs(exit) < longRunMs);

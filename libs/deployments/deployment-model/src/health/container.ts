@@ -85,7 +85,7 @@ export function findPeriodEnd(startMs: number, periodMs: number, nowMs: number):
 }
 
 /** How long it must run until its last exit no longer counts: well past the point at which it failed. */
-export function getRecoveryMs({ status: { lastState, restartCount = 0 } }: Container): number {
+export function getRecoveryMs({ status: { lastState, restartCount } }: Container): number {
   const runMs = lastState?.terminated === undefined ? longRunMs : getRunMs(lastState.terminated);
   if (runMs >= longRunMs) return 0;
   const limitMs = restartCount > 1 ? longRunMs : singleRestartMsMax;

@@ -11,7 +11,7 @@ import type {
   VolumeMount,
 } from '@windlass/kube-types';
 import { isUserName } from './checks/metadata.ts';
-import type { EnvironmentVariable, KeyReference } from './types.ts';
+import type { EnvironmentVariable } from './types.ts';
 
 type Field =
   | 'command'

@@ -52,7 +52,7 @@ type ContainerPort = {
   readonly hostPort?: number;
 };
 
-export type KeyReference = {
+type KeyReference = {
   readonly name: string;
   readonly key: string;
   readonly optional?: boolean;

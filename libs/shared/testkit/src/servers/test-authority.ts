@@ -1,5 +1,5 @@
 /** A CA that signs certificates within this process: X.509 v3, ECDSA with P-256. */
-import { KeyObject, webcrypto } from 'node:crypto';
+import { KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Extension, JsonName } from '@peculiar/x509';
 
@@ -35,11 +35,7 @@ export async function testAuthority(name: string): Promise<TestAuthority> {
   const x509 = await import('@peculiar/x509');
   const own = await generateKeys();
   const issuer = [{ CN: [name] }];
-  const sign = async (
-    subject: JsonName,
-    publicKey: webcrypto.CryptoKey,
-    extensions: Extension[],
-  ) => {
+  const sign = async (subject: JsonName, publicKey: Key, extensions: Extension[]) => {
     const certificate = await x509.X509CertificateGenerator.create({
       subject,
       issuer,
@@ -76,6 +72,8 @@ export async function testAuthority(name: string): Promise<TestAuthority> {
   };
 }
 
-function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
-  return webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+type Key = Awaited<ReturnType<typeof generateKeys>>['publicKey'];
+
+function generateKeys() {
+  return crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
 }
