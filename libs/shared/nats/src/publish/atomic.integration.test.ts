@@ -117,6 +117,12 @@ describe('publishAtomic', () => {
     expect(outcome).toMatchObject({ ok: false, error: { kind: 'unavailable' } });
   });
 
+  it('does not report a permanent failure because its deadline is near', async () => {
+    const { bus, subject } = await atomicStream();
+    const batch = { subject, lastSequence: 0, messages: messages(0, 3), deadlineMs: 0.9 };
+    expect(await publishAtomic(bus, batch)).not.toMatchObject({ error: { kind: 'refused' } });
+  });
+
   it('creates a missing stream again if a writer only reads its position', async () => {
     const { bus, stream, subject } = await atomicStream();
     await (await managerOf(bus)).streams.delete(stream);

@@ -29,6 +29,8 @@ export const atomicMessagesMax = 1_000;
 
 /** A batch of the maximum size takes a few hundred milliseconds on a busy disk with sync. */
 const deadlineMsDefault = 10_000;
+/** A shorter attempt would only end with an unknown outcome. The client rejects timeouts below 1 ms. */
+const attemptMsMin = 10;
 
 /** The server accepts 50 unfinished batches per stream. Another one is rejected, but soon fits. */
 const retryBackoff: BackoffPolicy = { initialMs: 10, maxMs: 500 };
@@ -80,10 +82,14 @@ export async function publishAtomic(
   const endMs = startedMs + (batch.deadlineMs ?? deadlineMsDefault);
   const remainingMs = () => Math.max(0, endMs - performance.now());
   let outcome: Result<number, AtomicFailure> = notConnected;
-  for (let tries = 1; remainingMs() > 0; tries += 1) {
+  for (let tries = 1; tries === 1 || remainingMs() >= attemptMsMin; tries += 1) {
     const attachment = await link.whenConnected(remainingMs());
     if (attachment === null) break;
-    outcome = await publishOnce(attachment.connection, batch, remainingMs());
+    outcome = await publishOnce(
+      attachment.connection,
+      batch,
+      Math.max(attemptMsMin, remainingMs()),
+    );
     if (outcome === noStream) await withDeadline(streams.restore(), remainingMs());
     if (outcome.ok || outcome.error.kind !== 'unavailable') break;
     const pauseMs = backoffDelayMs(tries, retryBackoff, systemRandom);
