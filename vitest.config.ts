@@ -101,8 +101,8 @@ export default defineConfig({
           exclude: [...excluded, ...(postgres === undefined ? [] : [ownPostgresTests])],
           // As above: a file takes a second of computing less.
           isolate: false,
-          // These tests mostly wait for timeouts and elections. It takes six to keep two cores busy.
-          maxWorkers: 6,
+          // These tests also wait for timeouts and elections. More than this only slows each one down.
+          maxWorkers: 4,
           sequence: { groupOrder: 1 },
           globalSetup: ['libs/shared/testkit/src/vitest-setup.ts'],
           // The first test that wants a control plane waits for its start.

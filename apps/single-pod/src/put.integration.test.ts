@@ -73,10 +73,15 @@ async function call(method: string, path: string, body?: object) {
   return { status: response.status, body: answer };
 }
 
-/** As a pipeline does it, with retries if there is no response. Returns the status and the revision. */
+/** As a pipeline does it, with retries after no response or a 503. Returns the status and the revision. */
 async function deploy(name: string, spec: object): Promise<string> {
   const path = `${name}?wait=rollout&timeoutSeconds=90`;
-  const { status, body } = await eventually(() => call('PUT', path, spec), { deadlineMs: 200_000 });
+  const put = async () => {
+    const response = await call('PUT', path, spec);
+    expect(response.status).not.toBe(503);
+    return response;
+  };
+  const { status, body } = await eventually(put, { deadlineMs: 200_000 });
   expect(body).toMatchObject({ error: null, waited: { outcome: 'healthy' } });
   return `${status} ${body.revision}`;
 }

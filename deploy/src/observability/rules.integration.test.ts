@@ -13,6 +13,8 @@ const rulesFile = join(repositoryDir, 'deploy/observability/rules.yaml');
 const interval = `${scrapeSeconds}s`;
 /** `make test` compiles it beforehand. Otherwise, the first call does, in minutes. */
 const compileDeadlineMs = 900_000;
+/** All incidents take 18 s of CPU time, and promtool shares the cores with other tests. */
+const runDeadlineMs = 400_000;
 
 const folder = temporaryFolder();
 beforeAll(
@@ -25,7 +27,9 @@ afterAll(folder.remove);
 async function errorsOf(command: readonly string[], content: object): Promise<string> {
   const file = join(folder.path, 'input.yaml');
   writeFileSync(file, JSON.stringify(content));
-  const { exitCode, stdout, stderr } = await run(promtool, [...command, file]);
+  const { exitCode, stdout, stderr } = await run(promtool, [...command, file], {
+    deadlineMs: runDeadlineMs,
+  });
   return exitCode === 0 ? '' : `exit code ${exitCode}\n${stdout}${stderr}`;
 }
 
@@ -54,7 +58,9 @@ function testOf({ what, faults, fires }: Incident): object {
   };
 }
 
-it('each incident fires its alerts at the right time, and no others', async () => {
+it('each incident fires its alerts at the right time, and no others', {
+  timeout: runDeadlineMs,
+}, async () => {
   expect(await failuresOf(incidents.map(testOf))).toBe('');
 });
 
