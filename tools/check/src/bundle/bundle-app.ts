@@ -2,7 +2,7 @@
  * Bundles an app into a folder that runs without node_modules. It contains main.js, a file for each
  * part that is loaded on demand, the files that it reads at run time, and THIRD-PARTY.txt.
  */
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
@@ -44,8 +44,6 @@ export async function bundleApp(
       format: 'esm',
       target: 'node24',
       sourcemap: true,
-      // In a separate file. If a source has a single character outside Latin-1, V8 needs twice the
-      // memory for all of it, and a name in a licence has such a character.
       legalComments: 'external',
       metafile: true,
       logLevel: 'silent',
@@ -55,6 +53,7 @@ export async function bundleApp(
     });
     for (const file of Object.keys(metafile.outputs)) {
       if (file.endsWith('.js.map')) keepLinesOnly(file);
+      if (file.endsWith('.js')) escapeUnicode(file);
     }
     const inputs = Object.keys(metafile.inputs);
     const packages = [...readPackages(inputs), ...copyConsole(inputs, dist)];
@@ -80,4 +79,16 @@ export async function bundleApp(
 
 function isBuildFailure(error: unknown): error is BuildFailure {
   return error instanceof Error && 'errors' in error && 'warnings' in error;
+}
+
+/**
+ * If a source has a single character outside ASCII, V8 needs twice the memory for all of it. esbuild
+ * escapes them, except in comments and regular expressions.
+ */
+function escapeUnicode(file: string): void {
+  const escaped = readFileSync(file, 'utf8').replaceAll(
+    /[\u0080-\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  writeFileSync(file, escaped);
 }
