@@ -290,7 +290,7 @@ describe('the audit trail', () => {
     }
     const read = async (query: string) =>
       (await api.call(user, 'GET', `/api/v1/audit?${query}`)).body;
-    const { items } = await read('user=filtered&target=filtered-a&since=2020-01-01T00:00:00Z');
+    const { items } = await read('user=filtered&target=filtered-a&since=0000-01-01T00:00:00Z');
     expect(items).toMatchObject([{ target: 'filtered-a' }]);
     expect((await read('since=2999-01-01T00:00:00Z')).items).toEqual([]);
     expect((await read('user=other')).code).toBe('forbidden');

@@ -2,7 +2,7 @@
 import { type Backup, type BackupDriver, driverFor, nextRun } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import type { KubeClient } from '@windlass/kube';
+import { isUnsafeName, type KubeClient } from '@windlass/kube';
 import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
 
 /** @throws WindlassError if Windlass can't make backups with the database's operator */
@@ -31,9 +31,9 @@ export async function requireBackup(
 ): Promise<Backup> {
   const backups = backupsOf(database);
   const { namespace, resourceName } = database;
-  const found = await orNull(
-    kube.get(backups.kind, { namespace, name, deadlineMs: clusterDeadlineMs }),
-  );
+  const found = isUnsafeName(name)
+    ? null
+    : await orNull(kube.get(backups.kind, { namespace, name, deadlineMs: clusterDeadlineMs }));
   const backup = found === null ? null : backups.readBackup(found);
   if (backup?.resourceName === resourceName && backup.status === 'done') return backup;
   throw new WindlassError('validation-failed', 'There is no such backup.', {

@@ -58,6 +58,11 @@ it('allows the version that the database had at the time of the backup', async (
   });
   const message = expect.stringContaining('must not be older than 17.2');
   expect(await restore('after')).toMatchObject({ status: 400, body: { errors: [{ message }] } });
+  for (const backup of ['', '..']) {
+    const invalid = { ...engine, name: 'invalid', restore: { database: 'orders', backup } };
+    const response = await api.call('alice', 'POST', path, { body: invalid });
+    expect(response.body).toMatchObject({ status: 400, errors: [{ field: 'restore.backup' }] });
+  }
 }, 60_000);
 
 it('accepts the same PUT again, even if its backup is gone', async () => {

@@ -25,6 +25,7 @@ export {
   events,
   horizontalPodAutoscalers,
   ingresses,
+  isUnsafeName,
   namespaces,
   persistentVolumeClaims,
   pods,

@@ -129,15 +129,17 @@ export function objectPath(resource: Resource, namespace: string | null, name: s
 }
 
 /** In a URL, these names lead to the collection or its parent, which a DELETE would then delete. */
-const unsafeNames = new Set<string | null>(['', '.', '..']);
+export function isUnsafeName(name: string | null): boolean {
+  return name === '' || name === '.' || name === '..';
+}
 
 export function checkNamespace({ namespaced, plural }: Resource, namespace: string | null): void {
   assert(namespaced || namespace === null, `${plural} have no namespace`);
-  assert(!unsafeNames.has(namespace), `${plural}: the namespace is empty, or only dots`);
+  assert(!isUnsafeName(namespace), `${plural}: the namespace is empty, or only dots`);
 }
 
 export function checkKey(resource: Resource, namespace: string | null, name: string): void {
   checkNamespace(resource, namespace);
   assert(!resource.namespaced || namespace !== null, `${resource.plural} need a namespace`);
-  assert(!unsafeNames.has(name), `${resource.plural}: the name is empty, or only dots`);
+  assert(!isUnsafeName(name), `${resource.plural}: the name is empty, or only dots`);
 }

@@ -17,7 +17,9 @@ export async function listAudit(
   filter: AuditFilter,
   page: PageInput,
 ): Promise<Page<AuditRecord>> {
-  const { user, since } = filter;
+  const { user } = filter;
+  // Prisma can't send years before 1, and no entry is older than 1970.
+  const since = filter.since && new Date(Math.max(0, filter.since.getTime()));
   const after = afterNumber(page);
   const first =
     since && (await queryOne<{ readonly id: bigint | null }>(prisma, firstIdStatement, since));
