@@ -52,7 +52,7 @@ shutdown:
   preStopSeconds: 5
 
 resources:
-  requests: { cpu: 100m, memory: 192Mi }
+  requests: { cpu: 100m, memory: 256Mi }
   limits: { memory: 512Mi }
 
 service:

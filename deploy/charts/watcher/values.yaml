@@ -52,7 +52,7 @@ shutdown:
   preStopSeconds: 0
 
 resources:
-  requests: { cpu: 50m, memory: 128Mi }
+  requests: { cpu: 50m, memory: 160Mi }
   limits: { memory: 384Mi }
 
 service:
