@@ -60,7 +60,7 @@ export async function install(file: string, { env, signal }: BuildContext): Prom
     const log = getFailureLog(file, env);
     const cause = endedBy === 'SIGKILL' ? `Killed; the limit is ${deadlineMs / 1_000} s. ` : '';
     writeFileSync(log, `${cause}${String(error)}\n`);
-    return `micromamba failed, so Windlass continues without it: see ${log}`;
+    return `micromamba failed, so Windlass continues without it until you delete ${log}, which has the error`;
   }
   writeFileSync(join(prefix, condaMarker), '');
   return `installed tools/infra/${file} from conda-forge`;
