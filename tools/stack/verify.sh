@@ -68,7 +68,7 @@ check node "$stack" 20 "install Node.js 20 or later; the project then installs i
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
 check go "$stack" 1.21 "install Go $go_wanted or later; the first start compiles some of the local servers" go version
-check micromamba optional any "with it, the first start downloads Kubernetes, and takes half as long" micromamba --version
+check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/cluster.md). The local stack doesn't need these:"
 check docker "$cluster" any "install Docker to build images, or Podman with the command docker" docker version --format '{{.Client.Version}}'

@@ -72,7 +72,7 @@ function invitation(stack: string, state: StackState): string[] {
     '',
     hasKubernetes
       ? 'etcd and KWOK are being compiled. This takes about 2 minutes on two cores, only once.'
-      : 'Kubernetes is being compiled. This takes about 10 minutes on two cores, only once.',
+      : 'Kubernetes is being compiled. This takes 5 to 10 minutes on two cores, only once.',
     'Then your deployment is applied, and everything else starts.',
     ...(hint === null ? [] : [hint]),
     '',
