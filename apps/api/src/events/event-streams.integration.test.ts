@@ -18,7 +18,7 @@ const name = (what: string) => `${what}-${(serial += 1)}`;
 const follow = (user: string, query = '', headers: Record<string, string> = {}, of = api) =>
   eventually(async () => {
     const client = await openSse(`${of.url}/api/v1/events${query}`, user, headers);
-    expect(client.status).not.toBe(504);
+    expect([503, 504]).not.toContain(client.status);
     return client;
   });
 

@@ -16,7 +16,7 @@ import {
   readInstallation,
 } from '@windlass/postgres';
 import { createLog, createMetrics, type Log, type Metrics } from '@windlass/telemetry';
-import { testKubernetes, testNats, testPostgres } from '@windlass/testkit';
+import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
 import { startApi } from '../app.ts';
 import { settings as definition } from '../config.ts';
 import { type TestTeam, teamNamespace } from './teams.ts';
@@ -134,6 +134,8 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     connectBus: busConnector(scope, nats?.url ?? null, log, metrics),
     kube,
   });
+  // As a readiness probe does. On a busy machine, the first read times out while the routes compile.
+  await eventually(listening.readTeams);
   return {
     url: listening.url,
     databaseUrl,

@@ -212,8 +212,8 @@ describe('stop', () => {
     busy.open();
     await stopped;
     expect(begun).toBe(2);
-    // After stop has returned, the server has all acknowledgements.
-    expect(await waiting()).toBe(18);
+    // The server has received the acknowledgements, but JetStream processes them in the background.
+    await eventually(async () => expect(await waiting()).toBe(18));
     const other = await openBus(url);
     consumeRevisions(other, prefix, { ackWaitMs: 60_000, handle: async () => ({ kind: 'ack' }) });
     // No message has to wait for ack_wait.
