@@ -34,7 +34,7 @@ export const settings = defineSettings(
     }),
     coalesceMs: setting.durationMs({
       env: 'WATCHER_COALESCE_MS',
-      default: 200,
+      default: 50,
       min: 0,
       max: 10_000,
       description: 'Changes of one Deployment within this time are combined into one message.',
