@@ -1,0 +1,111 @@
+/**
+ * One image change, from the command until the rollout has finished: the packed `windlass`, against
+ * `helm upgrade --wait` and kubectl. All three change the same kind of Deployment, on simulated pods.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { locateServers, plainEnv, succeed, temporaryFolder } from '@windlass/testkit';
+import { packPackages } from '@windlass/tool-release/pack-packages';
+import { repository } from '../parts/image.ts';
+import { percentile } from '../parts/percentile.ts';
+import { startPlatform } from '../parts/platform.ts';
+import { printResult, printTable } from '../parts/report.ts';
+
+/** The start of a simulated pod varies by 250 ms, which is more than the sides differ. */
+const rounds = 40;
+const firstImage = 'shop/web:0';
+/** Without a probe, Windlass would watch real pods for 5 s more than the others. */
+const readinessProbe = { httpGet: { path: '/', port: 8080 } };
+const rolloutState =
+  '{..containers[0].image},{.status.replicas},{.status.updatedReplicas},{.status.availableReplicas}';
+const sides = ['windlass', 'helm', 'kubectl'] as const;
+
+export async function benchRollout(): Promise<void> {
+  const folder = temporaryFolder();
+  const windlass = await installCli(folder.path);
+  const platform = await startPlatform();
+  try {
+    const api = await platform.startApp('api');
+    await platform.startApp('worker');
+    await platform.startApp('watcher');
+    const env = {
+      ...plainEnv(),
+      HOME: folder.path,
+      // Users don't set it.
+      NODE_COMPILE_CACHE: undefined,
+      KUBECONFIG: platform.kubeconfigPath,
+      WINDLASS_URL: api.url,
+      WINDLASS_USER: 'bench',
+    };
+    const servers = locateServers();
+    const kubectl = (line: string, input = '') =>
+      succeed(servers.path('kubectl'), line.split(' '), { env, input });
+    const chart = writeChart(folder.path);
+    const helm = (verb: string, image: string) =>
+      succeed(servers.path('helm'), [verb, 'helm', chart, `--set=image=${image}`, '--wait'], {
+        env,
+      });
+    const change = {
+      windlass: (image: string) =>
+        succeed(windlass, ['deploy', 'windlass', '--image', image], { env }),
+      helm: (image: string) => helm('upgrade', image),
+      kubectl: async (image: string) => {
+        await kubectl(`set image deployment/kubectl app=${image}`);
+        await kubectl('rollout status deployment/kubectl');
+      },
+    };
+
+    const spec = { deployment: 'windlass', image: firstImage, readinessProbe };
+    await succeed(windlass, ['apply', '-f', '-'], { env, input: JSON.stringify(spec) });
+    await helm('install', firstImage);
+    await kubectl('apply -f -', manifest('kubectl', firstImage));
+    await kubectl('rollout status deployment/kubectl');
+
+    const times = { windlass: [] as number[], helm: [] as number[], kubectl: [] as number[] };
+    for (let round = 0; round <= rounds; round += 1) {
+      const image = `shop/web:${round + 1}`;
+      for (const side of sides) {
+        const startMs = performance.now();
+        await change[side](image);
+        // The first round is the warm-up.
+        if (round > 0) times[side].push(performance.now() - startMs);
+        const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
+        if (found !== `${image},1,1,1`) throw new Error(`${side} ended too early: ${found}`);
+      }
+    }
+    const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
+    printTable(
+      `One image change, ${rounds} rounds in turns`,
+      sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
+    );
+    printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });
+    printResult({ name: 'rollout', ours: median('windlass'), peer: median('helm') });
+  } finally {
+    await platform.stop();
+    folder.remove();
+  }
+}
+
+/** As users get it. Returns the path of the command. */
+async function installCli(folder: string): Promise<string> {
+  const files = await packPackages({ root: repository, version: '0.0.0', outDir: folder });
+  const cli = files.filter((file) => file.includes('windlass-cli'));
+  await succeed('npm', ['install', '--prefer-offline', '--prefix', folder, ...cli]);
+  return join(folder, 'node_modules/.bin/windlass');
+}
+
+function writeChart(folder: string): string {
+  const chart = join(folder, 'chart');
+  mkdirSync(join(chart, 'templates'), { recursive: true });
+  writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: web\nversion: 1.0.0\n');
+  writeFileSync(join(chart, 'templates/deployment.yaml'), manifest('helm', '{{ .Values.image }}'));
+  return chart;
+}
+
+function manifest(name: string, image: string): string {
+  const labels = { app: name };
+  const pod = { containers: [{ name: 'app', image, readinessProbe }] };
+  const template = { metadata: { labels }, spec: pod };
+  const spec = { selector: { matchLabels: labels }, template };
+  return JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec });
+}
