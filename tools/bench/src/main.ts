@@ -1,4 +1,6 @@
 /** `npm run bench -- <name>` runs one benchmark. Without a name, it lists them. */
+import { isCommit } from '@windlass/testkit';
+import { benchAgainst } from './against.ts';
 import { benchAccept } from './benches/accept.ts';
 import { benchConsole } from './benches/console.ts';
 import { benchDatabases } from './benches/databases.ts';
@@ -10,7 +12,9 @@ import { benchLists } from './benches/lists.ts';
 import { benchLocks } from './benches/locks.ts';
 import { benchMemory } from './benches/memory.ts';
 import { benchRegions } from './benches/regions.ts';
+import { benchRollout } from './benches/rollout.ts';
 import { benchSync } from './benches/sync.ts';
+import { repository } from './parts/image.ts';
 import { printMachine } from './parts/report.ts';
 
 const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void>>> = {
@@ -25,18 +29,29 @@ const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void
   locks: benchLocks,
   memory: benchMemory,
   regions: benchRegions,
+  rollout: benchRollout,
   sync: benchSync,
 };
 
-const name = process.argv[2] ?? '';
+const flag = '--against=';
+const given = process.argv.slice(2);
+const commit = given.find((each) => each.startsWith(flag))?.slice(flag.length);
+const [name = '', ...options] = given.filter((each) => !each.startsWith(flag));
 const bench = benches[name];
 if (bench === undefined) {
-  console.error(`usage: npm run bench -- <${Object.keys(benches).join('|')}>`);
+  console.error(`usage: npm run bench -- <${Object.keys(benches).join('|')}> [${flag}COMMIT]`);
+  process.exit(2);
+}
+if (
+  options.includes('--against') ||
+  (commit !== undefined && !(await isCommit(repository, commit)))
+) {
+  console.error(`${flag}COMMIT needs a commit, branch or tag of this repository`);
   process.exit(2);
 }
 printMachine();
 try {
-  await bench(process.argv.slice(3));
+  await (commit === undefined ? bench(options) : benchAgainst(commit, [name, ...options]));
 } catch (error) {
   const { code = '', message = '' } = error as {
     readonly code?: string;

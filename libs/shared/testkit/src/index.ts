@@ -15,6 +15,7 @@ export {
 export { eventually } from './eventually.ts';
 export { findChromium, isMissing } from './installed-programs.ts';
 export { movingName } from './moving-name.ts';
+export { installCommit, isCommit } from './other-commit.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';

@@ -85,7 +85,12 @@ function startSide(name: LockSideName): Promise<LockSide> {
 }
 
 function printResults(name: string, ours: Measured, peer: Measured): void {
-  for (const [load, { pairsPerSecond }] of ours) {
+  for (const [load, { pairsPerSecond, serversCpuUsPerPair }] of ours) {
+    printResult({
+      name: `${name}.${nameOf(load)}.cpu`,
+      ours: serversCpuUsPerPair,
+      peer: peer.get(load)?.serversCpuUsPerPair ?? null,
+    });
     printResult({
       name: `${name}.${nameOf(load)}`,
       ours: pairsPerSecond,

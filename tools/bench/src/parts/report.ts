@@ -45,6 +45,6 @@ function cell(value: string | number | undefined): string {
   return typeof value === 'number' ? String(round(value)) : (value ?? '');
 }
 
-function round(value: number): number {
+export function round(value: number): number {
   return Math.abs(value) >= 100 ? Math.round(value) : Math.round(value * 1_000) / 1_000;
 }

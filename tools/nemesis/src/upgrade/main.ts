@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { table } from '@windlass/base';
-import { temporaryFolder } from '@windlass/testkit';
+import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
 import { clock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
 import { together } from '../workloads/together.ts';
@@ -16,7 +16,7 @@ import { createLoad } from './load.ts';
 import { members } from './plan.ts';
 import { startServers } from './servers.ts';
 import { runUpgrade } from './upgrade.ts';
-import { defaultStart, install, isCommit, migrate, versionIn } from './versions.ts';
+import { defaultStart, migrate, versionIn } from './versions.ts';
 
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 const repository = resolve(import.meta.dirname, '../../../..');
@@ -49,7 +49,7 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const oldFolder = join(data, 'old');
   const [servers] = await Promise.all([
     startServers(data, logs),
-    install(repository, from, oldFolder),
+    installCommit(repository, from, oldFolder),
   ]);
   const { databaseUrl } = servers;
   const versions = { old: versionIn(oldFolder), new: versionIn(repository) };

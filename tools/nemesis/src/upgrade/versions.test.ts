@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { plainEnv } from '@windlass/testkit';
+import { isCommit, plainEnv } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { defaultStart, firstStart, isCommit } from './versions.ts';
+import { defaultStart, firstStart } from './versions.ts';
 
 it('starts from the newest release before HEAD', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'windlass-tags-'));

@@ -1,6 +1,6 @@
-/** Finds and installs the old version. Only reads the repository. */
+/** Finds the old version, and runs the programs of a version. */
 import { execFile } from 'node:child_process';
-import { globSync, mkdirSync, realpathSync } from 'node:fs';
+import { globSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { required } from '@windlass/base';
@@ -22,30 +22,6 @@ export async function defaultStart(repository: string): Promise<string> {
   const before = ['--merged', 'HEAD', '--no-contains', 'HEAD'];
   const { stdout } = await execute('git', [...order, ...list, ...before], { cwd: repository });
   return stdout.split('\n').find((tag) => tag !== '') ?? firstStart;
-}
-
-export async function isCommit(repository: string, name: string): Promise<boolean> {
-  const verify = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`];
-  try {
-    await execute('git', verify, { cwd: repository });
-    return true;
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 1) return false;
-    throw error;
-  }
-}
-
-/** Puts the commit into the folder, with the packages and the Node.js of its own lock file. */
-export async function install(repository: string, commit: string, folder: string): Promise<void> {
-  const archive = `${folder}.tar`;
-  mkdirSync(folder);
-  // Unlike a worktree, an archive leaves nothing in the repository, even after a crash.
-  await execute('git', ['archive', `--output=${archive}`, commit], { cwd: repository });
-  await execute('tar', ['-xf', archive], { cwd: folder });
-  // Node.js comes from an install script.
-  const options = ['--omit=dev', '--prefer-offline', '--loglevel=error', '--ignore-scripts=false'];
-  await execute('npm', ['ci', ...options], { cwd: folder });
-  await execute('npm', ['run', 'generate'], { cwd: folder });
 }
 
 export function versionIn(folder: string): Version {
