@@ -13,7 +13,7 @@ export {
   shellExamples,
 } from './documentation.ts';
 export { eventually } from './eventually.ts';
-export { findChromium, isMissing } from './installed-programs.ts';
+export { findChromium, findRedis, isMissing } from './installed-programs.ts';
 export { movingName } from './moving-name.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';

@@ -23,6 +23,10 @@ export function findPgBouncer(): string | null {
   return findProgram('pgbouncer');
 }
 
+export function findRedis(): string | null {
+  return findProgram('redis-server');
+}
+
 /** Debian puts servers into /usr/sbin, which is only on root's PATH. */
 function findProgram(name: string): string | null {
   return findOnPath(name, { PATH: `${process.env['PATH'] ?? ''}${delimiter}/usr/sbin` });
@@ -33,6 +37,7 @@ const finders = {
   'chromium-headless-shell': findChromium,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
+  'redis-server': findRedis,
 };
 
 /**

@@ -32,3 +32,19 @@ it('counts a backup that was skipped as failed, because there is no newer one', 
   const session = { metadata: {}, status: { phase: 'Skipped', conditions: [{ message }] } };
   expect(driver.backups?.sessions.read(session)).toEqual({ phase: 'failed', message });
 });
+
+// The worker's tests give the other engines' files to real servers.
+it.each([
+  ['1G', '1G'],
+  ['', '""'],
+  ['SET a = "#1"', '"SET a = \\"#1\\""'],
+  ['C:\\temp', '"C:\\\\temp"'],
+  ["'A,B'", "'A,B'"],
+])('writes the value %j for MySQL as %s', (value, written) => {
+  const identity = { name: 'a', resourceName: 'a', namespace: 'a', userId: 'a', userLabel: 'a' };
+  const config = { init_connect: value };
+  const inline = { 'my-config.cnf': `[mysqld]\ninit_connect = ${written}\n` };
+  expect(driverFor('mysql', 'kubedb').toResource(identity, { ...spec, config })).toMatchObject({
+    spec: { configuration: { inline } },
+  });
+});

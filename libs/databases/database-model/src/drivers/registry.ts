@@ -3,6 +3,7 @@ import { required } from '@windlass/base';
 import { OperationType } from '../spec/operations.ts';
 import { Engine, type Operator } from '../spec/types.ts';
 import { cloudNativePgDriver } from './cloudnative-pg.ts';
+import { formatMySqlLine, formatPostgresLine, formatRedisLine } from './config-lines.ts';
 import type { Driver, RequestDriver } from './driver.ts';
 import { kubeDbDriver, postgresScaling } from './kubedb.ts';
 import { mySqlOwnParameters, postgresOwnParameters, redisOwnParameters } from './own-parameters.ts';
@@ -18,7 +19,7 @@ export const drivers: readonly Driver[] = [
     databaseName: 'postgres',
     configFile: 'user.conf',
     configHead: '',
-    configLine: (name, value) => `${name} = '${value.replaceAll("'", "''")}'`,
+    configLine: formatPostgresLine,
     ownParameters: postgresOwnParameters,
     group: {
       min: 2,
@@ -37,7 +38,7 @@ export const drivers: readonly Driver[] = [
     databaseName: 'mysql',
     configFile: 'my-config.cnf',
     configHead: '[mysqld]\n',
-    configLine: (name, value) => `${name} = ${value}`,
+    configLine: formatMySqlLine,
     ownParameters: mySqlOwnParameters,
     group: {
       min: 3,
@@ -56,7 +57,7 @@ export const drivers: readonly Driver[] = [
     databaseName: null,
     configFile: 'redis.conf',
     configHead: '',
-    configLine: (name, value) => `${name} ${value}`,
+    configLine: formatRedisLine,
     ownParameters: redisOwnParameters,
     group: null,
   }),
