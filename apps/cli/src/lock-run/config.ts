@@ -1,6 +1,6 @@
 /** The settings of `lock run`, from its options and the environment. */
 import { readFileSync } from 'node:fs';
-import { fail, ok, type Result } from '@windlass/base';
+import { decodeText, fail, ok, type Result } from '@windlass/base';
 import type { CommonOptions } from '../io.ts';
 import { readLocalStack } from '../local-stack.ts';
 
@@ -83,7 +83,7 @@ export function stackAddresses(ports: Readonly<Record<string, unknown>>): readon
 
 function readText(path: string): Result<string, string> {
   try {
-    return ok(readFileSync(path, 'utf8'));
+    return ok(decodeText(readFileSync(path)));
   } catch (error) {
     return fail(error instanceof Error ? error.message : String(error));
   }

@@ -1,7 +1,7 @@
 /** Runs the commands of operators, with their output and exit codes. */
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
-import { systemClock } from '@windlass/base';
+import { decodeText, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { clientCredentials, GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
@@ -48,7 +48,7 @@ async function backup(
     const token =
       tokenFile === null
         ? (settings.adminToken ?? peerTokensOf(settings)[0] ?? null)
-        : (await readFile(tokenFile, 'utf8')).trim();
+        : decodeText(await readFile(tokenFile)).trim();
     const { bytes, holds, index, sessions, waiters } = await fetchBackup({
       address,
       file,

@@ -5,6 +5,7 @@ export { ByteReader, BytesError, readBytes } from './byte-reader.ts';
 export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
+export { decodeText } from './decode-text.ts';
 export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
 export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';

@@ -112,6 +112,7 @@ describe('<ENV>_FILE of a secret', () => {
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'windlass-config-'));
     writeFileSync(join(folder, 'key'), 'from a file\n');
+    writeFileSync(join(folder, 'windows'), '\ufefffrom a file\r\n', 'utf16le');
     writeFileSync(join(folder, 'empty'), '\n');
     writeFileSync(join(folder, 'large'), 'x'.repeat(65_537));
   });
@@ -120,9 +121,12 @@ describe('<ENV>_FILE of a secret', () => {
   const withFile = (name: string, more: Readonly<Record<string, string>> = {}) =>
     parseSettings(definition, { PROXIES: 'x', KEY_FILE: join(folder, name), ...more });
 
-  it('returns the secret without the line break at the end', () => {
-    expect(withFile('key')).toMatchObject({ ok: true, value: { key: 'from a file' } });
-  });
+  it.each(['key', 'windows'])(
+    'returns the secret without the line break at the end: %s',
+    (name) => {
+      expect(withFile(name)).toMatchObject({ ok: true, value: { key: 'from a file' } });
+    },
+  );
 
   it.each([
     ['missing', 'ENOENT'],

@@ -1,6 +1,6 @@
 /** Converts environment variables into typed settings, or a list of all problems. */
 import { readFileSync, statSync } from 'node:fs';
-import { fail, ok, type Result } from '@windlass/base';
+import { decodeText, fail, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
 import type { AnySettings, Setting, SettingsOfMap } from './setting.ts';
 import { configFileVariable, type FileSettings, readSettingsFile } from './settings-file.ts';
@@ -164,7 +164,7 @@ function readSmallFile(path: string): Result<string, string> {
     if (size > fileBytesMax) {
       return fail(`names a file of ${size} bytes; at most ${fileBytesMax} are read: ${path}`);
     }
-    return ok(readFileSync(path, 'utf8'));
+    return ok(decodeText(readFileSync(path)));
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
     return fail(`names a file that can't be read (${reason}): ${path}`);

@@ -71,6 +71,11 @@ describe('a settings file', () => {
     expect(read(text)).toMatchObject({ ok: true, value: { electionMs: 300, region: 'us-west' } }),
   );
 
+  it('keeps the text of a string that looks like a number', () => {
+    const value = { region: '1.10', peers: ['007', 'true'] };
+    expect(read('region.id: 1.10\nlockmgr.peers: [007, true]')).toMatchObject({ value });
+  });
+
   it('has all types: number, duration, boolean, list, and the file of a secret', () => {
     const text = `
 shutdown.graceMs: 5s
@@ -110,18 +115,18 @@ region.id:
     const text = `raft:
   electionTimeoutMs: "300"
   heartbeatMs: 10
-region.id: 7
+region.id: [7]
 raft.heartbeat-interval-ms: 10
 shutdown.graceMs: [5s]
 grpc.tlsStrict: "yes"
-lockmgr.peers: [1, 2]
+lockmgr.peers: [[1], 2]
 admin.token: hunter2
 config.file: other.yaml
 `;
     expect(problemsOf(text, { LOG_LEVEL: '', SHUTDOWN_GRACE_MS: '1 s' })).toEqual([
       'lock.yaml:2 raft.electionTimeoutMs must be a number, without quotes',
       'lock.yaml:3 raft.heartbeatMs is not a known setting',
-      'lock.yaml:4 region.id must be a string (in quotes, if YAML reads it as another type)',
+      'lock.yaml:4 region.id must be a string',
       'lock.yaml:5 raft.heartbeat-interval-ms is not a known setting; raft.heartbeatIntervalMs is',
       'lock.yaml:6 shutdown.graceMs must be a number of milliseconds, or a string such as 90s',
       'lock.yaml:7 grpc.tlsStrict must be true or false, without quotes',

@@ -140,7 +140,7 @@ class FileReader {
 }
 
 const formTexts: Readonly<Record<Setting<unknown>['form'], string>> = {
-  text: 'must be a string (in quotes, if YAML reads it as another type)',
+  text: 'must be a string',
   number: 'must be a number, without quotes',
   duration: 'must be a number of milliseconds, or a string such as 90s',
   boolean: 'must be true or false, without quotes',
@@ -151,14 +151,18 @@ const formTexts: Readonly<Record<Setting<unknown>['form'], string>> = {
 function textOf(node: Node, { form }: Pick<Setting<unknown>, 'form'>): string | null {
   if (isSeq(node)) {
     if (form !== 'list') return null;
-    const items = node.items.map((item) => (isScalar(item) ? item.value : null));
+    const items = node.items.map((item) =>
+      isScalar(item) && item.value !== null ? item.source : null,
+    );
     return items.every(isListItem) ? items.join(',') : null;
   }
   if (!isScalar(node)) return null;
+  // As it was written, because YAML reads 1.10 as the number 1.1.
+  if (form === 'text' || form === 'list') return node.source ?? null;
   const { value } = node;
   switch (typeof value) {
     case 'string':
-      return form === 'text' || form === 'duration' || form === 'list' ? value : null;
+      return form === 'duration' ? value : null;
     case 'number':
       return form === 'number' || form === 'duration' ? numberText(value) : null;
     case 'boolean':

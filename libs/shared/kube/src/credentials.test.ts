@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import tls from 'node:tls';
@@ -267,4 +267,10 @@ describe('credentials that change', () => {
     await writeConfig();
     expect(await tokenOf(credentials)).toBe('Bearer secret');
   });
+});
+
+it('reads a kubeconfig in UTF-16, as kubectl does', async () => {
+  const file = await writeConfig();
+  await writeFile(file, `\ufeff${await readFile(file, 'utf8')}`, 'utf16le');
+  expect(await tokenOf(await open(file))).toBe('Bearer secret');
 });

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Cluster, KubeConfig, loadYaml } from '@kubernetes/client-node';
+import { decodeText } from '@windlass/base';
 import { KubeconfigError, type KubeconfigSource } from './kubeconfig-source.ts';
 
 export type ClusterLogin = {
@@ -73,7 +74,7 @@ function readFile(file: string): KubeConfig {
   const config = new KubeConfig();
   const folder = path.dirname(file);
   try {
-    const parsed: KubeconfigFile = loadYaml(readFileSync(file, 'utf8'));
+    const parsed: KubeconfigFile = loadYaml(decodeText(readFileSync(file)));
     config.loadFromString(JSON.stringify(withTokenFiles(parsed, folder)));
   } catch (error) {
     throw new KubeconfigError(`the kubeconfig ${file} can't be read`, { cause: error });
