@@ -79,13 +79,13 @@ afterAll(async () => {
 });
 
 /** Returns the output of a command that must succeed. */
-async function windlass(line: string, stdin?: string): Promise<string> {
+async function windlass(line: string, stdin?: string | Buffer): Promise<string> {
   const { code, stdout, stderr } = await runWindlass(line, env, stdin);
   if (code !== 0) throw new Error(`"${line}" ended with ${code}: ${stderr}`);
   return stdout;
 }
 
-async function failing(line: string, stdin?: string): Promise<string> {
+async function failing(line: string, stdin?: string | Buffer): Promise<string> {
   const { code, stdout, stderr } = await runWindlass(line, env, stdin);
   return `${code} ${stdout}${stderr}`;
 }
@@ -150,6 +150,9 @@ describe.concurrent('windlass', () => {
     const unchanged = /^database shop unchanged\ndeployment shop unchanged/;
     expect(await windlass('apply -f - --dry-run', exported)).toMatch(unchanged);
     expect(await windlass('apply -f -', exported)).toMatch(unchanged);
+    const fromPowerShell = Buffer.from(`\ufeff${exported.replaceAll('\n', '\r\n')}`, 'utf16le');
+    expect(await windlass('apply -f -', fromPowerShell)).toMatch(unchanged);
+    expect(await failing('apply -f -', Buffer.from('# größer', 'latin1'))).toContain('as UTF-8');
     expect(await windlass('apply -f -', await windlass('export shop -o json'))).toMatch(unchanged);
     expect(await failing('apply -f -', 'deployment: shop\nimage: a:1\nreplcas: 1')).toMatch(
       /^2 error: stdin, document 1 \(deployment shop\): .*replcas is not a known field/s,

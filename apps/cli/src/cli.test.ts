@@ -1,9 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Schemas } from '@windlass/api-client';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { stringify } from 'yaml';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
 import { renewing } from './connect.ts';
 import { toYaml } from './output.ts';
+import { parseDuration } from './program/define.ts';
 import { createProgram } from './program/program.ts';
 import { referenceDocument } from './testing/reference.ts';
 import { runWindlass } from './testing/run.ts';
@@ -123,6 +125,11 @@ describe('the target', () => {
     expect([target.url, target.as]).toEqual([url, as]);
   });
 
+  it('reads numbers and merge keys in the config file', () => {
+    const text = 'contexts: [&a {name: 1.10, url: "http://a", user: 007}, {<<: *a, name: b}]';
+    expect(parseContexts('f', () => text)).toMatchObject([{ name: '1.10' }, { user: '007' }]);
+  });
+
   it('names the wrong field of the config file', () => {
     expect(() => parseContexts('f', () => 'contexts: [{name: a, token: b}]')).toThrow(
       'f: contexts[0].token is not one of name, url, user, tokenCommand',
@@ -155,4 +162,67 @@ it.each([
   ['# nothing', 'no documents'],
 ])('refuses the file %j', (text, message) => {
   expect(() => inOrder(parseDocuments('a.yaml', text))).toThrow(message);
+});
+
+it('reads a duration as kubectl and Helm write it', () => {
+  expect(['5m0s', '1h30m', '2d'].map(parseDuration)).toEqual([300_000, 5_400_000, 172_800_000]);
+  for (const text of ['0s', '5', '5ms', '1.5h', ''])
+    expect(() => parseDuration(text)).toThrow('90s');
+});
+
+describe('the values of a file', () => {
+  const read = (text: string) => parseDocuments('a.yaml', `deployment: 1\n${text}`)[0]?.body;
+
+  it.each(['17', '17.10', '0755', '1e3', '0x1F', '12345678901234567890', 'True', 'no', '.inf'])(
+    'keep the text %s',
+    (text) => {
+      expect(read(`version: ${text}\nargs: [${text}]\nlabels: {${text}: ${text}}`)).toEqual({
+        version: text,
+        args: [text],
+        labels: { [text]: text },
+      });
+    },
+  );
+
+  it.each([
+    ['replicas: &n 2\nenv: [{value: *n}]', { replicas: 2, env: [{ value: '2' }] }],
+    [
+      'labels: &a {port: 1}\nconfig: {<<: *a, optional: on}',
+      { config: { port: '1', optional: 'on' } },
+    ],
+    ['config:\n  save:\nenv:\n- value:', { config: { save: '' }, env: [{ value: '' }] }],
+    ['env:\nversion: ~\nresources: {limits: }', { resources: {} }],
+    ['backupSchedule: null\r\n---\r\n', { backupSchedule: null }],
+  ])('are read from %j', (text, body) => {
+    const { labels: _labels, ...found } = read(text) ?? {};
+    expect(found).toStrictEqual(body);
+  });
+
+  it('get the type that the API needs, in all fields', () => {
+    const file = new URL('../../api/openapi.json', import.meta.url);
+    const { schemas } = JSON.parse(readFileSync(file, 'utf8')).components;
+    type Schema = {
+      type: string | string[];
+      enum?: unknown;
+      items?: Schema;
+      properties?: Record<string, Schema>;
+      additionalProperties?: Schema;
+    };
+    /** With 1 and `yes` in YAML, and as the API needs them. */
+    const sample = (schema: Schema, isYaml: boolean): unknown => {
+      const { type, items, properties = { any: schema.additionalProperties } } = schema;
+      if (items) return [sample(items, isYaml)];
+      if (type === 'object') {
+        const members = Object.entries(properties).filter(([, each]) => !each?.enum);
+        return Object.fromEntries(
+          members.map(([name, each]) => [name, each && sample(each, isYaml)]),
+        );
+      }
+      if (type === 'boolean') return isYaml ? 'yes' : true;
+      return isYaml || type.includes('integer') ? 1 : '1';
+    };
+    for (const schema of [schemas.PutDeploymentRequest, schemas.PutDatabase]) {
+      expect(read(stringify(sample(schema, true)))).toEqual(sample(schema, false));
+    }
+  });
 });

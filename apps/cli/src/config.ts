@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { isObject } from '@windlass/base';
+import { decodeText, isObject } from '@windlass/base';
 import { parse } from 'yaml';
 import { type Advice, Failure, reasonOf } from './failure.ts';
 import type { Io } from './io.ts';
@@ -26,7 +26,9 @@ const LOCAL = 'local';
 export function readTarget(env: Io['env'], contextName: string | undefined): Target {
   const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || homedir(), '.config');
   const file = join(folder, 'windlass', 'config.yaml');
-  const contexts = existsSync(file) ? parseContexts(file, () => readFileSync(file, 'utf8')) : [];
+  const contexts = existsSync(file)
+    ? parseContexts(file, () => decodeText(readFileSync(file)))
+    : [];
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => localUrlOf(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
@@ -75,7 +77,13 @@ export function parseContexts(file: string, read: () => string): readonly Contex
   const wrong = (text: string) => new Failure('usage', `${file}: ${text}`);
   let config: unknown;
   try {
-    config = parse(read(), { logLevel: 'error' });
+    // All fields are strings, also a user such as 007.
+    config = parse(read(), {
+      schema: 'failsafe',
+      customTags: ['null'],
+      merge: true,
+      logLevel: 'error',
+    });
   } catch (error) {
     throw wrong(reasonOf(error).replace(/:?\n.*/s, ''));
   }

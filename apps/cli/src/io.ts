@@ -4,7 +4,7 @@ export type Io = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  readonly readStdin: () => Promise<string>;
+  readonly readStdin: () => Promise<Uint8Array>;
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
   /** Asks on stderr, and returns the answer. Null if there is no terminal to ask. */

@@ -33,7 +33,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
   env: process.env,
   stdout: (text) => void stdout.write(text),
   stderr: (text) => void stderr.write(text),
-  readStdin: async () => (await import('node:stream/consumers')).text(stdin),
+  readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
   isTerminal: stdout.isTTY,
   ask: stdin.isTTY && stderr.isTTY ? ask : null,
   onInterrupt: (text) => {

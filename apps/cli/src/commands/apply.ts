@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { decodeText } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, failureOf, reasonOf } from '../failure.ts';
 import { toYaml, type View } from '../output.ts';
@@ -32,16 +33,23 @@ const DRY_RUN = { dryRun: 'server' } as const;
 export async function apply(session: Session, options: ApplyOptions): Promise<void> {
   const read: Document[] = [];
   for (const file of options.file) {
-    const text = await (file === '-' ? session.io.readStdin() : readFile(file, 'utf8')).catch(
-      (error: unknown) => {
-        throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
-      },
-    );
+    const text = await readText(session, file).catch((error: unknown) => {
+      throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
+    });
     read.push(...parseDocuments(file === '-' ? 'stdin' : file, text));
   }
   const documents = inOrder(read);
   if (!options.dryRun && documents.length > 1) await checkFields(session, documents);
   await session.out.printEach(applyEach(session, documents, options));
+}
+
+async function readText({ io }: Session, file: string): Promise<string> {
+  const bytes = await (file === '-' ? io.readStdin() : readFile(file));
+  try {
+    return decodeText(bytes, { fatal: true });
+  } catch {
+    throw new Error('save it as UTF-8 or UTF-16.');
+  }
 }
 
 /**

@@ -14,13 +14,21 @@ const TIMEOUT_DEFAULT = '15m';
 /** Timers overflow after 24 days. */
 const TIMEOUT_MS_MAX = 86_400_000;
 
-const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const unitsMs: Readonly<Record<string, number>> = {
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
 
-/** Returns milliseconds. */
+/** Such as `90s`, or `5m0s` as in kubectl and Helm. Returns milliseconds. */
 export function parseDuration(text: string): number {
-  const [, count, unit] = /^([1-9]\d{0,4})([smhd])$/.exec(text) ?? [];
-  const unitMs = Object.entries(unitsMs).find(([name]) => name === unit)?.[1];
-  if (unitMs !== undefined) return Number(count) * unitMs;
+  const parts = /^(?:\d{1,5}[smhd]){1,4}$/.test(text) ? [...text.matchAll(/(\d+)(\D)/g)] : [];
+  const durationMs = parts.reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0),
+    0,
+  );
+  if (durationMs > 0) return durationMs;
   throw new InvalidArgumentError('Use a duration such as 90s, 5m, 2h or 1d.');
 }
 

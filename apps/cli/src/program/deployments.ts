@@ -37,6 +37,8 @@ export function addDeploying(program: Command, run: Run): void {
       '  deployment: checkout',
       '  image: shop/co:1.9.3',
       '',
+      'Values need no quotes: `version: 17.10` keeps its text. Files can be UTF-8 or UTF-16.',
+      '',
       'Databases come first, and must be ready before deployments start, even with --no-wait. It stops at the first error, and is safe to repeat. It never deletes a deployment or database. A field that you remove from a deployment is removed.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',

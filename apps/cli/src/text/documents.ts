@@ -3,6 +3,7 @@ import type { Schemas } from '@windlass/api-client';
 import { isObject } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, reasonOf } from '../failure.ts';
+import { readValues } from './yaml-values.ts';
 
 export type Document = {
   readonly kind: 'deployment' | 'database';
@@ -18,7 +19,7 @@ export function parseDocuments(file: string, text: string): Document[] {
     let value: unknown;
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
-      value = parsed.toJS();
+      value = readValues(parsed);
     } catch (error) {
       throw new Failure('usage', `${place}: ${reasonOf(error).replace(/:?\n.*/s, '')}`);
     }
