@@ -35,6 +35,66 @@ describe('a PUT, compared with the last spec', () => {
     expect(put({ ...reversed, image: spec.image })).toBeNull();
   });
 
+  const port = { containerPort: 80 };
+  const secretKeyRef = { name: 's', key: 'k' };
+  const volume = { name: 'v', mountPath: '/v' };
+  const init = { name: 'i', image: 'i:1' };
+  const service = { ports: [{ port: 80 }] };
+  type Pair = readonly [Partial<PutSpec>, Partial<PutSpec>];
+
+  it.each<Pair>([
+    [{ ports: [port] }, { ports: [{ ...port, protocol: 'TCP' }] }],
+    [{}, { args: [], labels: {}, securityContext: { capabilities: { add: [] } } }],
+    [{}, { strategy: { type: 'RollingUpdate', maxSurge: '25%', maxUnavailable: '25%' } }],
+    [{}, { minReadySeconds: 0, progressDeadlineSeconds: 600, revisionHistoryLimit: 10 }],
+    [{}, { serviceAccountName: 'default', terminationGracePeriodSeconds: 30 }],
+    [
+      { resources: { limits: { cpu: '500m' } } },
+      { resources: { limits: { cpu: '0.5' }, requests: {} } },
+    ],
+    [
+      { startupProbe: { httpGet: { port: 80 } } },
+      { startupProbe: { httpGet: { port: 80, path: '/', scheme: 'HTTP' }, periodSeconds: 10 } },
+    ],
+    [
+      { initContainers: [{ ...init, env: [{ name: 'A', secretKeyRef }] }] },
+      {
+        initContainers: [
+          { ...init, env: [{ name: 'A', secretKeyRef: { ...secretKeyRef, optional: false } }] },
+        ],
+      },
+    ],
+    [
+      { volumes: [{ ...volume, emptyDir: { sizeLimit: '1Gi' } }] },
+      { volumes: [{ ...volume, readOnly: false, emptyDir: { sizeLimit: '1024Mi' } }] },
+    ],
+    [
+      { tolerations: [{ key: 'a' }] },
+      { tolerations: [{ key: 'a', operator: 'Equal', value: '' }] },
+    ],
+    [
+      { service, ingress: { host: 'a.b' } },
+      {
+        service: { type: 'ClusterIP', ports: [{ port: 80, targetPort: 80 }] },
+        ingress: { host: 'a.b', path: '/' },
+      },
+    ],
+  ])('changes nothing between %j and %j', (left, right) => {
+    expect(put({ ...spec, ...left }, { ...spec, ...right })).toBeNull();
+    expect(put({ ...spec, ...right }, { ...spec, ...left })).toBeNull();
+  });
+
+  it.each<Pair>([
+    [{}, { labels: { protocol: 'TCP' } }],
+    [{}, { securityContext: { runAsUser: 0 } }],
+    [{}, { securityContext: { allowPrivilegeEscalation: false } }],
+    [{}, { terminationGracePeriodSeconds: 0 }],
+    [{ args: ['a'] }, { args: ['a', ''] }],
+    [{ service }, { service: { ports: [{ port: 80, targetPort: 81 }] } }],
+  ])('finds a difference between %j and %j', (left, right) => {
+    expect(put({ ...spec, ...left }, { ...spec, ...right })).not.toBeNull();
+  });
+
   it('sets all fields of the body, and removes those that only the last spec has', () => {
     const labels = { tier: 'front', old: 'yes' };
     const livenessProbe = { httpGet: { port: 80 }, periodSeconds: 5 };

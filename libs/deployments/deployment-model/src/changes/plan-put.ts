@@ -6,10 +6,11 @@
  * - A field that only the last spec has is removed.
  * - All other fields stay.
  *
- * It treats the spec as JSON, so a new field of the spec needs no code here.
+ * It treats the spec as JSON, so a new field of the spec needs no code here. Its default belongs in
+ * ../spec/same-spec.ts.
  */
-import { canonicalJson, isObject } from '@windlass/base';
-import type { DeploymentSpec, SpecChange } from '../spec/index.ts';
+import { isObject } from '@windlass/base';
+import { type DeploymentSpec, isSameSpec, type SpecChange } from '../spec/index.ts';
 import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
 
 /** The body of a PUT. Only operations set `paused` and `restartedAt`. */
@@ -36,7 +37,7 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { last, applied, open } = state;
   const { replicas = last.replicas, ...fields } = body;
   const spec = { ...fields, replicas, ...operatedFields(last) };
-  const isSame = canonicalJson(spec) === canonicalJson(last);
+  const isSame = isSameSpec(spec, last);
   if (isSame && !state.hasFailed && !differsInCluster(fields, state)) return null;
   // If an open revision fails, what it has removed is back. So this removes it too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];

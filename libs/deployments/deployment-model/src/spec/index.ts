@@ -4,6 +4,7 @@
  */
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
+export { descriptiveNames } from './checks/metadata.ts';
 export {
   type DatabaseConnections,
   databaseNames,
@@ -52,6 +53,7 @@ export {
   readRunningFields,
 } from './running-fields.ts';
 export { nobody, runningKey, runsTheSame } from './runs-the-same.ts';
+export { isSameSpec } from './same-spec.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';
 export * from './types.ts';
