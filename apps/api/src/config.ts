@@ -185,7 +185,7 @@ const safetySettings = {
     itemPattern: /^[A-Za-z0-9*][A-Za-z0-9_./*-]*$/,
     itemForm: 'names, `*` as a wildcard',
     description:
-      'Labels and annotations with a domain that users can set, such as `sidecar.istio.io/inject`. Other controllers may give pods rights because of them. `prometheus.io/*` and `app.kubernetes.io/*` are always allowed.',
+      'Labels and annotations with a domain that users can set, such as `sidecar.istio.io/inject`. Other controllers may give pods rights because of them. Those that give no rights, such as `prometheus.io/*` and `helm.sh/chart`, are always allowed.',
   }),
   serviceTypes: setting.list({
     env: 'SERVICE_TYPES',

@@ -243,3 +243,19 @@ it('waits for a deletion, then uses the kept data', async () => {
   expect(back.body.database).toMatchObject({ id, status: 'present', spec });
   expect((await put(larger)).status).toBe(200);
 });
+
+it('reads numbers and booleans as the text that was sent', async () => {
+  const config = '{"max_connections": 200, "jit": false, "a.b": 12345678901234567890}';
+  const response = await fetch(`${api.url}${path}/numbers`, {
+    method: 'PUT',
+    headers: { 'x-user-id': 'numbers', 'content-type': 'application/json' },
+    body: `{"engine": "postgres", "version": 17.10, "cpu": 1, "replicas": 3, "config": ${config}}`,
+  });
+  const parameters = { max_connections: '200', jit: 'false', 'a.b': '12345678901234567890' };
+  const spec = { version: '17.10', cpu: '1', replicas: 3, config: parameters };
+  expect(await response.json()).toMatchObject({ database: { spec } });
+  const { put } = databaseOf('numbers');
+  expect((await put({ cpu: '.5', memory: 2 })).body.errors).toEqual([
+    { field: 'memory', message: 'must be a quantity such as 1Gi' },
+  ]);
+});

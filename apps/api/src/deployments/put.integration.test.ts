@@ -50,6 +50,18 @@ describe('PUT /deployments/:id', () => {
     expect(updated.body).toMatchObject({ id: created.body.id, spec: newer });
   });
 
+  it('accepts what Kubernetes accepts', async () => {
+    const body = {
+      image: '[2001:db8::1]:5000/shop/web:1.0',
+      labels: { 'helm.sh/chart': 'web-1.2.3' },
+      annotations: { 'kubernetes.io/change-cause': 'Release 7', 'checksum/config': 'abc' },
+      env: [{ name: 'Logging:Level', value: 'info' }],
+      resources: { limits: { cpu: 0.5, memory: 129e6, 'example.com/gpu': 1 } },
+    };
+    const resources = { limits: { cpu: '0.5', memory: '129000000', 'example.com/gpu': '1' } };
+    expect((await put('usual', body)).body).toMatchObject({ spec: { ...body, resources } });
+  });
+
   it('changes nothing even if the queue is full', async () => {
     for (const replicas of [0, 1, 2]) await put('full', { ...web, replicas });
     expect(told(await put('full', web))).toBe('200 UPDATE 3');

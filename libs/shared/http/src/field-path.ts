@@ -15,9 +15,13 @@ export function childPath(parent: string, key: string | number): string {
 /** Converts a JSON pointer (RFC 6901) such as `/spec/ports/0` into a path below `root`. */
 export function pathOfPointer(pointer: string, root: string): string {
   let path = root;
-  for (const token of pointer.split('/').slice(1)) {
-    const key = token.replaceAll('~1', '/').replaceAll('~0', '~');
+  for (const key of splitPointer(pointer)) {
     path = childPath(path, /^\d+$/.test(key) ? Number(key) : key);
   }
   return path;
+}
+
+export function splitPointer(pointer: string): readonly string[] {
+  const tokens = pointer.split('/').slice(1);
+  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'));
 }

@@ -1,15 +1,20 @@
 /** Parses a JSON body. unsafe-parts.ts checks its values. */
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, isObject, ok, type Result } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
+
+/** The JSON text of each parsed body. */
+const sources = new WeakMap<object, string>();
 
 /** The parsed body; undefined if it is empty. Fails with `malformed-body`. */
 export function readJsonBody(bytes: Uint8Array): Result<unknown, WindlassError> {
   if (bytes.length === 0) return ok(undefined);
   let value: unknown;
   try {
-    value = JSON.parse(utf8.decode(bytes));
+    const text = utf8.decode(bytes);
+    value = JSON.parse(text);
+    if (isObject(value)) sources.set(value, text);
   } catch (error) {
     // The decoder throws a TypeError, the parser a SyntaxError. Its message isn't used, because it
     // would repeat the input.
@@ -19,4 +24,14 @@ export function readJsonBody(bytes: Uint8Array): Result<unknown, WindlassError> 
     );
   }
   return ok(value);
+}
+
+/** A copy of a body, with the JSON text of each scalar. Undefined if `readJsonBody` didn't return it. */
+export function readSourceTexts(body: unknown): unknown {
+  const text = isObject(body) ? sources.get(body) : undefined;
+  return text === undefined ? undefined : JSON.parse(text, toSource);
+}
+
+function toSource(_name: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return context?.source ?? value;
 }

@@ -2,6 +2,7 @@
 import { assert } from '@windlass/base';
 import { Ajv, type AnySchema, type Options, type ValidateFunction } from 'ajv';
 import addFormats from 'ajv-formats';
+import { coerceKeyword, coerceScalars } from './coerce-scalars.ts';
 import { finiteOnly } from './finite-only.ts';
 
 /** Schemas that the app's routes share, by `$id`. */
@@ -44,7 +45,7 @@ export function validatorsOver(
   return (route) => {
     // Fastify's types don't match the parameter that it passes: the schema, and where it belongs.
     assert(isRouteSchema(route), 'Fastify compiles the schema of a part of a request');
-    if (route.httpPart === 'body') return exact.compile(route.schema);
+    if (route.httpPart === 'body') return coerceScalars(exact.compile(route.schema));
     return finiteOnly(coercing.compile(route.schema));
   };
 }
@@ -62,7 +63,7 @@ function newAjv(
 ): Ajv {
   const ajv = new Ajv({ ...commonOptions, ...options });
   addFormats.default(ajv);
-  for (const keyword of [...annotationKeywords, formKeyword, ...keywords]) {
+  for (const keyword of [...annotationKeywords, formKeyword, coerceKeyword, ...keywords]) {
     ajv.addKeyword(keyword);
   }
   for (const [name, format] of Object.entries(formats)) ajv.addFormat(name, format);

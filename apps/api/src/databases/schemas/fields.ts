@@ -35,6 +35,7 @@ function quantity(field: keyof typeof quantityForms, description: string) {
     maxLength: quantityLengthMax,
     pattern,
     'x-form': `a quantity such as ${example}`,
+    'x-coerce': true,
   });
 }
 
@@ -42,7 +43,9 @@ const versionSchema = Type.String({
   description:
     'Version that the operator offers, such as 17.2. `GET /api/v1/databases/engines` lists them.',
   minLength: 1,
-  maxLength: 128,
+  // For CloudNativePG, it can be an image with a digest.
+  maxLength: 512,
+  'x-coerce': true,
 });
 
 /** Fields for new databases and for changes. */
@@ -69,6 +72,7 @@ export const changeable = {
       maxLength: parameterLengthMax,
       pattern: '^[^\\x00-\\x1f\\x7f]*$',
       'x-form': 'one line without control characters',
+      'x-coerce': true,
     },
   }),
 };

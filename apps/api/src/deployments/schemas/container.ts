@@ -15,9 +15,9 @@ export const pathLengthMax = 1_024;
 /** Kubernetes' own limit. */
 const idMax = 2_147_483_647;
 
-/** [domain[:port]/]path[:tag][@digest], as in registries. */
+/** [host[:port]/]path[:tag][@digest], as in registries. An IPv6 address is in brackets. */
 const imagePattern =
-  '^(?:[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?(?::[0-9]{1,5})?/)?' +
+  '^(?:(?:[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:]+\\])(?::[0-9]{1,5})?/)?' +
   '[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*)*' +
   '(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*:[0-9a-fA-F]{32,})?$';
 
@@ -58,8 +58,8 @@ const environmentVariable = Type.Object(
     name: Type.String({
       minLength: 1,
       maxLength: 253,
-      pattern: '^[-._A-Za-z0-9]+$',
-      'x-form': "letters, digits, '-', '_' and '.', such as LOG_LEVEL",
+      pattern: '^[ -<>-~]+$',
+      'x-form': "printable ASCII characters other than '=', such as LOG_LEVEL",
     }),
     value: Type.Optional(text('Literal value.', valueLengthMax)),
     secretKeyRef: Type.Optional(keyReference('Secret')),
@@ -85,21 +85,20 @@ const environmentVariable = Type.Object(
   },
 );
 
-const quantityPattern = '^[-+.0-9A-Za-z]+$';
-const quantityForm = 'a quantity such as 100m or 128Mi';
+const quantity = Type.String({
+  minLength: 1,
+  maxLength: 64,
+  pattern: '^[-+.0-9A-Za-z]+$',
+  'x-form': 'a quantity such as 100m or 128Mi',
+  'x-coerce': true,
+});
 
 const quantities = (description: string) =>
   Type.Unsafe<Record<string, string>>({
     type: 'object',
     description,
     maxProperties: 16,
-    additionalProperties: {
-      type: 'string',
-      minLength: 1,
-      maxLength: 64,
-      pattern: quantityPattern,
-      'x-form': quantityForm,
-    },
+    additionalProperties: quantity,
   });
 
 export function commandLine(description: string, minItems = 0) {
@@ -136,14 +135,7 @@ export const volume = Type.Object(
       Type.Object(
         {
           medium: Type.Optional(oneOf('Memory: uses a tmpfs.', ['Memory'])),
-          sizeLimit: Type.Optional(
-            Type.String({
-              minLength: 1,
-              maxLength: 64,
-              pattern: quantityPattern,
-              'x-form': quantityForm,
-            }),
-          ),
+          sizeLimit: Type.Optional(quantity),
         },
         closed,
       ),

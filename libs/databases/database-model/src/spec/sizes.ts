@@ -4,7 +4,7 @@
 export const replicasMax = 100;
 export const quantityLengthMax = 20;
 
-const aboveZero = (units: string) => `^(?!0+(?:\\.0+)?[A-Za-z]*$)[0-9]+(?:\\.[0-9]+)?${units}$`;
+const aboveZero = (units: string) => `^(?![0.]+[A-Za-z]*$)(?:[0-9]*\\.)?[0-9]+${units}$`;
 /** Sizes need a unit. Without one they would be in bytes, which is almost always a mistake. */
 const bytes = aboveZero('(?:M|G|T|Mi|Gi|Ti)');
 

@@ -3,7 +3,7 @@
  * accounts, labels and annotations that other controllers read, and Services that the outside reaches.
  */
 import { canonicalJson, unreachable } from '@windlass/base';
-import { type DeploymentSpec, within } from '../spec/index.ts';
+import { type DeploymentSpec, descriptiveNames, within } from '../spec/index.ts';
 import type { NamespaceContext } from './namespaces.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import { matchesWildcard } from './wildcard.ts';
@@ -47,8 +47,13 @@ type Use = {
 /** In every namespace. Without a name, pods have this account. */
 const defaultAccount = 'default';
 
-/** Domains of labels and annotations that give no rights. */
-const harmlessMetadata = ['prometheus.io/*', 'app.kubernetes.io/*'] as const;
+/** Labels and annotations that have a domain, but give no rights. */
+const harmlessMetadata = [
+  'prometheus.io/*',
+  'app.kubernetes.io/*',
+  'helm.sh/chart',
+  ...descriptiveNames,
+];
 
 /** A label without a domain that gives pods an identity (Azure AD Pod Identity). */
 const identityLabel = 'aadpodidbinding';
@@ -106,7 +111,8 @@ function violation(
     }
     case 'label':
     case 'annotation': {
-      const hasDomain = name.includes('/') && !isListed(name, harmlessMetadata);
+      // A prefix without a dot, as in checksum/config, isn't a domain.
+      const hasDomain = /\..*\//.test(name) && !isListed(name, harmlessMetadata);
       const isHarmless = !hasDomain && name !== identityLabel;
       if (isHarmless || isListed(name, policy.metadataAllowed)) return null;
       const message = 'must be in METADATA_ALLOW_LIST, because it can give rights to the pods';

@@ -37,11 +37,8 @@ export function pullSecretProblems(spec: DeploymentSpec): readonly SpecProblem[]
   );
 }
 
-/** The rule of the oldest supported Kubernetes version. Newer versions allow more characters. */
+/** The rule of Kubernetes 1.32 and later. Older clusters reject some of these names themselves. */
 function nameProblems(name: string, field: string): readonly SpecProblem[] {
-  if (/^[-._A-Za-z][-._A-Za-z0-9]*$/.test(name) && name !== '.' && !name.startsWith('..'))
-    return [];
-  const message =
-    "must consist of letters, digits, '_', '-' and '.', and must not start with a digit or '..'";
-  return [{ field, message }];
+  if (/^[ -<>-~]+$/.test(name)) return [];
+  return [{ field, message: "must consist of printable ASCII characters other than '='" }];
 }

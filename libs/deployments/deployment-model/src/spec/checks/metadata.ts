@@ -18,6 +18,11 @@ const ownNames: ReadonlySet<string> = new Set([
   'app.kubernetes.io/managed-by',
   'app.kubernetes.io/name',
 ]);
+/** Names in the reserved domains that only describe an object. */
+export const descriptiveNames: readonly string[] = [
+  'kubernetes.io/change-cause',
+  'kubernetes.io/description',
+];
 /** Prefixes in the reserved domains that users can use. */
 const openPrefixes: ReadonlySet<string> = new Set([
   'app.kubernetes.io',
@@ -52,7 +57,7 @@ export function metadataProblems(spec: DeploymentSpec): readonly SpecProblem[] {
 /** Whether a label or annotation belongs to users, not to Windlass, Kubernetes or its controllers. */
 export function isUserName(key: string): boolean {
   const slash = key.indexOf('/');
-  if (slash < 0) return true;
+  if (slash < 0 || descriptiveNames.includes(key)) return true;
   const prefix = key.slice(0, slash);
   if (openPrefixes.has(prefix)) return !ownNames.has(key);
   return !reservedDomains.some((domain) => prefix === domain || prefix.endsWith(`.${domain}`));

@@ -18,7 +18,9 @@ export function resourceProblems(spec: ContainerFields): readonly SpecProblem[] 
     ...Object.entries(requests).flatMap(([name, request]) =>
       pairProblems(name, request, limits[name]),
     ),
-    ...Object.keys(limits).flatMap((name) => missingRequestProblems(name, requests)),
+    ...Object.keys(limits).flatMap((name) =>
+      missingRequestProblems(name, { ...limits, ...requests }),
+    ),
   ];
 }
 
