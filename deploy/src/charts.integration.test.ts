@@ -22,6 +22,12 @@ import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
 
 const filesDir = '/etc/windlass';
 
+it.each(chartNames)('%s keeps names that look like numbers as strings', async (chart) => {
+  const names = ['nameOverride', 'fullnameOverride'].map((name) => `${name}="2024"`);
+  const objects = await render(chart, { namespace: '2024', setJson: names, region: true });
+  expect(JSON.stringify(objects).match(/"[^"]*":2024\b/g)).toBeNull();
+});
+
 describe.each(helmNames)('with %s', (helm) => {
   it.each(chartNames)('%s passes lint', async (chart) => {
     const { exitCode, stdout, stderr } = await lint(chart, helm);

@@ -8,8 +8,8 @@ policy, monitoring, permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "windlass.serviceAccountName" . }}
-  namespace: {{ include "windlass.namespace" . }}
+  name: {{ include "windlass.serviceAccountName" . | quote }}
+  namespace: {{ include "windlass.namespace" . | quote }}
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
@@ -88,7 +88,7 @@ spec:
 {{/* Not the selector labels: the test's pod isn't part of the Service, and the app's network policy doesn't apply to it. */}}
 {{- define "windlass.testLabels" -}}
 app.kubernetes.io/name: {{ include "windlass.name" . | trunc 58 | trimSuffix "-" }}-test
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{/* For `helm test`: checks that the release answers and is ready. */}}
@@ -102,7 +102,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "windlass.fullname" . | trunc 58 | trimSuffix "-" }}-test
-  namespace: {{ include "windlass.namespace" . }}
+  namespace: {{ include "windlass.namespace" . | quote }}
   labels:
     {{- include "windlass.testLabels" . | nindent 4 }}
     app.kubernetes.io/part-of: windlass
@@ -150,7 +150,7 @@ metadata:
   {{- end }}
 spec:
   {{- with .Values.ingress.className }}
-  ingressClassName: {{ . }}
+  ingressClassName: {{ . | quote }}
   {{- end }}
   rules:
     {{- range .Values.ingress.hosts }}
@@ -163,7 +163,7 @@ spec:
             pathType: {{ $type }}
             backend:
               service:
-                name: {{ include "windlass.fullname" $ }}
+                name: {{ include "windlass.fullname" $ | quote }}
                 port: {name: http}
           {{- end }}
     {{- end }}
@@ -200,7 +200,7 @@ spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: Deployment
-    name: {{ include "windlass.fullname" . }}
+    name: {{ include "windlass.fullname" . | quote }}
   minReplicas: {{ .Values.autoscaling.minReplicas }}
   maxReplicas: {{ .Values.autoscaling.maxReplicas }}
   metrics:
@@ -275,8 +275,8 @@ spec:
 {{- end -}}
 subjects:
   - kind: ServiceAccount
-    name: {{ include "windlass.serviceAccountName" . }}
-    namespace: {{ include "windlass.namespace" . }}
+    name: {{ include "windlass.serviceAccountName" . | quote }}
+    namespace: {{ include "windlass.namespace" . | quote }}
 {{- end -}}
 
 {{/* Binds the ClusterRole windlass.clusterName in each of rbac.namespaces. With `*`, in the whole cluster. */}}
@@ -289,7 +289,7 @@ kind: {{ ternary "ClusterRoleBinding" "RoleBinding" $everywhere }}
 metadata:
   name: {{ include "windlass.clusterName" $ }}
   {{- if not $everywhere }}
-  namespace: {{ $namespace }}
+  namespace: {{ $namespace | quote }}
   {{- end }}
   labels:
     {{- include "windlass.labels" $ | nindent 4 }}

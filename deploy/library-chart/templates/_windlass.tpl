@@ -23,8 +23,8 @@ objects.
 {{- end -}}
 
 {{- define "windlass.selectorLabels" -}}
-app.kubernetes.io/name: {{ include "windlass.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "windlass.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{- define "windlass.labels" -}}
@@ -84,8 +84,8 @@ long, no pods are created.
 {{- end -}}
 
 {{- define "windlass.metadata" -}}
-name: {{ include "windlass.fullname" . }}
-namespace: {{ include "windlass.namespace" . }}
+name: {{ include "windlass.fullname" . | quote }}
+namespace: {{ include "windlass.namespace" . | quote }}
 labels:
   {{- include "windlass.labels" . | nindent 2 }}
 {{- end -}}
@@ -193,7 +193,7 @@ imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:
@@ -238,7 +238,7 @@ spec:
 {{- end -}}
 
 {{- define "windlass.podSpec" -}}
-serviceAccountName: {{ include "windlass.serviceAccountName" . }}
+serviceAccountName: {{ include "windlass.serviceAccountName" . | quote }}
 {{- /* A pod with its own kubeconfig doesn't need the token of its service account. */}}
 automountServiceAccountToken: {{ not (dig "KUBECONFIG" false .Values.files) }}
 enableServiceLinks: false

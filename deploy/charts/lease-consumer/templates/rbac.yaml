@@ -16,6 +16,6 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ include "windlass.fullname" . }}
+  name: {{ include "windlass.fullname" . | quote }}
 {{ include "windlass.subject" . }}
 {{- end }}

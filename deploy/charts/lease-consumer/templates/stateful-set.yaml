@@ -24,7 +24,7 @@ metadata:
   annotations:
     windlass.dev/replicas: {{ .Values.consumer.replicaCount | quote }}
 spec:
-  serviceName: {{ include "windlass.fullname" . }}
+  serviceName: {{ include "windlass.fullname" . | quote }}
   replicas: {{ include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "wanted" .Values.consumer.replicaCount) }}
   # Workers can start at the same time. They divide the leases among themselves.
   podManagementPolicy: Parallel

@@ -12,11 +12,11 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ include "lockmgr.peerSecret" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
   annotations:
-    kubernetes.io/service-account.name: {{ $account }}
+    kubernetes.io/service-account.name: {{ $account | quote }}
 type: kubernetes.io/service-account-token
 {{- else if not (or .Values.secrets.PEER_TOKEN (include "lockmgr.hasNodeCertificates" .)) -}}
 {{- fail "peerToken.create: if this is false, set secrets.PEER_TOKEN, or use mutual TLS with settings.PEER_CERTIFICATE_NAMES. Otherwise, everybody who can connect could act as a node" -}}

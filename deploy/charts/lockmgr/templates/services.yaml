@@ -32,7 +32,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "lockmgr.headless" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
 spec:
@@ -55,7 +55,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ . }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "windlass.labels" $ | nindent 4 }}
 spec:

@@ -27,7 +27,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "windlass.serviceAccountName" . }}
+      serviceAccountName: {{ include "windlass.serviceAccountName" . | quote }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add .Values.shutdown.graceSeconds 5 }}
@@ -38,7 +38,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ . | quote }}
       {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
@@ -162,7 +162,7 @@ spec:
       volumes:
         - name: config
           configMap:
-            name: {{ include "windlass.fullname" . }}
+            name: {{ include "windlass.fullname" . | quote }}
         {{- if eq (include "lockmgr.ownsPeerToken" .) "true" }}
         - name: peers
           secret:

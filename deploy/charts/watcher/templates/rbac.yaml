@@ -6,7 +6,7 @@ kind: {{ ternary "Role" "ClusterRole" (not (empty $namespace)) }}
 metadata:
   name: {{ $name }}
   {{- with $namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
@@ -34,7 +34,7 @@ kind: {{ ternary "RoleBinding" "ClusterRoleBinding" (not (empty $namespace)) }}
 metadata:
   name: {{ $name }}
   {{- with $namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
