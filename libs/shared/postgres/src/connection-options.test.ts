@@ -1,3 +1,4 @@
+import { Client } from 'pg';
 import { describe, expect, it } from 'vitest';
 import { connectionOptions, postgresTls } from './connection-options.ts';
 
@@ -46,4 +47,10 @@ describe('connectionOptions', () => {
       /DATABASE_TLS_CA_FILE.*nowhere/,
     );
   });
+});
+
+it('reads a URL as psql does', async () => {
+  const url = 'postgres://ada:a%2Fb@[::1]?dbname=shop&options=-c jit=off';
+  const client = new Client(await connectionOptions(url, null, 'app'));
+  expect(client).toMatchObject({ host: '::1', password: 'a/b', database: 'shop' });
 });

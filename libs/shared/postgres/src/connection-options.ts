@@ -82,7 +82,12 @@ export async function connectionOptions(
   } as const;
   const target = new URL(url);
   const parameters = target.searchParams;
-  if (tls === null && !requestsVerifiedTls(parameters)) return { connectionString: url, ...common };
+  // `pg` ignores this parameter of psql, and would connect to another database.
+  const database = parameters.get('dbname');
+  if (database !== null) target.pathname = `/${encodeURI(database)}`;
+  // `href` has no spaces. With one, `pg` would encode the password a second time.
+  if (tls === null && !requestsVerifiedTls(parameters))
+    return { connectionString: target.href, ...common };
   const read = (field: keyof PostgresTls, setting: string, parameter: string) =>
     tls === null
       ? readPem(parameters.get(parameter), `${parameter} in DATABASE_URL`)

@@ -46,14 +46,18 @@ describe('parseNatsUrls', () => {
     });
   });
 
-  it.each(['', 'nats:4222', 'http://ada:s3cret@a', 'nats://', 'nats://a,ada:s3cret@b'])(
-    'refuses %j, and quotes nothing of it',
-    (text) => {
-      const parsed = parseNatsUrls(text);
-      expect(parsed.ok).toBe(false);
-      expect(JSON.stringify(parsed)).not.toMatch(/s3cret|ada/);
-    },
-  );
+  it.each([
+    '',
+    'nats:4222',
+    'http://ada:s3cret@a',
+    'nats://',
+    'nats://a,ada:s3cret@b',
+    'nats://ada:s3cret%@a',
+  ])('refuses %j, and quotes nothing of it', (text) => {
+    const parsed = parseNatsUrls(text);
+    expect(parsed.ok).toBe(false);
+    expect(JSON.stringify(parsed)).not.toMatch(/s3cret|ada/);
+  });
 });
 
 describe('serverIdentityCheck', () => {

@@ -46,6 +46,9 @@ export function parseNatsUrls(text: string): Result<NatsServers, string> {
         `NATS URL ${index + 1} of ${parts.length} must be nats://host:port or tls://host:port`,
       );
     }
+    if (/%(?![\da-f]{2})/i.test(part)) {
+      return fail(`NATS URL ${index + 1} of ${parts.length} must have %25 instead of %`);
+    }
     addresses.push(`${url.hostname}:${url.port === '' ? defaultPort : url.port}`);
     requiresTls ||= url.protocol === 'tls:';
     credentials ??= credentialsOf(url);
