@@ -87,7 +87,15 @@ function runningTrouble(container: Container, nowMs: number): Trouble | null {
 function readyTrouble(container: Container, nowMs: number): Trouble | null {
   const { name, events } = container;
   const starting = { reason: 'Starting', stuck: false };
-  const failure = findNewestEvent(events, ({ message = '' }) => stopCauses[0].detail.test(message));
+  const [liveness] = stopCauses;
+  const failure = findNewestEvent(events, ({ message = '' }) => liveness.detail.test(message));
+  const stop = findNewestEvent(events, ({ message = '' }) => liveness.stop.test(message));
+  // It stays ready until it exits, which can take its whole grace period. Its probe no longer runs.
+  if (stop !== null && seenAtMs(stop) > getStartMs(container)) {
+    const detail = failure?.message?.replace(liveness.detail, ': ') ?? '';
+    const message = `container ${name} is being stopped because its liveness probe failed${detail}`;
+    return { reason: liveness.reason, message, stuck: false };
+  }
   if (failure !== null && findWatchEnd(container, nowMs) !== null) {
     const untilMs = seenAtMs(failure) + getProbeCycleMs(container);
     const message = `container ${name}: ${failure.message}`;
