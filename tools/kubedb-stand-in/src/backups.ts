@@ -6,12 +6,14 @@ import { pause } from '@windlass/base';
 import { kubeStashKinds, nextRun } from '@windlass/database-model';
 import { findObject, type KubeObject, listAndWatch, type Resource } from '@windlass/kube';
 import { fieldManager } from './definitions.ts';
+import { kubeDbDrivers } from './drivers.ts';
 import type { StandInOptions } from './options.ts';
 
 const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 
 type StashObject = KubeObject & {
   readonly spec?: {
+    readonly paused?: boolean;
     readonly target?: { readonly name: string };
     readonly sessions?: readonly {
       readonly name: string;
@@ -85,7 +87,9 @@ async function configure(
   object: StashObject,
   key: Key,
 ): Promise<void> {
-  const schedule = object.spec?.sessions?.[0]?.scheduler?.schedule;
+  const schedule = object.spec?.paused
+    ? undefined
+    : object.spec?.sessions?.[0]?.scheduler?.schedule;
   const next = schedule === undefined ? null : nextRun(schedule, new Date());
   const clock = clockOf(configurations, key);
   if (clocks.get(clock)?.schedule !== schedule) {
@@ -123,6 +127,13 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
   if (object.status?.phase !== undefined || database === undefined) return;
   await setStatus(options, sessions, key, { phase: 'Running' });
   await pause(stepMs, signal);
+  if (await isHalted(options, { ...key, name: database })) {
+    const conditions = [
+      { type: 'BackupSucceeded', status: 'False', message: 'the database is halted' },
+    ];
+    await setStatus(options, sessions, key, { phase: 'Failed', conditions });
+    return;
+  }
   const size = await servers.save(database, key.name);
   const labels = {
     'kubestash.com/app-ref-name': database,
@@ -137,6 +148,15 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
     snapshotTime,
   });
   await setStatus(options, sessions, key, { phase: 'Succeeded' });
+}
+
+/** A real backup connects to the database, so it fails without pods. */
+async function isHalted({ kube }: StandInOptions, key: Key): Promise<boolean> {
+  for (const { resource, read } of kubeDbDrivers) {
+    const found = await findObject(kube, resource, key);
+    if (found !== null) return read(found).spec.halted;
+  }
+  return false;
 }
 
 /** @returns true if the data was restored */

@@ -49,16 +49,14 @@ export async function applyStep(
   context: OperationContext,
   step: Step,
 ): Promise<StepOutcome> {
+  if (step.kind === 'end' && step.status === 'done') await pauseBackups(deps, context);
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
   if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
   if (step.kind === 'wait-to-start')
     return { kind: 'starting', reason: 'The resource is still being deleted.' };
   const problem = await checkWrite(deps, context, step.kind);
   if (problem !== null) return failed(problem);
-  // If this worker was paused after it took the lease, what it has read may be outdated.
-  if (!(await deps.store.renewLease(context, deps.leaseMs))) {
-    throw new Error('the lease of the database was lost');
-  }
+  await renewLease(deps, context);
   try {
     const notReady = step.kind === 'make-request' ? await prepareRequest(deps, context) : null;
     if (notReady !== null) return notReady;
@@ -72,6 +70,30 @@ export async function applyStep(
   }
   if (step.failure !== undefined) return failed(step.failure);
   return { kind: step.kind === 'make-request' ? 'pending' : 'progressing' };
+}
+
+/** If this worker was paused after it took the lease, what it has read may be outdated. */
+async function renewLease({ store, leaseMs }: ApplyDeps, context: OperationContext): Promise<void> {
+  if (await store.renewLease(context, leaseMs)) return;
+  throw new Error('the lease of the database was lost');
+}
+
+/**
+ * Pauses the backup schedule after a halt, and continues it after a resume. This is their last
+ * step, because they write nothing if somebody has already made the change with kubectl.
+ */
+async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise<void> {
+  const { database, operation, driver, spec } = context;
+  const { halted } = operation.change;
+  if (halted === undefined || spec.backupSchedule === null || driver.backups === null) return;
+  const { kind, patch } = driver.backups.toPausePatch(halted);
+  const key = { namespace: database.namespace, name: database.resourceName };
+  await renewLease(deps, context);
+  try {
+    await deps.kube.mergePatch(kind, key, patch, { fieldManager, signal: deps.signal });
+  } catch (error) {
+    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'not-found') throw error;
+  }
 }
 
 function failed(reason: string): StepOutcome {

@@ -182,6 +182,13 @@ describe('a backup', { timeout: 120_000 }, () => {
     expect(await fixture.kube.get(kubeStashKinds.configurations, key)).toMatchObject({
       spec: { sessions: [{ scheduler: { schedule: schedule.backupSchedule } }] },
     });
+    for (const type of ['halt', 'resume'] as const) {
+      const halted = type === 'halt';
+      await databases.ended(await databases.start('ledger', type, { halted }));
+      expect(await fixture.kube.get(kubeStashKinds.configurations, key)).toMatchObject({
+        spec: { paused: halted },
+      });
+    }
     const copy = await databases.healthy('ledger-copy', { restoredFrom });
     expect(await resourceOf(copy)).toMatchObject({
       spec: { init: { waitForInitialRestore: true } },

@@ -85,6 +85,8 @@ export type BackupDriver = {
   readonly objectKindsOf: (input: Pick<ChangeInput, 'type' | 'spec'>) => readonly ObjectKind[];
   readonly toObject: (kind: ObjectKind, input: BackupObjectInput) => Manifest;
   readonly readObject: (object: ClusterObject) => BackupObjectReading;
+  /** The merge patch that pauses or continues the schedule, and the kind of its object. */
+  readonly toPausePatch: (paused: boolean) => { readonly kind: ObjectKind; readonly patch: object };
   /** Kind of the objects that describe existing backups. */
   readonly kind: ObjectKind;
   readonly backupSelector: (resourceName: string) => string;

@@ -92,6 +92,7 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
       };
     },
     readObject,
+    toPausePatch: (paused) => ({ kind: configurations, patch: { spec: { paused } } }),
     kind: snapshots,
     backupSelector: (resourceName) => `kubestash.com/app-ref-name=${resourceName}`,
     readBackup,
@@ -117,6 +118,7 @@ function targetOf({ group, kind }: ObjectKind, { namespace, resourceName }: Data
 function configurationSpec(addon: string, { identity, spec, encryptionSecret }: BackupObjectInput) {
   const { backupSchedule: schedule } = spec;
   return {
+    paused: spec.halted,
     backends: [{ name: backendName }],
     sessions: [
       {
@@ -154,7 +156,9 @@ const sessionPhases: Readonly<Record<string, RequestPhase>> = {
   Skipped: RequestPhase.Failed,
 };
 
-function readObject({ status }: ClusterObject): BackupObjectReading {
+function readObject({ spec, status }: ClusterObject): BackupObjectReading {
+  // KubeStash doesn't update the status of a paused configuration.
+  if (field(spec, 'paused') === true) return { state: 'ready', message: '' };
   const phase = textOf(field(status, 'phase'));
   const message = lastMessage(status) || phase;
   if (phase === 'Ready' || phase === 'Succeeded') return { state: 'ready', message: '' };
