@@ -127,7 +127,7 @@ WITH input AS MATERIALIZED (
    ORDER BY i.identifier
   ${writeNewer}
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.ready_replicas, d.health, d.health_reason,
-            d.revision, d.image, d.running, d.pod_hash,
+            d.revision, d.image, d.running, d.pod_hash, (d.running_before_edits <> d.running) IS TRUE AS edited,
             d.shown_txid = pg_current_xact_id() AS shown
 ), ${recordWorkingSpecs}, told AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)

@@ -40,7 +40,7 @@ export const recordWorkingSpecs = `
 seen AS MATERIALIZED (
   SELECT w.identifier, r.request_id, jsonb_strip_nulls(r.spec || w.running) AS spec, w.pod_hash,
          w.ready_replicas, i.crashed, h.works,
-         CASE WHEN h.works AND r.spec ->> 'image' = w.image AND NOT r.healthy
+         CASE WHEN h.works AND r.spec ->> 'image' = w.image AND NOT w.edited AND NOT r.healthy
               THEN ARRAY[w.revision] ELSE '{}' END AS confirmed
     FROM written w
     JOIN input i ON i.identifier = w.identifier AND i.namespace = w.namespace

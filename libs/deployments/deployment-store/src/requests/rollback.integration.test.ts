@@ -80,6 +80,19 @@ describe('a rollback', () => {
     });
   });
 
+  it('does not count a revision as healthy if it only works after an edit with kubectl', async () => {
+    await accept(db.store, 'rescued', { spec: { image: 'one', replicas: 1 } });
+    await finish(db.store, 'rescued');
+    const shown = (version: number) => working('rescued', version, { revision: 1, image: 'one' });
+    await db.store.recordObserved({ ...shown(1), health: 'Progressing', readyReplicas: 0 });
+    await db.store.recordObserved({
+      ...shown(2),
+      running: { ...shown(2).running, args: ['--fix'] },
+    });
+    const { items } = await db.store.listRevisions({ userId: 'alice' }, 'rescued', firstPage);
+    expect(items).toMatchObject([{ revision: 1, healthy: false }]);
+  });
+
   it('restores what ran, including changes with kubectl, from a limited number of specs', async () => {
     const identifier = 'edited';
     const back = () => change(db.store, rollingBack(null, identifier));
