@@ -457,6 +457,8 @@ describe('without a cluster', () => {
       expect(answer.body).toMatchObject({ health: 'Unknown', healthReason: 'NotRead' });
       return answer;
     });
+    const { parts } = (await own.call('alice', 'GET', '/api/v1/overview')).body;
+    expect(parts).toContainEqual(expect.objectContaining({ summary: '1 in total, 1 unknown' }));
     expect(during.headers.get('etag')).not.toBe(before.headers.get('etag'));
     await own.stop();
   });

@@ -20,6 +20,7 @@ import {
   runbook,
   troubleLimits,
 } from '../overview/diagnosis.ts';
+import { presentHealth } from './schemas/deployment.ts';
 
 type Age = (since: Date) => string;
 
@@ -118,8 +119,9 @@ function lastKnownHealth(
   nowMs: number,
   age: Age,
 ): Finding {
-  const { health, healthSince: since, healthMessage } = deployment;
-  const state = health.toLowerCase();
+  const { health, healthSince: since } = deployment;
+  const { health: shown, healthMessage } = presentHealth({ ...deployment, unreadSince: null });
+  const state = shown.toLowerCase();
   const summary = `${state} for ${age(since)}: ${healthMessage}`;
   const plain = { severity: 'none', state, since, summary } as const;
   switch (health) {

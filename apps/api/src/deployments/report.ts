@@ -60,6 +60,8 @@ async function report({ status, nowMs }: Dependencies, scope: Scope) {
     rolling: byHealth.Progressing ?? 0,
     paused: byHealth.Suspended ?? 0,
     deleting: byHealth.Deleting ?? 0,
+    stopped: byHealth.Stopped ?? 0,
+    unknown: byHealth.Unknown ?? 0,
   };
   const words = countsInWords(Object.entries(unusual)) ?? 'all healthy';
   return {

@@ -85,6 +85,7 @@ const deploymentHealths = [
   'Progressing',
   'Degraded',
   'Suspended',
+  'Stopped',
   'Missing',
   'Deleting',
   'Unknown',

@@ -10,6 +10,7 @@ const healths = [
   'Missing',
   'Unknown',
   'Suspended',
+  'Stopped',
   'Deleting',
   'Healthy',
 ] as const;

@@ -2,10 +2,12 @@
 import {
   type DeploymentSpec,
   describeRevision,
+  getShownHealth,
   Operation,
   RevisionStatus,
   ShownHealth,
   specDifferences,
+  stoppedMessage,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
@@ -126,20 +128,15 @@ export function deploymentTag(
   return entityTag(requestVersion, unreadSince?.getTime() ?? newest);
 }
 
-function presentHealth({
-  health,
-  healthReason,
-  healthMessage,
-  healthSince,
-  unreadSince,
-}: DeploymentRecord): Pick<
-  Deployment,
-  'health' | 'healthReason' | 'healthMessage' | 'healthSince'
-> {
-  if (unreadSince === null) {
-    return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
-  }
-  return { health: ShownHealth.Unknown, ...notRead(unreadSince, health) };
+export function presentHealth(
+  record: DeploymentRecord,
+): Pick<Deployment, 'health' | 'healthReason' | 'healthMessage' | 'healthSince'> {
+  const { healthReason, healthSince, unreadSince } = record;
+  const health = getShownHealth(record);
+  if (unreadSince !== null) return { health: ShownHealth.Unknown, ...notRead(unreadSince, health) };
+  // Rows of older workers have another message.
+  const healthMessage = health === ShownHealth.Stopped ? stoppedMessage : record.healthMessage;
+  return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
 }
 
 const revisionSchema = Type.Object(

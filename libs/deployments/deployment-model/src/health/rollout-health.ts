@@ -28,7 +28,7 @@ import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
 import { evictionLoop, findRecheckMs, hasEnded, podTrouble } from './pod-trouble.ts';
 import { getPatienceEndMs, rankOf, type Trouble } from './trouble.ts';
-import { Health, type RolloutHealth } from './types.ts';
+import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
 const messageLengthMax = 1024;
@@ -97,7 +97,7 @@ function settledHealth(deployment: Deployment): RolloutHealth | null {
     return { health: Health.Progressing, reason: 'NotObserved', message };
   }
   if (!isComplete(deployment) || countsOf(deployment).desired > 0) return null;
-  return { health: Health.Healthy, reason: 'ScaledToZero', message: 'the number of replicas is 0' };
+  return { health: Health.Healthy, reason: 'ScaledToZero', message: stoppedMessage };
 }
 
 function isObserved({ metadata, status }: Deployment): boolean {

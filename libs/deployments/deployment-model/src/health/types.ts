@@ -15,9 +15,22 @@ export const Health = {
 } as const;
 export type Health = (typeof Health)[keyof typeof Health];
 
-/** What users see. Unknown: nobody has read the cluster for too long. */
-export const ShownHealth = { ...Health, Unknown: 'Unknown' } as const;
+/** What users see. Stopped: it has 0 replicas. Unknown: nobody has read the cluster for too long. */
+export const ShownHealth = { ...Health, Stopped: 'Stopped', Unknown: 'Unknown' } as const;
 export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];
+
+export const stoppedMessage = '0 pods: not verified';
+
+/** A rollout without pods is complete, but that doesn't show that it works. */
+export function getShownHealth({
+  health,
+  replicas,
+}: {
+  readonly health: Health;
+  readonly replicas: number;
+}) {
+  return health === Health.Healthy && replicas === 0 ? ShownHealth.Stopped : health;
+}
 
 export type RolloutHealth = {
   readonly health: Health;

@@ -1,5 +1,5 @@
 /** Converts rows of deployments to records. */
-import { Health, type IngressSpec, ingressUrl } from '@windlass/deployment-model';
+import { Health, type IngressSpec, ingressUrl, ShownHealth } from '@windlass/deployment-model';
 import { deploymentsUnreadSince, fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
@@ -35,6 +35,12 @@ export const deploymentColumns = `
     WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
     ORDER BY r.revision DESC
     LIMIT 1) AS ingress`;
+
+/** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
+export const shownHealth = `
+  CASE WHEN ${deploymentsUnreadSince} IS NOT NULL THEN '${ShownHealth.Unknown}'
+       WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
+       ELSE d.health END`;
 
 export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
   return {

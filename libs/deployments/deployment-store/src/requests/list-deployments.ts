@@ -1,13 +1,12 @@
 /** Lists deployments as they are in the cluster, by name. */
-import { ShownHealth } from '@windlass/deployment-model';
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
+import { listInScope, pageOf, type ScopedList } from '@windlass/postgres/sql';
 import {
-  deploymentsUnreadSince,
-  listInScope,
-  pageOf,
-  type ScopedList,
-} from '@windlass/postgres/sql';
-import { type DeploymentRow, deploymentColumns, deploymentRecord } from './deployment-record.ts';
+  type DeploymentRow,
+  deploymentColumns,
+  deploymentRecord,
+  shownHealth,
+} from './deployment-record.ts';
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
 export async function listDeployments(
@@ -27,9 +26,6 @@ export async function listDeployments(
   });
   return pageOf(rows, page, deploymentRecord, ({ identifier }) => identifier);
 }
-
-const shownHealth = `
-  CASE WHEN ${deploymentsUnreadSince} IS NULL THEN d.health ELSE '${ShownHealth.Unknown}' END`;
 
 const deploymentList: ScopedList = {
   table: 'deployments',

@@ -3,6 +3,7 @@ import { required } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { deploymentsUnreadSince, inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import { waitingLetters } from '../dead-letters/dead-letter-record.ts';
+import { shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
 export async function countDeployments({ prisma }: Postgres, scope: Scope) {
@@ -13,9 +14,9 @@ export async function countDeployments({ prisma }: Postgres, scope: Scope) {
 const deploymentsStatement = `
 SELECT coalesce(jsonb_object_agg(health, count), '{}') AS "byHealth",
        ${deploymentsUnreadSince} AS "unreadSince"
-  FROM (SELECT d.health, count(*) FROM deployments d
+  FROM (SELECT ${shownHealth} AS health, count(*) FROM deployments d
          WHERE NOT d.tombstone AND ${inScope('d')}
-         GROUP BY d.health) counted`;
+         GROUP BY 1) counted`;
 
 export async function countDeadLetters({ prisma }: Postgres, scope: Scope) {
   const row = await queryOne<DeadLetterCounts>(prisma, lettersStatement, ...scopeValues(scope));

@@ -1,5 +1,5 @@
 /** What the API reads to say what is wrong with deployments. Nothing here writes. */
-import type { Health } from '@windlass/deployment-model';
+import type { ShownHealth } from '@windlass/deployment-model';
 import type { Scope } from '@windlass/postgres';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
 
@@ -28,8 +28,7 @@ export type StatusStore = {
 };
 
 export type DeploymentCounts = {
-  /** By the last known health. */
-  readonly byHealth: Readonly<Partial<Record<Health, number>>>;
+  readonly byHealth: Readonly<Partial<Record<ShownHealth, number>>>;
   /** The time of the last reading of the cluster, if that is too long ago. Otherwise null. */
   readonly unreadSince: Date | null;
 };
