@@ -35,7 +35,9 @@ export async function adoptDeployment(
     if (query.dryRun === undefined) throw read.error;
     return sendDryRun(reply, refused(read.error));
   }
-  const { spec, adopted, former } = read.value;
+  const { spec, adopted, former, warning } = read.value;
+  // Kubernetes sends its warnings in the same form.
+  if (warning !== null) reply.header('warning', `299 - "${warning}"`);
   const managing = await deps.requests.findManaging(scopeOf(caller), namespace, adopted.name);
   if (managing?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, call, adopted);

@@ -18,6 +18,7 @@ import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { policyRefusal, violationProblem } from '../http/refusals.ts';
+import { findAdoptionWarning } from './adoption-warning.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { problemOf, type ShapeCheck } from './patched-spec.ts';
 import { identifierTaken } from './refusals.ts';
@@ -33,6 +34,8 @@ export type Adoption = {
   readonly isMarked: boolean;
   /** Only for a takeover: the user and the request that its annotations name. */
   readonly former: Ownership | null;
+  /** Another tool may still manage it. */
+  readonly warning: string | null;
 };
 
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
@@ -89,7 +92,8 @@ export async function readAdoption(
     (owners.has(identifier) ? identifierTaken(null) : null);
   if (refusal !== null) return fail(refusal);
   const former = takeover ? readOwnership(live.metadata) : null;
-  return ok({ spec, adopted, isMarked: isManaged(live.metadata), former });
+  const warning = takeover ? null : await findAdoptionWarning(requireKube(deps.kube), live);
+  return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning });
 }
 
 /** Null if the caller can adopt and unadopt in this namespace. */

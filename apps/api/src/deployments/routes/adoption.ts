@@ -29,7 +29,7 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
       operationId: 'adoptDeployment',
       summary: 'Take over a running Deployment',
       description:
-        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name.',
+        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.',
       tags: ['operations'],
       params: deploymentParams,
       querystring: changeQuery,

@@ -4,4 +4,4 @@ export { adoptionNamespaceViolations } from './namespace.ts';
 export { podSecretNames } from './pod-secrets.ts';
 export { readOwnSpec } from './read-own-spec.ts';
 export { selectorLabelProblems } from './selector-labels.ts';
-export { Tool } from './tools.ts';
+export { managingTool, Tool, toolTitles } from './tools.ts';
