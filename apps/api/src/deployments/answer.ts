@@ -3,7 +3,9 @@ import { RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import type { Scope } from '@windlass/postgres';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { actorOf } from '../http/caller.ts';
 import { entityTag } from '../http/entity-tag.ts';
+import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import type { DryRun } from './schemas/dry-run.ts';
@@ -37,7 +39,20 @@ export async function answerRequest(
   const place = deps.waits.reserve(request.caller.userId);
   try {
     const { status, record } = await produce();
-    const wait = { scope, record, waitFor, timeoutSeconds, signal: request.signal };
+    const isOwn = status === 202 || query.revision !== undefined;
+    // A retry returns the newest revision, which may be somebody else's.
+    const call = { actor: actorOf(request.caller), key: idempotencyKeyOf(request.headers) };
+    const retried = isOwn ? null : await deps.requests.findRevisionByKey(record, call);
+    const revision = query.revision ?? retried ?? record.revision;
+    const wait = {
+      scope,
+      record,
+      revision,
+      isOwn,
+      waitFor,
+      timeoutSeconds,
+      signal: request.signal,
+    };
     const ended = await waitForRollout(deps.requests, place, wait);
     return await sendRequest(reply, status, ended.record, ended.waited);
   } finally {

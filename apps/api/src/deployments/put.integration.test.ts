@@ -296,3 +296,83 @@ describe('a retry with the same request ID', () => {
     expect(await retries()).toMatchObject([posted, old, old].map(conflictWith));
   });
 });
+
+describe('a wait for a revision', () => {
+  const env = (value: string) => ({ ...web, env: [{ name: 'MODE', value }] });
+  const post = (path: string, body: object = {}) =>
+    api.call('waiter', 'POST', `${deployments}/${path}`, { body });
+
+  /** Applies revision 2, which only changes a variable. Returns a retry of its PUT that waits. */
+  async function changed(name: string, body: object = env('new')) {
+    const send = (query = '') => put(name + query, body, { 'x-request-id': name }, 'waiter');
+    await put(name, env('old'), {}, 'waiter');
+    await endOldest(api, name);
+    const request = (await send()).body;
+    await endOldest(api, name);
+    await showDeployment(api, request, { health: 'Progressing' });
+    return { request, wait: async () => (await send('?wait=rollout')).body.waited };
+  }
+
+  it.each([
+    ['rollback', { revision: 1 }, 'superseded'],
+    ['scale', { replicas: 3 }, 'healthy'],
+    ['scale', { replicas: 0 }, 'unverified'],
+  ])('after a %s with %j ends as %s', async (operation, body, outcome) => {
+    const { request, wait } = await changed(`then-${outcome}`);
+    await post(`${request.identifier}/${operation}`, body);
+    await endOldest(api, request.identifier);
+    await showDeployment(api, request);
+    expect(await wait()).toMatchObject({ outcome });
+  });
+
+  it('notices edits and deletions with kubectl', async () => {
+    const edited = await changed('then-edited');
+    const containers = [{ name: 'app', image: 'nginx:1.26' }];
+    const running = readRunningFields({ spec: { containers } }, '');
+    await showDeployment(api, edited.request, { running });
+    expect(await edited.wait()).toMatchObject({ outcome: 'superseded' });
+    const deleted = await changed('then-deleted');
+    await hideDeployment(api, 'default', 'then-deleted');
+    expect(await deleted.wait()).toMatchObject({ outcome: 'superseded' });
+  });
+
+  it('notices other replicas, unless the call has changed nothing', async () => {
+    const body = { ...env('old'), replicas: 3 };
+    const { request } = await changed('then-scaled', body);
+    await showDeployment(api, request, { replicas: 1 });
+    const get = (revision: number) =>
+      api.call(
+        'waiter',
+        'GET',
+        `${deployments}/requests/${request.id}?wait=rollout&revision=${revision}`,
+      );
+    expect((await get(2)).body.waited).toMatchObject({ outcome: 'superseded' });
+    expect((await get(3)).status).toBe(404);
+    const unchanged = await put('then-scaled?wait=rollout', body, {}, 'waiter');
+    expect(unchanged.body.waited).toMatchObject({ outcome: 'healthy' });
+  });
+
+  it('reports its failure, even if a later revision is healthy', async () => {
+    const send = (query = '') => put(`failed${query}`, newer, { 'x-request-id': 'f' }, 'waiter');
+    const { body } = await put('failed', web, {}, 'waiter');
+    await endOldest(api, 'failed');
+    await send();
+    await post('failed/restart');
+    await endOldest(api, 'failed', { kind: 'failure' });
+    await endOldest(api, 'failed');
+    await showDeployment(api, body);
+    expect((await send('?wait=rollout')).body.waited).toMatchObject({ outcome: 'failed' });
+  });
+});
+
+it('shows a deployment without pods as stopped, and not as healthy', async () => {
+  const { body } = await put('idle', { ...web, replicas: 0 }, {}, 'sleeper');
+  await endOldest(api, 'idle');
+  await showDeployment(api, body);
+  const get = async (path: string) => (await api.call('sleeper', 'GET', `/api/v1/${path}`)).body;
+  expect((await get('deployments?health=Stopped')).items).toMatchObject([
+    { health: 'Stopped', healthMessage: '0 pods: not verified' },
+  ]);
+  expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
+  expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped');
+});

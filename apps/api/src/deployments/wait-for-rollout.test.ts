@@ -52,11 +52,21 @@ function waitOn(requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>, wa
   const wait = {
     scope: { userId: 'alice' },
     record: accepted,
+    revision: 1,
+    isOwn: true,
     waitFor,
     timeoutSeconds: 20,
     signal,
   };
-  return waitForRollout(requests, waits.reserve('alice'), wait);
+  const own = {
+    ...accepted,
+    status: 'SUCCESS',
+    patch: null,
+    previousSpec: null,
+    seen: null,
+  } as const;
+  const getAwaited = async () => ({ ...own, healthy: false, createdBy: 'alice', endedAt: null });
+  return waitForRollout({ ...requests, getAwaited }, waits.reserve('alice'), wait);
 }
 
 describe('a wait', () => {
@@ -72,16 +82,20 @@ describe('a wait', () => {
   });
 
   it('reports if another change has replaced the one that it waits for', async () => {
-    const getRequest = async (): Promise<RequestRecord> => ({ ...accepted, revision: 2 });
+    const getRequest = async (): Promise<RequestRecord> => ({
+      ...accepted,
+      revision: 2,
+      type: 'DELETE',
+    });
     const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Rollout);
-    expect(ended.waited).toEqual({ outcome: 'superseded' });
+    expect(ended.waited).toMatchObject({ outcome: 'superseded' });
   });
 
   it("doesn't report a health that was last read before an outage of the cluster", async () => {
     const current = { requestId: accepted.id, revision: 1, generation: 1, observedGeneration: 1 };
     const readings = [
       { ...current, health: 'Healthy', unreadSince: new Date(0) },
-      { ...current, health: 'Degraded', unreadSince: null },
+      { ...current, health: 'Degraded', healthSince: new Date(0), unreadSince: null },
     ];
     const requests = {
       getRequest: async (): Promise<RequestRecord> => ({ ...accepted, status: 'SUCCESS' }),

@@ -1,21 +1,36 @@
 /**
  * `?wait=applied|rollout`: delays the response until the request has ended and, for rollout, until
- * the deployment's health has settled. The request continues even if the wait ends early.
+ * the deployment's health has settled. The request continues even if the wait ends early. A health is
+ * only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
-import { Health, RequestStatus, RequestType } from '@windlass/deployment-model';
+import {
+  type AwaitedRevision,
+  findReplacedFields,
+  getShownHealth,
+  Health,
+  isOverwritten,
+  isScaling,
+  Operation,
+  RequestStatus,
+  RequestType,
+  ShownHealth,
+} from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
-import { isPassing } from '@windlass/errors';
+import { isPassing, WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import type { WaitPlace } from '../http/wait-places.ts';
+import { presentHealth } from './schemas/deployment.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
 
-type Store = Pick<RequestStore, 'getRequest' | 'getDeployment'>;
+type Store = Pick<RequestStore, 'getRequest' | 'getDeployment' | 'getAwaited'>;
 
 type RolloutWait = {
   readonly scope: Scope;
-  /** The request, with the revision to wait for. */
   readonly record: RequestRecord;
+  readonly revision: number;
+  /** Whether the caller has made this revision. Otherwise, an autoscaler may have scaled it long ago. */
+  readonly isOwn: boolean;
   readonly waitFor: WaitFor;
   readonly timeoutSeconds: number;
   readonly signal: AbortSignal;
@@ -27,6 +42,8 @@ type Progress = {
   readonly deployment: DeploymentRecord | null;
   /** Null until the wait is over. */
   readonly outcome: WaitOutcome | null;
+  /** Why the revision has failed, or what has superseded it. */
+  readonly message?: string;
 };
 
 /** Returns the request as it is after the wait, and why the wait ended. Releases the place. */
@@ -55,19 +72,29 @@ export async function waitForRollout(
   const { record, deployment } = progress;
   const outcome =
     progress.outcome ?? (end === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted);
+  if (progress.message !== undefined)
+    return { record, waited: { outcome, message: progress.message } };
   if (deployment === null) return { record, waited: { outcome } };
-  const { health, healthReason: reason, healthMessage: message } = deployment;
+  const { health, healthReason: reason, healthMessage: message } = presentHealth(deployment);
   return { record, waited: { outcome, health, reason, message } };
 }
 
 async function readProgress(
   requests: Store,
-  { scope, record: { revision }, waitFor }: RolloutWait,
+  { scope, revision, isOwn, waitFor }: RolloutWait,
   known: RequestRecord,
 ): Promise<Progress> {
   const record = (await requests.getRequest(scope, known.id)) ?? known;
   const withoutHealth = (outcome: WaitOutcome | null) => ({ record, deployment: null, outcome });
-  if (record.revision > revision) return withoutHealth(WaitOutcome.Superseded);
+  const superseded = (message: string) => ({ ...withoutHealth(WaitOutcome.Superseded), message });
+  if (record.revision !== revision) {
+    const own = await requireAwaited(requests, record, revision);
+    if (own.status === 'FAILURE') {
+      return { ...withoutHealth(WaitOutcome.Failed), message: own.error?.message ?? '' };
+    }
+    const replacement = describeReplacement(own, record);
+    if (replacement !== null) return superseded(replacement);
+  }
   if (record.status === RequestStatus.Failure) return withoutHealth(WaitOutcome.Failed);
   if (record.status === RequestStatus.Created) return withoutHealth(null);
   if (waitFor === WaitFor.Applied) return withoutHealth(WaitOutcome.Applied);
@@ -79,17 +106,46 @@ async function readProgress(
   }
   // The cluster hasn't been read for too long, so the health is unknown.
   if (deployment.unreadSince !== null) return withoutHealth(null);
+  if (isDeletion) return { record, deployment, outcome: null };
+  // Read after the health, so that it has each edit that the health is based on.
+  const own = await requireAwaited(requests, record, revision);
+  if (own.seen !== null && isOverwritten(own, own.seen)) {
+    const verb = own.seen.isMissing ? 'deleted' : 'changed';
+    return superseded(`The Deployment was ${verb} outside of Windlass.`);
+  }
   const isCurrent =
     deployment.revision >= record.revision &&
     deployment.observedGeneration >= deployment.generation;
-  const outcome = isCurrent && !isDeletion ? settledOutcome(deployment.health) : null;
-  return { record, deployment, outcome };
+  if (isCurrent && isOwn && isScaling(own) && deployment.replicas !== own.spec.replicas) {
+    return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
+  }
+  return { record, deployment, outcome: isCurrent ? settledOutcome(deployment) : null };
 }
 
-function settledOutcome(health: Health): WaitOutcome | null {
+async function requireAwaited(requests: Store, record: RequestRecord, revision: number) {
+  const own = await requests.getAwaited(record, revision);
+  if (own !== null) return own;
+  throw new WindlassError('not-found', `Request ${record.id} has no revision ${revision}.`);
+}
+
+/** Null if the newest revision continues the rollout of the awaited one. */
+function describeReplacement(own: AwaitedRevision, newest: RequestRecord): string | null {
+  const { revision, type, operation, spec } = newest;
+  if (type === RequestType.Delete)
+    return `Revision ${revision} removes the deployment from Windlass.`;
+  // This happens after a restore.
+  if (operation === Operation.Adopt) return `Revision ${revision} keeps what runs in the cluster.`;
+  const fields = findReplacedFields(own, spec);
+  return fields.length === 0 ? null : `Revision ${revision} differs in ${fields.join(', ')}.`;
+}
+
+function settledOutcome(deployment: DeploymentRecord): WaitOutcome | null {
+  const health = getShownHealth(deployment);
   switch (health) {
     case Health.Healthy:
       return WaitOutcome.Healthy;
+    case ShownHealth.Stopped:
+      return WaitOutcome.Unverified;
     case Health.Degraded:
       return WaitOutcome.Degraded;
     case Health.Suspended:

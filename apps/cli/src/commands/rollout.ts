@@ -52,7 +52,7 @@ export async function finish(
     owner,
     () => {
       if (changed) session.out.note(`Waiting for revision ${revision} of ${name}…`);
-      return follow(session, request, until, options.timeout);
+      return follow(session, { request, changed }, until, options.timeout);
     },
     async (signal) => {
       const call = session.api.GET('/api/v1/deployments/{id}', { ...at(name), signal });
@@ -62,44 +62,52 @@ export async function finish(
   );
   const { outcome } = last.waited;
   if (outcome === 'timeout' || outcome === 'interrupted') throw timedOut(session, owner, options);
-  if (replaces(last, request)) {
-    const notes = [`next: ${commandLine(session.place, 'get', 'revisions', name)}`];
-    const text = `Revision ${revision} of ${name} was replaced by revision ${last.revision}.`;
-    throw new Failure('superseded', text, { notes });
-  }
-  if (outcome === 'failed' || outcome === 'degraded') throw await explain(session, last);
+  if (outcome === 'superseded') throw describeReplacement(session, request, last);
+  if (outcome === 'failed' || outcome === 'degraded') throw await explain(session, request, last);
   const verb = changed ? verbs[operation] : 'unchanged';
   if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
+  if (outcome === 'unverified') {
+    const text = `revision ${last.revision} has 0 pods: not verified`;
+    if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
+    throw new Failure('conflict', `Deployment ${name} is scaled to 0, so ${text}.`);
+  }
   if (outcome !== 'suspended') return view(last, verb);
   const resume = commandLine(session.place, 'resume', name);
-  return view(last, `${verb}, but paused: no new pods are rolled out before \`${resume}\``);
-}
-
-/** A later change that keeps the image, such as scaling, continues the rollout. */
-function replaces(last: Request, own: Request): boolean {
-  if (last.revision === own.revision) return false;
-  // After a restore, Windlass has kept what runs instead.
-  if (last.operation === 'ADOPT') return true;
-  return last.spec.image !== own.spec.image || (last.type === 'DELETE') !== (own.type === 'DELETE');
+  // Kubernetes also scales a paused Deployment.
+  if (operation === 'SCALE' && changed) {
+    return view(last, `${verb}, but paused: its pods are not verified before \`${resume}\``);
+  }
+  const text = `Revision ${revision} is saved, but not verified: deployment ${name} is paused.`;
+  throw new Failure('conflict', text, { notes: [`next: ${resume}`] });
 }
 
 async function follow(
   { api }: Session,
-  request: Request,
+  { request: { id, revision }, changed }: Change,
   until: 'applied' | 'rollout',
-  timeoutMs: number,
+  deadlineMs: number,
 ): Promise<WaitedRequest> {
-  const endMs = performance.now() + timeoutMs;
-  for (;;) {
-    const deadlineMs = Math.max(0, endMs - performance.now());
-    const last = await api.waitForRequest(request.id, { until, deadlineMs });
-    if (last.waited.outcome !== 'superseded' || replaces(last, request)) return last;
-    if (deadlineMs === 0) return { ...last, waited: { outcome: 'timeout' } };
-  }
+  const waitForOwn = () => api.waitForRequest(id, { until, deadlineMs, revision });
+  if (changed) return waitForOwn();
+  // With `revision`, the wait would fail if an autoscaler has changed the replicas since.
+  const last = await api.waitForRequest(id, { until, deadlineMs });
+  return last.revision === revision || last.waited.outcome === 'timeout' ? last : waitForOwn();
 }
 
-async function explain(session: Session, request: WaitedRequest): Promise<Failure> {
-  const { identifier: name, revision, waited, error } = request;
+function describeReplacement({ place }: Session, own: Request, last: WaitedRequest): Failure {
+  const { identifier: name, revision } = own;
+  const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
+  const text = `Revision ${revision} of ${name} was replaced${by}. ${last.waited.message ?? ''}`;
+  const next =
+    by === ''
+      ? commandLine(place, 'why', `deployment/${name}`)
+      : commandLine(place, 'get', 'revisions', name);
+  return new Failure('superseded', text.trim(), { notes: [`next: ${next}`] });
+}
+
+async function explain(session: Session, own: Request, last: WaitedRequest): Promise<Failure> {
+  const { identifier: name, waited, error } = last;
+  const { revision } = error === null && waited.outcome === 'failed' ? own : last;
   const reason = error?.message ?? [waited.reason, waited.message].filter(Boolean).join(', ');
   // The failure is the news. It is reported even if these can't be read.
   const [words, steps] = await Promise.all([

@@ -118,6 +118,8 @@ describe('scopes', () => {
       (name) => !taking.includes(name),
     );
     expect(others.filter((name) => /^(?:get|read|list)/.test(name))).toEqual([
+      // Only called for a request that was found in the scope.
+      'getAwaited',
       // Only called for an identifier that was found in the scope.
       'getAdopted',
       'listObservedVersions',

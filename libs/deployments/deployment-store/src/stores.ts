@@ -28,6 +28,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { changeRequest } from './requests/change-request.ts';
+import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
 import { getDeployment } from './requests/get-deployment.ts';
 import { getRequest } from './requests/get-request.ts';
 import { listDeployments } from './requests/list-deployments.ts';
@@ -72,6 +73,8 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       getDeployment: bound(getDeployment),
       listDeployments: bound(listDeployments),
       listRevisions: bound(listRevisions),
+      getAwaited: bound(getAwaited),
+      findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
       findManaging: bound(findManaging),
       checkAddress: convertingErrors((scope, requestId, spec) =>

@@ -1,14 +1,20 @@
 /** Waits for the end of a request. Read next: long-poll.ts. */
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
+import { ApiProblem } from './problem.ts';
 import type { Surroundings } from './surroundings.ts';
 
 export type WaitForRequestOptions = WaitOptions & {
   /**
    * `applied` (default): until SUCCESS or FAILURE. `rollout`: also until the rollout is Healthy,
-   * Degraded or Suspended, or the deployment is gone.
+   * Degraded, Suspended or Stopped, or the deployment is gone.
    */
   readonly until?: 'applied' | 'rollout';
+  /**
+   * The revision that your change has returned. If somebody replaces it, the outcome is `superseded`.
+   * Without it, the outcome can be that of a later change.
+   */
+  readonly revision?: number;
 };
 
 /** The request, with the reason why the wait ended. */
@@ -26,13 +32,24 @@ export function waitForRequest(
   calls: Calls,
   surroundings: Surroundings,
   id: string,
-  { until = 'applied', ...options }: WaitForRequestOptions = {},
+  { until = 'applied', revision, ...options }: WaitForRequestOptions = {},
 ): Promise<WaitedRequest> {
   return longPoll<WaitedRequest>(surroundings, options, {
     read: async (timeoutSeconds, signal) => {
-      const params = { path: { id }, query: { wait: until, timeoutSeconds } };
-      const call = calls.GET('/api/v1/deployments/requests/{id}', { params, signal });
-      const request = await bodyOf(call);
+      const get = (more: { readonly revision?: number }) => {
+        const params = { path: { id }, query: { wait: until, timeoutSeconds, ...more } };
+        return bodyOf(calls.GET('/api/v1/deployments/requests/{id}', { params, signal }));
+      };
+      const request = await get(revision === undefined ? {} : { revision }).catch(
+        async (error: unknown) => {
+          if (!(error instanceof ApiProblem) || error.code !== 'validation-failed') throw error;
+          // An older API rejects `revision`, and can't compare revisions.
+          const newest = await get({});
+          return newest.revision === revision
+            ? newest
+            : { ...newest, waited: { outcome: 'superseded' as const } };
+        },
+      );
       return { ...request, waited: request.waited ?? { outcome: 'timeout' } };
     },
     isOpen: ({ waited }) => waited.outcome === 'timeout' || waited.outcome === 'interrupted',

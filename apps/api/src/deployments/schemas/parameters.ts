@@ -10,14 +10,23 @@ export type WaitFor = (typeof WaitFor)[keyof typeof WaitFor];
 const waitProperties = {
   wait: Type.Optional(
     oneOf(
-      'Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone.',
+      'Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone.',
       Object.values(WaitFor),
     ),
   ),
   timeoutSeconds: timeoutSecondsSchema,
 };
 
-export const waitQuery = Type.Object(waitProperties, { additionalProperties: false });
+const revisionSchema = Type.Integer({
+  minimum: 1,
+  maximum: Number.MAX_SAFE_INTEGER,
+  description: 'With wait: the revision that your change has returned. Default: the newest one.',
+});
+
+export const waitQuery = Type.Object(
+  { ...waitProperties, revision: Type.Optional(revisionSchema) },
+  { additionalProperties: false },
+);
 export type WaitQuery = Static<typeof waitQuery>;
 
 export const changeQuery = Type.Object(

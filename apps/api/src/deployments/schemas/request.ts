@@ -98,9 +98,11 @@ export const WaitOutcome = {
   Healthy: 'healthy',
   Degraded: 'degraded',
   Suspended: 'suspended',
+  /** The deployment has 0 replicas, so nothing shows whether the change works. */
+  Unverified: 'unverified',
   /** The deployment was deleted, as requested. */
   Deleted: 'deleted',
-  /** Another change of the deployment has replaced this one. */
+  /** A later revision has replaced this one, or an edit in the cluster. */
   Superseded: 'superseded',
   /** Timed out. The request continues. */
   Timeout: 'timeout',

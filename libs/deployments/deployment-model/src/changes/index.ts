@@ -11,3 +11,9 @@ export { type PutSpec, type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { podRevision } from './pod-revision.ts';
 export { podSelector } from './pod-selector.ts';
+export {
+  type AwaitedRevision,
+  findReplacedFields,
+  isOverwritten,
+  isScaling,
+} from './superseded.ts';

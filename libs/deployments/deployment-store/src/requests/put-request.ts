@@ -4,9 +4,6 @@
  */
 import { fail, ok } from '@windlass/base';
 import {
-  containerName,
-  type DeploymentSpec,
-  Health,
   isDeleted,
   Operation,
   type PutState,
@@ -16,10 +13,11 @@ import {
   type SpecChange,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { type Model, type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
+import { type Model, type Queryable, retryRaces } from '@windlass/postgres/sql';
 import { changeLocked, findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
-import type { DeploymentRecord, PutInput, PutOutcome, RequestRecord } from './requests.ts';
+import { readSeen } from './read-seen.ts';
+import type { PutInput, PutOutcome, RequestRecord } from './requests.ts';
 
 /** If another transaction takes the key in between, this is undone. The next try finds its row. */
 export function putRequest({ prisma }: Postgres, input: PutInput): Promise<PutOutcome> {
@@ -94,23 +92,15 @@ async function readPutState(
   const { identifier, id } = record;
   const revisions = await client.$queryRawUnsafe<RevisionRow[]>(revisionsStatement, identifier, id);
   const applied = revisions.find(({ status }) => status === RevisionStatus.Success);
-  const seen =
-    applied === undefined
-      ? null
-      : await queryOne<SeenRow>(client, seenStatement, identifier, applied.revision);
   return {
     last: base,
     hasFailed: record.status === RequestStatus.Failure,
     applied: applied?.spec ?? null,
     open: revisions.filter(({ status }) => status === RevisionStatus.Open),
-    seen: seen && {
-      isMissing: seen.health === Health.Missing,
-      container: containerName({ identifier, adopted }),
-      running: seen.running ?? {},
-      beforeEdits: seen.beforeEdits ?? {},
-      labels: adopted === null ? seen.labels : {},
-      outsideFields: seen.outsideChanges.flatMap(({ fields }) => fields),
-    },
+    seen:
+      applied === undefined
+        ? null
+        : await readSeen(client, { identifier, adopted }, applied.revision, 0),
   };
 }
 
@@ -125,18 +115,3 @@ const revisionsStatement = `
 UNION ALL
 SELECT revision, status, spec, patch FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'OPEN'`;
-
-type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
-  Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
-
-/**
- * A revision can end a moment before its result is recorded. The row then still shows what the
- * revision has just repaired, so it only counts if it shows that revision, or was written later.
- */
-const seenStatement = `
-SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
-       d.outside_changes AS "outsideChanges"
-  FROM deployments d
-  JOIN revisions r ON r.identifier = d.identifier AND r.revision = $2
- WHERE d.identifier = $1 AND NOT d.tombstone
-   AND (d.revision >= r.revision OR d.synced_at > r.ended_at)`;

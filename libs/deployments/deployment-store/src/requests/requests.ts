@@ -2,10 +2,12 @@
 import type { Result } from '@windlass/base';
 import type {
   Adopted,
+  AwaitedRevision,
   DeploymentSpec,
   Health,
   Operation,
   PutSpec,
+  PutState,
   RequestStatus,
   RequestType,
   RevisionStatus,
@@ -39,6 +41,16 @@ export type RequestStore = {
     identifier: string,
     page: PageInput,
   ) => Promise<Page<ListedRevision>>;
+  /** A revision of the request, and the Deployment since its newest one. Null if it has no such revision. */
+  readonly getAwaited: (
+    request: RequestRecord,
+    revision: number,
+  ) => Promise<(ListedRevision & AwaitedRevision & Pick<PutState, 'seen'>) | null>;
+  /** The revision that the first call with this idempotency key has returned. Null if there was none. */
+  readonly findRevisionByKey: (
+    request: RequestRecord,
+    call: Pick<ChangeInput, 'actor' | 'key'>,
+  ) => Promise<number | null>;
   /** Null if Windlass has created the Deployment. For identifiers that the caller has found in the scope. */
   readonly getAdopted: (identifier: string) => Promise<Adopted | null>;
   /** Who holds the name of this Deployment. Null if nobody does. */

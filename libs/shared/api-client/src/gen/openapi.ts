@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -2905,7 +2905,7 @@ export interface components {
                  * @description Why the wait ended.
                  * @enum {string}
                  */
-                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "deleted" | "superseded" | "timeout" | "interrupted";
+                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -2997,7 +2997,7 @@ export interface components {
              * @description The state of the rollout.
              * @enum {string}
              */
-            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown";
+            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown";
             /** @description The reason for the health, for programs, such as CrashLoopBackOff. */
             healthReason: string;
             /** @description The reason for the health, as text. */
@@ -4264,7 +4264,7 @@ export interface operations {
     createDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4482,7 +4482,7 @@ export interface operations {
     putDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4636,7 +4636,7 @@ export interface operations {
     deleteDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4875,10 +4875,12 @@ export interface operations {
     getDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
+                /** @description With wait: the revision that your change has returned. Default: the newest one. */
+                revision?: number;
             };
             header?: {
                 /** @description ETag that you already have. If nothing has changed, the response is 304. */
@@ -4962,7 +4964,7 @@ export interface operations {
     deleteDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5119,7 +5121,7 @@ export interface operations {
     updateDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5284,7 +5286,7 @@ export interface operations {
                 /** @description Kubernetes namespace. */
                 namespace?: string;
                 /** @description Only resources with this health. Repeat the parameter for several values. */
-                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown")[];
+                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown")[];
                 /** @description Only names that contain this text, in any case. */
                 search?: string;
                 /** @description Only resources in the namespaces of this team. */
@@ -5689,7 +5691,7 @@ export interface operations {
     scaleDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5858,7 +5860,7 @@ export interface operations {
     restartDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6019,7 +6021,7 @@ export interface operations {
     pauseDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6180,7 +6182,7 @@ export interface operations {
     resumeDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6341,7 +6343,7 @@ export interface operations {
     rollbackDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6510,7 +6512,7 @@ export interface operations {
     adoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6660,7 +6662,7 @@ export interface operations {
     unadoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;

@@ -1,0 +1,41 @@
+/** Decides whether a revision is still in effect. Only then does the deployment's health say anything about it. */
+import { type DeploymentSpec, type SpecChange, specDifferences } from '../spec/index.ts';
+import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
+
+export type AwaitedRevision = SpecChange & {
+  readonly operation: string;
+  /** Of the last revision before it that hasn't failed. Null if there is none. */
+  readonly previousSpec: DeploymentSpec | null;
+};
+
+/**
+ * The fields of a revision that a later spec changes, removes, or brings back. Further fields don't
+ * count. Neither does scaling, pausing or restarting, unless it undoes the revision.
+ */
+export function findReplacedFields(own: AwaitedRevision, later: DeploymentSpec): readonly string[] {
+  const changed = specDifferences(own.previousSpec, own.spec).map(({ field }) => field);
+  return specDifferences(own.spec, later)
+    .filter(({ field, before, after }) => {
+      if (field === 'replicas') return isScaling(own);
+      if (field === 'paused') return own.operation === 'PAUSE';
+      if (field === 'restartedAt') return (after ?? '') < (before ?? '');
+      return before !== null || changed.includes(field);
+    })
+    .map(({ field }) => field);
+}
+
+/** Whether the revision changes the replicas of a deployment that exists. */
+export function isScaling({ operation, spec, previousSpec }: AwaitedRevision): boolean {
+  return operation === 'SCALE' || (previousSpec ?? spec).replicas !== spec.replicas;
+}
+
+/** Whether somebody has undone the revision in the cluster. Earlier edits of other fields don't count. */
+export function isOverwritten({ spec, patch }: AwaitedRevision, seen: SeenDeployment): boolean {
+  const { replicas: _replicas, paused: _paused, restartedAt: _restartedAt, ...fields } = spec;
+  const written = Object.entries(fields).filter(([name]) => name in (patch ?? spec));
+  return (
+    wasLost(seen) ||
+    wasEdited(fields, seen) ||
+    isChangedByOthers(Object.fromEntries(written), spec, seen)
+  );
+}

@@ -1,0 +1,50 @@
+/** Reads a Deployment as a worker has last seen it, to compare it with a revision. */
+import {
+  containerName,
+  type DeploymentNames,
+  type DeploymentSpec,
+  Health,
+  type PutState,
+} from '@windlass/deployment-model';
+import { type Queryable, queryOne } from '@windlass/postgres/sql';
+import type { DeploymentRecord } from './requests.ts';
+
+/**
+ * Null if the cluster hasn't been read since the revision was applied.
+ *
+ * @param graceMs for this long after the revision's end, a row with an older revision doesn't count
+ */
+export async function readSeen(
+  client: Queryable,
+  names: DeploymentNames,
+  revision: number | bigint,
+  graceMs: number,
+): Promise<PutState['seen']> {
+  const seen = await queryOne<SeenRow>(client, seenStatement, names.identifier, revision, graceMs);
+  if (seen === null) return null;
+  return {
+    isMissing: seen.health === Health.Missing,
+    container: containerName(names),
+    running: seen.running ?? {},
+    beforeEdits: seen.beforeEdits ?? {},
+    labels: names.adopted ? {} : seen.labels,
+    outsideFields: seen.outsideChanges.flatMap(({ fields }) => fields),
+  };
+}
+
+type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
+  Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
+
+/**
+ * A revision can end a moment before its result is recorded. The row then still shows what the
+ * revision has just repaired, so it only counts if it shows that revision, or was written later.
+ */
+const seenStatement = `
+SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
+       d.outside_changes AS "outsideChanges"
+  FROM deployments d
+  JOIN revisions r ON r.identifier = d.identifier AND r.revision = $2
+ WHERE d.identifier = $1 AND NOT d.tombstone
+   AND (d.revision >= r.revision
+        OR (d.synced_at > r.ended_at
+            AND clock_timestamp() >= r.ended_at + $3::int * interval '1 millisecond'))`;
