@@ -98,7 +98,10 @@ function kubectl(command: string): Promise<string> {
 
 describe.concurrent('windlass', () => {
   it('deploys and operates a deployment', async () => {
-    expect(await windlass('deploy web --image nginx:1.27')).toContain('created: revision 1 is');
+    expect(await failing('deploy web --image nginx:1.27')).toMatch(/^3 .*add --create/);
+    expect(await windlass('deploy web --image nginx:1.27 --create')).toContain(
+      'created: revision 1 is',
+    );
     expect(await windlass('deploy web --image nginx:1.27')).toContain('unchanged: revision 1 is');
     expect(await windlass('scale deployment/web 2')).toContain('scaled: revision 2 is healthy');
     await windlass('deploy web --image nginx:1.28');
@@ -114,12 +117,12 @@ describe.concurrent('windlass', () => {
     expect(await windlass('get audit web')).toContain('request.scale');
     expect(await failing('delete web')).toMatch(/^2 .*add --yes/);
     expect(await windlass('delete web --yes')).toBe('deployment web deleted\n');
-    expect(await windlass('deploy web --image nginx:1.29')).toContain('created');
+    expect(await windlass('deploy web --image nginx:1.29 --create')).toContain('created');
   });
 
   // A crash loop takes 30 s to count as degraded. The other tests run in the meantime.
   it('explains a rollout that fails', async () => {
-    await windlass('deploy crash --image shop:1');
+    await windlass('deploy crash --image shop:1 --create');
     const labels = { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' };
     // The simulated pod is ready for a moment before it crashes.
     const patch = JSON.stringify({
@@ -127,7 +130,7 @@ describe.concurrent('windlass', () => {
     });
     await windlass('pause crash');
     await kubectl(`patch deployment crash -p '${patch}'`);
-    expect(await windlass('deploy crash --image shop:2')).toContain('but paused');
+    expect(await failing('deploy crash --image shop:2')).toMatch(/^3 .*is paused/s);
     expect(await failing('resume crash')).toMatch(
       /^1 .*failed: .*last lines of container crash.*KWOK.*next: windlass logs/s,
     );
@@ -135,6 +138,19 @@ describe.concurrent('windlass', () => {
     expect(await windlass('why crash --context local')).toMatch(
       /windlass logs crash.* --context local/,
     );
+  });
+
+  it('moves init containers to the new image, and verifies nothing without pods', async () => {
+    const inits = '[{name: migrate, image: "api:1"}, {name: fetch, image: "curl:1"}]';
+    await windlass(
+      'apply -f -',
+      `deployment: api\nimage: api:1\nreplicas: 0\ninitContainers: ${inits}`,
+    );
+    expect(await windlass('deploy api --image api:2')).toContain('0 pods: not verified');
+    expect(JSON.parse(await windlass('export api -o json')).items[0].initContainers).toEqual([
+      { name: 'migrate', image: 'api:2' },
+      { name: 'fetch', image: 'curl:1' },
+    ]);
   });
 
   it('applies files, and exports them again', async () => {
@@ -202,7 +218,13 @@ describe.concurrent('windlass', () => {
     await kubectl('create deployment cart --image cart:1');
     const adopt = `adopt ${servers[2].namespace}/cart`;
     expect(await windlass(`${adopt} --dry-run`)).toContain('would be adopted');
-    expect(await windlass(adopt)).toBe('deployment cart adopted\n');
+    await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
+    const tryFromHelm = () => failing(`${adopt} --from helm --dry-run`);
+    expect(await tryFromHelm()).not.toContain('warning');
+    await kubectl('create secret generic sh.helm.release.v1.cart.v1');
+    await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
+    expect(await tryFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);
+    expect(await windlass(`${adopt} --from helm`)).toBe('deployment cart adopted\n');
     expect(await windlass('unadopt cart')).toBe('deployment cart given back\n');
   });
 
@@ -228,7 +250,7 @@ describe.concurrent('windlass', () => {
   });
 
   it('follows a log', async () => {
-    await windlass('deploy followed --image a:1');
+    await windlass('deploy followed --image a:1 --create');
     const args = [mainFile, 'logs', 'followed', '--follow', '-o', 'json'];
     const child = spawn(process.execPath, args, { env: { ...plainEnv(), ...env } });
     const [line] = await once(child.stdout, 'data').finally(() => child.kill());
@@ -236,9 +258,12 @@ describe.concurrent('windlass', () => {
   });
 
   it.skipIf(!hasScript)('has colours and asks in a terminal (needs `script`)', async () => {
-    await windlass('deploy asked --image a:1');
     const run = `'${process.execPath}' '${mainFile}'`;
-    const args = ['-qec', `${run} get deployments && ${run} delete asked`, '/dev/null'];
+    const args = [
+      '-qec',
+      `${run} deploy asked --image a:1 && ${run} get deployments && ${run} delete asked`,
+      '/dev/null',
+    ];
     const child = spawn('script', args, {
       env: { ...plainEnv(), ...env, TERM: 'xterm', NO_COLOR: '' },
     });
@@ -247,8 +272,11 @@ describe.concurrent('windlass', () => {
       screen += text.toString();
     });
     const ended = once(child, 'close');
-    await eventually(() => expect(screen).toContain('delete deployment asked? [y/N]'));
-    child.stdin.write('y\n');
+    for (const verb of ['create', 'delete']) {
+      const question = `${verb} deployment asked? [y/N]`;
+      await eventually(() => expect(screen).toContain(question), { deadlineMs: 90_000 });
+      child.stdin.write('y\n');
+    }
     await ended;
     expect(screen).toContain('\u001b[1mNAME');
     expect(screen).toContain('deployment asked deleted');

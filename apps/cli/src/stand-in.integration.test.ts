@@ -80,7 +80,7 @@ it('only patches the image if somebody else creates the deployment first', async
     [200, { items: [request] }],
     [202, request],
   ]);
-  expect((await api.run('deploy web --image a:2 --no-wait')).code).toBe(0);
+  expect((await api.run('deploy web --image a:2 --create --no-wait')).code).toBe(0);
   expect(api.calls.map(({ method }) => method)).toEqual(['GET', 'PUT', 'GET', 'PATCH']);
   expect(api.calls[1]?.headers['if-none-match']).toBe('*');
 });
@@ -94,7 +94,9 @@ it('makes a change once and waits for it, while the API restarts', async () => {
 
 it.each([
   [{ waited: { outcome: 'timeout' } }, 4, 'The change goes on'],
-  [{ ...healthy, revision: 3, spec: { image: 'other' } }, 3, 'replaced by revision 3'],
+  [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'replaced by revision 3'],
+  [{ revision: 3, waited: { outcome: 'suspended' } }, 3, 'is paused'],
+  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, '0 pods: not verified'],
 ])('does not report success after %j', async (last, code, text) => {
   const api = await standIn([
     [202, request],
@@ -102,6 +104,25 @@ it.each([
   ]);
   const result = await api.run('restart web --timeout 1s');
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(text) });
+});
+
+it("takes no other revision for its own from an older API, which can't compare them", async () => {
+  const api = await standIn([
+    [202, request],
+    [400, { code: 'validation-failed' }],
+    [200, { ...healthy, revision: 3 }],
+  ]);
+  expect(await api.run('restart web')).toMatchObject({ code: 3 });
+  expect(api.calls.map(({ url }) => url?.includes('revision=2'))).toEqual([false, true, false]);
+});
+
+it('does not succeed with a database that is unchanged, but unhealthy', async () => {
+  const api = await standIn([
+    [200, { changed: false, operations: [] }],
+    [200, { healthStatus: 'unhealthy' }],
+  ]);
+  const file = 'database: orders\nengine: postgres';
+  expect(await runWindlass('apply -f - --timeout 1s', api.env, file)).toMatchObject({ code: 4 });
 });
 
 it('replays and drops dead letters', async () => {

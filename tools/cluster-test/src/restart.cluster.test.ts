@@ -27,7 +27,7 @@ it('passes helm test, and reports no problems', async () => {
 });
 
 it("fails no request during a rolling restart, and restarts no user's pod", async () => {
-  await windlass.succeed('deploy', 'web', '--image', images.nginx);
+  await windlass.succeed('deploy', 'web', '--image', images.nginx, '--create');
   const userPods = () => kubectl('-n', 'default', 'get', 'pods', '--output=name');
   const before = await userPods();
   const old = await kubectl(

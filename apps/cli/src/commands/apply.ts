@@ -37,7 +37,11 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
         throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
       },
     );
-    read.push(...parseDocuments(file === '-' ? 'stdin' : file, text));
+    const source = file === '-' ? 'stdin' : file;
+    const found = parseDocuments(source, text);
+    if (found.length === 0 && options.file.length > 1)
+      session.out.note(`warning: ${source} contains no documents.`);
+    read.push(...found);
   }
   const documents = inOrder(read);
   if (!options.dryRun && documents.length > 1) await checkFields(session, documents);
@@ -78,7 +82,10 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
       } else if (kind === 'database') {
         const wait = options.wait || hasDeployments;
         yield await putDatabase(session, document, { ...options, wait });
-        if (hasDeployments) await untilReady(session, name, options);
+        if (wait && (await untilSettled(session, name, options)) === 'halted') {
+          if (hasDeployments) throw new Failure('conflict', 'It is halted. Resume it first.');
+          session.out.note(`warning: database ${name} is halted.`);
+        }
       } else {
         const change = await session.api.putDeployment(name, deploymentBody(document.body));
         yield await finish(session, change, options);
@@ -106,7 +113,7 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
 }
 
 /** A database can be unchanged and still not ready. A degraded one serves. */
-async function untilReady(session: Session, name: string, options: WaitOptions): Promise<void> {
+async function untilSettled(session: Session, name: string, options: WaitOptions) {
   const endMs = performance.now() + options.timeout;
   for (let told = ''; performance.now() < endMs; await sleep(READY_INTERVAL_MS)) {
     const database = await databaseOf(session, name).catch((error: unknown) => {
@@ -114,8 +121,7 @@ async function untilReady(session: Session, name: string, options: WaitOptions):
       throw error;
     });
     const health = database?.healthStatus ?? 'unknown';
-    if (health === 'healthy' || health === 'degraded') return;
-    if (health === 'halted') throw new Failure('conflict', 'It is halted. Resume it first.');
+    if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
     if (health !== told) session.out.note(`Waiting for database ${name}, which is ${health}…`);
     told = health;
   }

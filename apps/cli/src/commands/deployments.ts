@@ -11,7 +11,11 @@ import { confirm, type WaitOptions } from './wait.ts';
 type Request = Schemas['DeploymentRequest'];
 type Answer = Request | Schemas['DryRun'];
 
-export type DeployOptions = WaitOptions & { readonly image: string; readonly namespace?: string };
+export type DeployOptions = WaitOptions & {
+  readonly image: string;
+  readonly namespace?: string;
+  readonly create?: true;
+};
 export type DeleteOptions = WaitOptions & { readonly yes?: true };
 export type AdoptOptions = WaitOptions &
   Pick<Schemas['AdoptDeploymentRequest'], 'container' | 'from'> & {
@@ -31,9 +35,9 @@ async function report(session: Session, answer: Answer, options: WaitOptions): P
 export async function deploy(session: Session, text: string, options: DeployOptions) {
   const name = nameOf('deployment', text);
   const body = { image: options.image, ...defined({ namespace: options.namespace }) };
-  const change = await setImage(session, name, body).catch((error: unknown) => {
-    // Somebody else has just created it. Now there is something to patch.
-    if (isProblem(error, 'version-mismatch')) return setImage(session, name, body);
+  const change = await setImage(session, name, body, options).catch((error: unknown) => {
+    // Somebody else has just created or changed it.
+    if (isProblem(error, 'version-mismatch')) return setImage(session, name, body, options);
     throw error;
   });
   session.out.print(await finish(session, change, options));
@@ -43,10 +47,16 @@ async function setImage(
   session: Session,
   name: string,
   body: { readonly image: string; readonly namespace?: string },
+  { create }: DeployOptions,
 ): Promise<Change> {
   const { api } = session;
   const request = await requestOf(session, name);
   if (request === null) {
+    if (!create && session.io.ask === null) {
+      const text = `There is no deployment "${name}" that you can see. To create it, add --create.`;
+      throw new Failure('not-found', text);
+    }
+    await confirm(session, `create deployment ${name}`, create);
     // Without the header, this PUT would remove all other fields of a deployment that exists by now.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
     return changeOf(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
@@ -57,8 +67,7 @@ async function setImage(
     request.type !== 'DELETE' &&
     request.status !== 'FAILURE';
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
-  const call = api.PATCH('/api/v1/deployments/requests/{id}', { ...at(request.id), body });
-  const answer = await bodyOf(call).catch((error: unknown) => {
+  const answer = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
     // Viewers get this. They have named a deployment, and don't know the ID of its request.
     const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
@@ -67,9 +76,35 @@ async function setImage(
   return changeOf(answer);
 }
 
+/** Init containers with the same image, such as migrations, get the new one too. */
+async function patchImage({ api, out }: Session, known: Request, body: { readonly image: string }) {
+  const path = '/api/v1/deployments/requests/{id}';
+  if (!known.spec.initContainers?.some(({ image }) => image === known.spec.image)) {
+    return bodyOf(api.PATCH(path, { ...at(known.id), body }));
+  }
+  // A patch replaces the whole list, so nobody may change it in between.
+  const read = api.GET(path, at(known.id));
+  const { spec } = await bodyOf(read);
+  const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
+  const moved = spec.initContainers?.filter(({ image }) => image === spec.image) ?? [];
+  const initContainers = spec.initContainers?.map((each) =>
+    moved.includes(each) ? { ...each, image: body.image } : each,
+  );
+  const params = { path: { id: known.id }, header };
+  const answer = await bodyOf(
+    api.PATCH(path, { params, body: { ...body, ...defined({ initContainers }) } }),
+  );
+  for (const { name } of moved) out.note(`The init container ${name} also gets ${body.image}.`);
+  return answer;
+}
+
 /** Another image alone isn't enough: an admission webhook may rewrite each one. */
-async function needsRepair({ api }: Session, { identifier, status, spec }: Request) {
+async function needsRepair({ api }: Session, { id, identifier, status, spec }: Request) {
   if (status !== 'SUCCESS') return false;
+  // After an edit in the cluster, only a new revision can be verified.
+  const params = { path: { id }, query: { wait: 'rollout', timeoutSeconds: 1 } } as const;
+  const { waited } = await bodyOf(api.GET('/api/v1/deployments/requests/{id}', { params }));
+  if (waited?.outcome === 'superseded') return true;
   const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', at(identifier))));
   if (live === null) return false;
   const isEdited = live.outsideChanges.some(({ fields }) =>
@@ -126,7 +161,11 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const { container, from, as: id = name } = options;
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
-  const answer = await bodyOf(session.api.POST('/api/v1/deployments/{id}/adopt', { params, body }));
+  const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
+  const answer = await bodyOf(call);
+  const [, warning] =
+    /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
+  if (warning !== undefined) session.out.note(`warning: ${warning}`);
   if ('valid' in answer) session.out.print(dryRunView(id, 'adopted', answer));
   else await report(session, answer, options);
 }

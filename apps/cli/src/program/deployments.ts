@@ -16,10 +16,12 @@ export function addDeploying(program: Command, run: Run): void {
   defineChange(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nAll other fields stay. The exit code is 1 if the rollout fails. To catch a crash after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers with the same image get the new one too. All other fields stay. The exit code is 1 if the rollout fails. To catch a crash after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
+    'deploy hello --image nginx:1.27 --create',
   )
     .requiredOption('--image <image>', 'the image to run')
+    .option('--create', "create it if it doesn't exist; needed without a terminal")
     .option('-n, --namespace <name>', 'where to create it')
     .action((name: string, options: DeployOptions) =>
       run(load, (it, to) => it.deploy(to, name, options)),

@@ -66,7 +66,7 @@ function invitation(stack: string, state: StackState): string[] {
     '',
     'The API and the locks work already. Try them in a second terminal, in this folder:',
     '',
-    `  ${windlassCommand(stack)} deploy hello --image nginx:1.27 --no-wait`,
+    `  ${windlassCommand(stack)} deploy hello --image nginx:1.27 --create --no-wait`,
     '',
     `  tools/bin/node libs/locks/lock-client/examples/typescript/locks.ts ${loopbackHost}:${lockmgr}`,
     '',
