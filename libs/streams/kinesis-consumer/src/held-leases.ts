@@ -8,6 +8,7 @@
 
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import {
+  type Checkpoint,
   compareCheckpoints,
   currentOwner,
   type Lease,
@@ -32,6 +33,15 @@ const finishBackoff: BackoffPolicy = { initialMs: 200, maxMs: 2_000 };
  */
 const idleSaveMs = 300_000;
 
+/**
+ * How long a handover that only balances the load waits for a batch. Waiting does little harm, and
+ * a batch that is aborted is processed again.
+ */
+const balanceDrainMs = 300_000;
+
+/** How often a handover checks its deadline, and how long an aborted processor has to return. */
+const drainCheckMs = 200;
+
 /** One lease of this worker, and the work on its shard. */
 export type Holding = {
   readonly held: HeldLease;
@@ -45,6 +55,10 @@ export type Holding = {
   isRenewing: boolean;
   /** The handover in progress. */
   handover: Promise<void> | null;
+  /** When the handover stops waiting for the processor: monotonic milliseconds. */
+  drainUntilMs: number;
+  /** The handover has started its last writes. */
+  isGiving: boolean;
 };
 
 type HeldLeasesParts = {
@@ -61,11 +75,20 @@ export class HeldLeases {
   readonly #parts: HeldLeasesParts;
   readonly #budget: BytesBudget;
   readonly #holdings = new Map<string, Holding>();
+  /** Progress on lost leases that couldn't be written, in case this worker gets them back. */
+  readonly #unsaved = new Map<
+    string,
+    { readonly saved: Checkpoint; readonly processed: Checkpoint }
+  >();
   #isClosed = false;
 
   constructor(parts: HeldLeasesParts) {
     this.#parts = parts;
-    this.#budget = new BytesBudget(parts.settings.bufferBytesMax);
+    this.#budget = new BytesBudget(
+      parts.settings.bufferBytesMax,
+      parts.ports.time,
+      () => this.size,
+    );
   }
 
   get size(): number {
@@ -152,16 +175,23 @@ export class HeldLeases {
     const held = new HeldLease(parts, outcome.lease, sentMs);
     const work = new ShardWork({
       ...ports,
+      ...settings,
       held,
-      processor: ports.processorOf(lease.leaseKey),
+      from: this.#findUnsaved(outcome.lease) ?? outcome.lease.checkpoint,
       budget: this.#budget,
-      initialPosition: settings.initialPosition,
       beganMs: this.#parts.coordinator.createdMs,
     });
     const from = currentOwner(lease);
     ports.observe({ kind: 'lease-taken', shardId: lease.leaseKey, from, reason });
     this.#startWork(held, work, sentMs);
     return true;
+  }
+
+  /** null if there is none, or somebody has changed the checkpoint since. */
+  #findUnsaved({ checkpoint, leaseKey }: Lease): Checkpoint | null {
+    const unsaved = this.#unsaved.get(leaseKey);
+    if (unsaved === undefined || compareCheckpoints(unsaved.saved, checkpoint) !== 0) return null;
+    return unsaved.processed;
   }
 
   #startWork(held: HeldLease, work: ShardWork, sentMs: number): void {
@@ -174,6 +204,8 @@ export class HeldLeases {
       writtenMs: sentMs,
       isRenewing: false,
       handover: null,
+      drainUntilMs: Number.POSITIVE_INFINITY,
+      isGiving: false,
     };
     this.#holdings.set(held.leaseKey, holding);
   }
@@ -189,13 +221,14 @@ export class HeldLeases {
 
   /** Reports a loss only once: the answer to a last write may still come after it. */
   #reportLost(holding: Holding): void {
-    const { leaseKey, lostReason } = holding.held;
+    const { leaseKey, lostReason, row } = holding.held;
     if (this.#holdings.get(leaseKey) !== holding) return;
     this.#holdings.delete(leaseKey);
+    this.#unsaved.set(leaseKey, { saved: row.checkpoint, processed: holding.work.processed });
     this.#parts.ports.observe({ kind: 'lease-lost', shardId: leaseKey, reason: lostReason });
   }
 
-  /** Gives up expired leases, and writes those that are due. */
+  /** Gives up expired leases, checks for stuck processors, and writes the leases that are due. */
   renewDue(): void {
     const { presence, settings } = this.#parts;
     const nowMs = this.#parts.ports.time.monotonicMs();
@@ -204,7 +237,8 @@ export class HeldLeases {
     for (const holding of this.#holdings.values()) {
       const { held, work, writtenMs } = holding;
       held.checkTime();
-      if (holding.isRenewing || holding.handover !== null || held.signal.aborted) continue;
+      work.checkProgress();
+      if (holding.isRenewing || holding.isGiving || held.signal.aborted) continue;
       const sinceMs = nowMs - writtenMs;
       const hasProgress = compareCheckpoints(work.processed, held.row.checkpoint) > 0;
       // If the row keeps showing the old load, the shard looks hot.
@@ -263,9 +297,13 @@ export class HeldLeases {
   dropLost(scanned: readonly Lease[]): void {
     const { worker } = this.#parts.settings;
     const byKey = new Map(scanned.map((lease) => [lease.leaseKey, lease]));
-    for (const { handover, held, isRenewing } of this.#holdings.values()) {
+    for (const leaseKey of this.#unsaved.keys()) {
+      const lease = byKey.get(leaseKey);
+      if (lease === undefined || this.#findUnsaved(lease) === null) this.#unsaved.delete(leaseKey);
+    }
+    for (const { held, isGiving, isRenewing } of this.#holdings.values()) {
       const lease = byKey.get(held.leaseKey);
-      const isWriting = handover !== null || isRenewing;
+      const isWriting = isGiving || isRenewing;
       if (lease === undefined) held.lose('the lease was deleted');
       else if (!isWriting && lease.counter > held.row.counter && currentOwner(lease) !== worker) {
         held.lose(`taken by ${lease.owner ?? 'another worker, then released'}`);
@@ -276,28 +314,34 @@ export class HeldLeases {
   /**
    * Drains the work, and gives the lease to another worker, or to any that takes it (null).
    *
-   * If this takes too long, the lease is given up and expires. A worker that is stopping has
-   * `drainMs` for it. Otherwise the limit is the failover time: with a shorter limit, a shard with
-   * slow batches could never move.
+   * The lease is renewed meanwhile. If the drain takes too long, the processor's signal aborts. If
+   * the processor still doesn't return, its checkpoint is written, and the lease is left to expire.
    */
   handOver(leaseKey: string, to: string | null, reason: string): Promise<void> {
     const holding = this.#holdings.get(leaseKey);
     if (holding === undefined) return Promise.resolve();
+    const { ports, settings } = this.#parts;
+    const runningMs = reason === 'unable' ? settings.failoverMs : balanceDrainMs;
+    const untilMs = ports.time.monotonicMs() + (this.#isClosed ? settings.drainMs : runningMs);
+    holding.drainUntilMs = Math.min(holding.drainUntilMs, untilMs);
     holding.handover ??= this.#handOver(holding, to, reason);
     return holding.handover;
   }
 
   async #handOver(holding: Holding, to: string | null, reason: string): Promise<void> {
-    const { ports, settings } = this.#parts;
+    const { ports } = this.#parts;
     const { leaseKey } = holding.held;
     const startedMs = ports.time.monotonicMs();
-    holding.work.drain();
-    const msMax = this.#isClosed ? settings.drainMs : settings.failoverMs;
-    const end = await within(ports.time, msMax, holding.ended);
-    if (end === null) holding.held.lose('its handover took too long');
+    const end = await this.#drain(holding);
+    if (end?.kind !== 'drained') await this.#saveProgress(holding);
+    if (end === null) {
+      holding.held.lose('its handover took too long');
+      void holding.ended.then(() => this.#reportLost(holding));
+    }
     // If the shard has ended, it is finished here, and not handed over.
     if (end?.kind === 'ended') holding.handover = null;
     if (end?.kind !== 'drained') return;
+    holding.isGiving = true;
     const given = await this.#give(holding, to);
     if (given !== 'written') this.#reportLost(holding);
     else {
@@ -307,6 +351,26 @@ export class HeldLeases {
       ports.observe({ kind: 'lease-handed-over', ...event });
     }
     this.#announceChange();
+  }
+
+  /** Returns null if the processor hasn't returned in time. */
+  async #drain(holding: Holding): Promise<WorkEnd | null> {
+    const { time } = this.#parts.ports;
+    holding.work.drain();
+    for (;;) {
+      const leftMs = holding.drainUntilMs - time.monotonicMs();
+      if (leftMs <= 0) break;
+      const end = await within(time, Math.min(Math.ceil(leftMs), drainCheckMs), holding.ended);
+      if (end !== null) return end;
+    }
+    holding.work.abort();
+    return within(time, drainCheckMs, holding.ended);
+  }
+
+  async #saveProgress({ held, work: { processed: checkpoint } }: Holding): Promise<void> {
+    if (compareCheckpoints(checkpoint, held.row.checkpoint) <= 0) return;
+    if ((await held.checkpoint(checkpoint, nothingNew)) !== 'written') return;
+    this.#parts.ports.observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
   }
 
   async #give({ held, work }: Holding, to: string | null): Promise<HeldWrite> {

@@ -94,7 +94,8 @@ describe('memory', () => {
       fleet.stream.put((hashKeyMax / 2_000n) * each, text);
     fleet.start('worker-0');
     fleet.output.isFull = true;
-    await fleet.time.pass(5_000);
+    // After that, shards drop what they have read: see shard-work.test.ts.
+    await fleet.time.pass(1_000);
     expect(fleet.stream.bytesRead).toBeGreaterThan(0);
     expect(fleet.stream.bytesRead).toBeLessThanOrEqual(bufferBytesMax);
     fleet.output.isFull = false;

@@ -44,6 +44,12 @@ beforeAll(async () => {
 afterAll(() => stop());
 
 describe('a program with its own processor', () => {
+  it('is told which setting is invalid', async () => {
+    const processorOf = () => ({ process: () => Promise.resolve() });
+    const options = { ...optionsOf('none', 'worker-0'), processorOf, settings: { attemptsMax: 0 } };
+    await expect(openKinesisConsumer(options)).rejects.toThrow('settings.attemptsMax must be');
+  });
+
   it('gets every record once, is notified of the end of a shard, and hands over to the next worker', async () => {
     const name = await newStream();
     const first = await opened(name, 'worker-0');
@@ -180,6 +186,7 @@ async function opened(
     }),
     observe: (event) => {
       if (event.kind === 'shard-finished') seen.finished.push(event.shardId);
+      if (event.kind === 'lease-taken') throw new Error('this must not stop the worker');
     },
     signal,
   });

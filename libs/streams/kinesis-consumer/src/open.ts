@@ -5,6 +5,7 @@
  * Read next: consumer.ts (the worker), or adapters/shard-source.ts (a record's way).
  */
 import { fail, newUuid, ok, type Result, systemClock, systemRandom } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
 import {
   connectKinesis,
   type KinesisConnectionOptions,
@@ -93,13 +94,15 @@ export type TableNotReady = {
 /**
  * Waits until both tables exist.
  *
- * @throws WindlassError `deadline` if they don't exist in time, or the signal aborts
+ * @throws WindlassError `deadline` if they don't exist in time, or the signal aborts;
+ * `validation-failed` for an invalid setting
  */
 export async function openKinesisConsumer(
   options: KinesisConsumerOptions,
 ): Promise<Result<KinesisConsumer, TableNotReady>> {
   const { application, aws, onDynamodbCall, signal = never } = options;
-  const onCall = onDynamodbCall === undefined ? {} : { onCall: onDynamodbCall };
+  checkCounts({ ...defaultSettings, ...options.settings });
+  const onCall = onDynamodbCall === undefined ? {} : { onCall: guard(onDynamodbCall) };
   const dynamodb = connectDynamodb({ ...aws, ...onCall });
   const since = new Map<string, Date | null>();
   for (const form of [leaseTableForm(application), metadataTableForm(application)]) {
@@ -126,7 +129,7 @@ async function consumerOn(
 ): Promise<KinesisConsumer> {
   const { application, aws, failed, onRetention, processorOf, replicas, settings, worker } =
     options;
-  const observe = options.observe ?? (() => undefined);
+  const observe = guard(options.observe ?? (() => undefined));
   const region = streamRegionOf(options.streamName);
   const kinesis = connectKinesis({ ...aws, ...(region === null ? {} : { region }) });
   const directory = streamDirectory(kinesis, { streamName: options.streamName });
@@ -180,7 +183,7 @@ async function consumerOn(
       directory,
       timing: systemTiming,
       signal,
-      told: onRetention,
+      told: guard(onRetention),
       notTold: ({ message }) =>
         observe({ kind: 'unavailable', what: 'retention', reason: message }),
     }).catch(failed);
@@ -193,6 +196,31 @@ async function consumerOn(
       dynamodb.close();
     },
   };
+}
+
+function checkCounts({
+  attemptsMax,
+  batchRecordsMax,
+}: Omit<ConsumerSettings, 'incarnation' | 'worker'>): void {
+  for (const [name, count] of Object.entries({ attemptsMax, batchRecordsMax })) {
+    if (Number.isInteger(count) && count >= 1) continue;
+    throw new WindlassError(
+      'validation-failed',
+      `settings.${name} must be a whole number of at least 1`,
+    );
+  }
+}
+
+/** A callback for logs or metrics must not stop the worker. Its first error becomes a warning. */
+function guard<Value>(callback: (value: Value) => unknown): (value: Value) => void {
+  let hasWarned = false;
+  const warn = (error: unknown) => {
+    if (!hasWarned)
+      process.emitWarning(`A callback of the Kinesis consumer has failed: ${String(error)}`);
+    hasWarned = true;
+  };
+  const call = async (value: Value) => callback(value);
+  return (value) => void call(value).catch(warn);
 }
 
 const never = new AbortController().signal;

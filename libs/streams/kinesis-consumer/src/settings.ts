@@ -32,6 +32,10 @@ export type ConsumerSettings = {
   readonly maxLeases: 'dynamic' | number;
   /** Maximum size of records that are fetched but not yet processed, for all shards together. */
   readonly bufferBytesMax: number;
+  /** Maximum number of records per call of `process`. A batch should take less than `drainMs`. */
+  readonly batchRecordsMax: number;
+  /** How often a record is attempted on its own before `park` gets it. */
+  readonly attemptsMax: number;
 };
 
 export const defaultSettings = {
@@ -47,6 +51,9 @@ export const defaultSettings = {
   swapHotShards: true,
   maxLeases: 'dynamic',
   bufferBytesMax: 64 * 1024 * 1024,
+  // As many as JetStream can store in one batch.
+  batchRecordsMax: 1_000,
+  attemptsMax: 10,
 } as const satisfies Partial<ConsumerSettings>;
 
 /** Three renewals per failover time, so two can fail. The same ratio as in KCL. */

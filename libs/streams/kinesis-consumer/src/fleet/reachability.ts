@@ -2,6 +2,7 @@
  * Whether this worker can reach the stream and the output. If it only reached the tables, it would
  * renew its leases forever without reading anything.
  */
+import { within } from '../concurrency.ts';
 import type { ConsumerPorts, ShardSource } from '../ports/index.ts';
 
 type ReachabilityParts = {
@@ -55,7 +56,9 @@ export class Reachability {
   /** Checks the output. Returns true if there is a change in what this worker can reach. */
   async check(): Promise<boolean> {
     const { failoverMs, ports } = this.#parts;
-    await this.#call('output', ports.reachesOutput, (isThere) => isThere);
+    // The user's function may throw, or never return.
+    const reaches = async () => within(ports.time, failoverMs, ports.reachesOutput());
+    await this.#call('output', () => reaches().catch(() => false), Boolean);
     const away = this.#unreachableFor(failoverMs);
     if (away.join(' ') === this.#reported) return false;
     this.#reported = away.join(' ');

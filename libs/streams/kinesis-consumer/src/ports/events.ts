@@ -57,4 +57,5 @@ export type ConsumerEvent =
   | { readonly kind: 'records-outside-shard'; readonly shardId: string; readonly records: number }
   | { readonly kind: 'shards-incomplete'; readonly reason: string }
   | { readonly kind: 'unavailable'; readonly what: string; readonly reason: string }
+  /** A call of the processor has failed, or has made no progress for 30 s. */
   | { readonly kind: 'processing-failed'; readonly shardId: string; readonly error: unknown };

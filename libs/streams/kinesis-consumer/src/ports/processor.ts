@@ -21,8 +21,8 @@ export type ShardContext = {
   /** Until when the lease is certainly ours, monotonic milliseconds. Renewals extend it. */
   readonly ownedUntilMs: () => number;
   /**
-   * For a processor with `flush`: everything up to this record is safely stored. The next renewal
-   * writes it as the checkpoint. A record before the last reported one changes nothing.
+   * Everything up to this record is safely stored. The next renewal or handover writes it as the
+   * checkpoint. A record before the last reported one changes nothing.
    *
    * @throws for a record that hasn't been passed to the processor yet
    */
@@ -36,8 +36,18 @@ export type ShardProcessor = {
    * checkpoint says, it returns that position. Reading then continues after it.
    */
   readonly start?: (context: ShardContext, checkpoint: Checkpoint) => Promise<Checkpoint | null>;
-  /** Resolves when all records are safely stored and can be checkpointed. Retried if it rejects. */
+  /**
+   * Resolves when all records are safely stored and can be checkpointed. If it rejects, it gets the
+   * records after the last checkpoint again. Each call gets its own copy of the records.
+   */
   readonly process: (records: readonly ConsumedRecord[], context: ShardContext) => Promise<void>;
+  /**
+   * Gets a record for which process() has rejected `attemptsMax` times, and the last error. When it
+   * resolves, the shard continues after the record. Without it, the record is retried forever.
+   *
+   * To find the record, a rejected batch is halved until only one is left.
+   */
+  readonly park?: (record: ConsumedRecord, error: unknown, context: ShardContext) => Promise<void>;
   /**
    * Only for a processor that keeps records after process() has resolved. Its checkpoints are only
    * those that it reports with `context.checkpoint`.

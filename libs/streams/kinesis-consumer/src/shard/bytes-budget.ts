@@ -1,18 +1,54 @@
-/** Limits the size of records that are fetched but not yet processed. First come, first served. */
-import { assert } from '@windlass/base';
+/**
+ * Limits the size of records that are fetched but not yet processed. First come, first served.
+ * Evicted shards keep only their share, so half of the budget is always left for the others.
+ */
+import { assert, type Clock } from '@windlass/base';
+
+/** Memory of a record besides its data: its object, sequence number, key and typed array. */
+const recordOverheadBytes = 400;
+
+/**
+ * How long a shard may keep its space while others wait. An eviction costs a second read, so the
+ * limit is longer if the queue still moves.
+ */
+const holdMsMax = { stalled: 1_000, moving: 10_000 };
+
+export function weigh({ data }: { readonly data: Uint8Array }): number {
+  return data.length + recordOverheadBytes;
+}
 
 export class BytesBudget {
   readonly #bytesMax: number;
   readonly #waiting = new Set<{ readonly bytes: number; readonly enter: () => void }>();
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #countShards: () => number;
   #bytesHeld = 0;
+  #bytesEvicted = 0;
+  /** When the queue last started or moved. */
+  #movedMs = 0;
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, clock: Pick<Clock, 'monotonicMs'>, countShards: () => number) {
     assert(bytesMax > 0, 'a budget is positive');
     this.#bytesMax = bytesMax;
+    this.#clock = clock;
+    this.#countShards = countShards;
   }
 
   get bytesHeld(): number {
-    return this.#bytesHeld;
+    return this.#bytesHeld + this.#bytesEvicted;
+  }
+
+  /** What a shard may keep for as long as it needs. */
+  get shareBytes(): number {
+    return Math.ceil(this.#bytesMax / 2 / Math.max(1, this.#countShards()));
+  }
+
+  /** Whether a shard that has had its space since then must be evicted. */
+  isBlockedBy(sinceMs: number): boolean {
+    if (this.#waiting.size === 0) return false;
+    const nowMs = this.#clock.monotonicMs();
+    const isStalled = nowMs - this.#movedMs >= holdMsMax.stalled;
+    return nowMs - sinceMs >= (isStalled ? holdMsMax.stalled : holdMsMax.moving);
   }
 
   /**
@@ -28,6 +64,7 @@ export class BytesBudget {
       this.#bytesHeld += wanted;
       return Promise.resolve(wanted);
     }
+    if (this.#waiting.size === 0) this.#movedMs = this.#clock.monotonicMs();
     return new Promise((resolve) => {
       const end = (taken: number) => {
         signal.removeEventListener('abort', leave);
@@ -58,14 +95,28 @@ export class BytesBudget {
     this.#admit();
   }
 
+  /** Gives back a reservation, except for `keptBytes`. Return those with giveEvicted(). */
+  evict(taken: number, keptBytes: number): void {
+    this.#bytesEvicted += keptBytes;
+    this.give(taken);
+  }
+
+  giveEvicted(keptBytes: number): void {
+    this.#bytesEvicted -= keptBytes;
+    this.#admit();
+  }
+
   #fits(bytes: number): boolean {
-    return this.#bytesHeld === 0 || this.#bytesHeld + bytes <= this.#bytesMax;
+    // A single record can be larger than a share.
+    const evicted = Math.min(this.#bytesEvicted, this.#bytesMax / 2);
+    return this.#bytesHeld === 0 || this.#bytesHeld + evicted + bytes <= this.#bytesMax;
   }
 
   #admit(): void {
     for (const waiter of this.#waiting) {
       if (!this.#fits(waiter.bytes)) return;
       this.#bytesHeld += waiter.bytes;
+      this.#movedMs = this.#clock.monotonicMs();
       waiter.enter();
     }
   }

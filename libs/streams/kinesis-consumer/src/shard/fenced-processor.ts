@@ -61,7 +61,7 @@ export function fencedProcessor(
   log: FencedLog,
   clock: Pick<Clock, 'monotonicMs'>,
   meters: OutputMeters,
-): Required<Omit<ShardProcessor, 'flush'>> {
+): Required<Omit<ShardProcessor, 'flush' | 'park'>> {
   /** The latest entry of the log, as far as this writer knows. */
   let newest: LastEntry | null = null;
 

@@ -5,6 +5,7 @@ import type { ShardRead, ShardRecord } from '@windlass/kinesis';
 import { aggregate, trimHorizon, unownedLease } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import type { ShardProcessor } from '../ports/index.ts';
+import { defaultSettings } from '../settings.ts';
 import { FleetModel } from '../testing/fleet.ts';
 import { BytesBudget } from './bytes-budget.ts';
 import { HeldLease } from './held-lease.ts';
@@ -28,9 +29,52 @@ describe('records that take long to unpack', () => {
   });
 });
 
+describe('a processor that computes without waiting', () => {
+  it('lets other work run between its batches', async () => {
+    let [nowMs, turns] = [0, 0];
+    const sleep = async () => void (turns += 1);
+    const records = ['1', '2', '3'].map((sequenceNumber) => {
+      return { sequenceNumber, approximateArrivalMs: 0, partitionKey: '', data: new Uint8Array(1) };
+    });
+    const { time } = workOn({
+      time: { monotonicMs: () => nowMs, nowMs: () => nowMs, sleep },
+      batchRecordsMax: 1,
+      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      processorOf: () => ({ process: async () => void (nowMs += 1_000) }),
+    });
+    await time.pass(1);
+    expect(turns).toBe(2);
+  });
+});
+
+describe('a stuck shard that keeps another one waiting', () => {
+  it('keeps only its share of the buffer', async () => {
+    let nowMs = 0;
+    const budget = new BytesBudget(1_000_000, { monotonicMs: () => nowMs }, () => 10);
+    const record = { approximateArrivalMs: 0, partitionKey: 'key', data: new Uint8Array(9_600) };
+    const records = Array.from({ length: 90 }, (_, index) => {
+      return { ...record, sequenceNumber: String(index + 1) };
+    });
+    let kept = 0;
+    const { time, work } = workOn({
+      budget,
+      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      processorOf: () => ({ process: ({ length }) => new Promise(() => (kept = length)) }),
+    });
+    await time.pass(1);
+    const other = budget.take(500_000, new AbortController().signal);
+    nowMs = 1_000;
+    work.checkProgress();
+    budget.give(await other);
+    await time.pass(1);
+    // Its batch, and the record that didn't fit.
+    expect([kept, budget.bytesHeld]).toEqual([5, 60_000]);
+  });
+});
+
 describe('a shard without an answer', () => {
   it('does not keep buffer space while it waits for a retry', async () => {
-    const budget = new BytesBudget(1_000_000);
+    const budget = newBudget();
     const throttled = { kind: 'throttled', refusals: 1, message: 'too many reads' } as const;
     const next = () => Promise.resolve(throttled);
     const { time } = workOn({
@@ -45,7 +89,7 @@ describe('a shard without an answer', () => {
 
 describe('small records', () => {
   it('take more buffer space than their data, because each one is an object', async () => {
-    const budget = new BytesBudget(1_000_000);
+    const budget = newBudget();
     const record = { approximateArrivalMs: 0, partitionKey: 'key', data: new Uint8Array(1) };
     const records = Array.from({ length: 1_000 }, (_, index) => {
       return { ...record, sequenceNumber: String(index + 1) };
@@ -53,13 +97,14 @@ describe('small records', () => {
     const { time } = workOn({
       budget,
       shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
-      processor: { ...idle, process: () => new Promise(() => undefined) },
+      processorOf: () => ({ ...idle, process: () => new Promise(() => undefined) }),
     });
     await time.pass(1_000);
     expect(budget.bytesHeld).toBeGreaterThan(300_000);
   });
 });
 
+const newBudget = () => new BytesBudget(1_000_000, { monotonicMs: () => 0 }, () => 1);
 const firstReadBytes = 1_000;
 const serviceMs = () => null;
 const notAsked = () => Promise.reject(new Error('not asked'));
@@ -107,20 +152,22 @@ function workOn(changes: Partial<ShardWorkParts> = {}, turned = () => undefined 
     held,
     shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf([largeAggregate()]) },
     observe: () => undefined,
-    budget: new BytesBudget(1_000_000),
-    initialPosition: { kind: 'trim-horizon' },
+    budget: newBudget(),
     beganMs: null,
-    processor: {
+    ...defaultSettings,
+    from: trimHorizon,
+    reachesOutput: notAsked,
+    processorOf: () => ({
       ...idle,
       process: (records) => {
         handed.push(...records.map(({ subSequenceNumber }) => subSequenceNumber));
         return Promise.resolve();
       },
-    },
+    }),
     ...changes,
   });
   void work.run();
-  return { handed, held, time: fleet.time, turns: () => turns };
+  return { work, handed, held, time: fleet.time, turns: () => turns };
 }
 
 /** Returns the records at once, and then nothing more. */

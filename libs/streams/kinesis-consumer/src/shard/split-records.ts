@@ -19,7 +19,7 @@ import { isAfter } from './positions.ts';
  */
 export function* splitRecords(
   lease: Lease,
-  records: readonly ShardRecord[],
+  records: Iterable<ShardRecord>,
   done: Checkpoint,
   dropped: (records: number) => void,
 ): Generator<ConsumedRecord | 'working', undefined> {

@@ -10,6 +10,7 @@ import type {
 } from '../ports/index.ts';
 import { type ConsumerSettings, defaultSettings } from '../settings.ts';
 import { fencedProcessor, type OutputMeters } from '../shard/fenced-processor.ts';
+import { isAfter } from '../shard/positions.ts';
 import { type KclVersion, KclWorkerModel } from './kcl-worker.ts';
 import { Link } from './link.ts';
 import { OutputModel } from './output.ts';
@@ -206,13 +207,16 @@ export class FleetModel {
   }
 
   #counted(processor: ShardProcessor): ShardProcessor {
-    let counted: readonly ConsumedRecord[] = [];
+    let last: ConsumedRecord | undefined;
     return {
       ...processor,
       process: (records, context) => {
-        // If a chunk is retried after a failure, it is the same array.
-        if (records !== counted) for (const record of records) this.#count(record);
-        counted = records;
+        for (const record of records) {
+          // Retries after a failure don't count.
+          if (last !== undefined && !isAfter(record, last)) continue;
+          this.#count(record);
+          last = record;
+        }
         return processor.process(records, context);
       },
     };

@@ -8,6 +8,8 @@ import { beginningMs, type VirtualTime } from './virtual-time.ts';
 
 /** Maximum number of records per call. */
 const recordsPerCall = 500;
+/** As in the polling reader. */
+const readTimeoutMs = 15_000;
 
 type Kept = {
   shard: Shard;
@@ -37,6 +39,8 @@ export class StreamModel {
   listLacks = 0;
   /** The stream was deleted. */
   isMissing = false;
+  /** Reads of these shards time out. */
+  readonly unreadable = new Set<string>();
   readonly #time: VirtualTime;
   readonly #shards = new Map<string, Kept>();
   #lists: { readonly sinceMs: number; readonly shards: readonly Shard[] }[] = [];
@@ -148,9 +152,13 @@ export class StreamModel {
       open: ({ from, shardId }) => {
         let place: Place | null = null;
         return {
-          next: async (signal) => {
+          next: async (signal, recordsMax = recordsPerCall) => {
+            if (this.unreadable.has(shardId)) {
+              await link.process.time.sleep(readTimeoutMs, signal);
+              return noAnswer('timed out');
+            }
             const called = await link.call(() =>
-              this.#shards.has(shardId) ? this.#read(shardId, from, place) : null,
+              this.#shards.has(shardId) ? this.#read(shardId, from, place, recordsMax) : null,
             );
             if (!called.ok) return noAnswer(called.error);
             if (called.value === null) return noAnswer('the shard is of a deleted stream');
@@ -170,6 +178,7 @@ export class StreamModel {
     shardId: string,
     from: Position,
     place: Place | null,
+    recordsMax: number,
   ): { readonly result: Records; readonly next: Place } {
     const { isGone, records, shard } = required(this.#shards.get(shardId), shardId);
     const all = isGone ? [] : records;
@@ -181,7 +190,7 @@ export class StreamModel {
       const result = { ...nothing, millisBehindLatest: nowMs - untilMs };
       return { result, next: { at, ms: untilMs } };
     }
-    const brought = all.slice(at, at + recordsPerCall);
+    const brought = all.slice(at, at + Math.min(recordsMax, recordsPerCall));
     const next = { at: at + brought.length, ms: brought.at(-1)?.approximateArrivalMs ?? nowMs };
     this.bytesRead += brought.reduce((sum, { data }) => sum + data.length, 0);
     if (brought.length > 0 || shard.endingSequenceNumber === null) {

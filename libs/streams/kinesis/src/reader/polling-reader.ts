@@ -78,8 +78,8 @@ class PollingReader implements ShardReader {
     this.#notBeforeMs = nowMs;
   }
 
-  next(signal: AbortSignal): Promise<ShardRead> {
-    return this.#oneRead.run(() => this.#read(signal));
+  next(signal: AbortSignal, recordsMax = Number.POSITIVE_INFINITY): Promise<ShardRead> {
+    return this.#oneRead.run(() => this.#read(signal, recordsMax));
   }
 
   close(): void {
@@ -87,7 +87,7 @@ class PollingReader implements ShardReader {
     this.#place.loseIterator();
   }
 
-  async #read(signal: AbortSignal): Promise<ShardRead> {
+  async #read(signal: AbortSignal, recordsMax: number): Promise<ShardRead> {
     let renewals = 0;
     for (let tries = 1; ; ) {
       if (this.#end !== null) return endRead(this.#end);
@@ -95,7 +95,9 @@ class PollingReader implements ShardReader {
       if (signal.aborted) return { kind: 'aborted' };
       const { iterator } = this.#place;
       const result =
-        iterator === null ? await this.#ask(signal) : await this.#getRecords(iterator, signal);
+        iterator === null
+          ? await this.#ask(signal)
+          : await this.#getRecords(iterator, recordsMax, signal);
       if (result.ok) {
         if (result.value !== null) return result.value;
         continue;
@@ -149,12 +151,13 @@ class PollingReader implements ShardReader {
 
   async #getRecords(
     iterator: string,
+    recordsMax: number,
     signal: AbortSignal,
   ): Promise<Result<ShardRead, KinesisFailure>> {
     const { client, serviceMs } = this.#source.connection;
     // The time before the call: the response includes everything up to then.
     const askedAtMs = serviceMs();
-    const recordsLimit = this.#pacing.recordsLimit();
+    const recordsLimit = Math.min(recordsMax, this.#pacing.recordsLimit());
     const { address } = this.#source.directory;
     const command = new GetRecordsCommand({
       ...('StreamARN' in address ? address : {}),

@@ -63,8 +63,10 @@ export type ShardReader = {
   /**
    * Waits until the limits and delays allow a call, and returns the next records. Never rejects
    * because of Kinesis or the network. One call at a time.
+   *
+   * @param recordsMax only for polling: the events of a subscription can't be limited
    */
-  readonly next: (signal: AbortSignal) => Promise<ShardRead>;
+  readonly next: (signal: AbortSignal, recordsMax?: number) => Promise<ShardRead>;
   /** Releases its resources, such as a subscription. Don't call next() after this. */
   readonly close: () => void;
 };
