@@ -1,5 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf';
+import { connectPostgres } from '@windlass/postgres';
 import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
+import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, ownServer, startNats, testNats, testPostgres } from '@windlass/testkit';
 import { connect } from 'nats';
 import { describe, expect, it } from 'vitest';
@@ -64,6 +66,32 @@ describe('the relay', () => {
       expect(wakes[0]?.traceparent).toContain('0af7651916cd43dd8448eb211c80319c');
     });
     await allSent(api);
+    await api.stop();
+    await nats.drop();
+  });
+
+  it('publishes the rows behind those that it cannot publish, and retries these', async () => {
+    const nats = await testNats();
+    const api = await startTestApi({ nats });
+    const log = createLog({ app: 'test', level: 'error', format: 'text' });
+    const postgres = await connectPostgres({
+      url: api.databaseUrl,
+      poolMax: 2,
+      tls: null,
+      log,
+      metrics: createMetrics('test'),
+    });
+    // More than a batch, and older than all others.
+    await postgres.pool.query(`
+      INSERT INTO outbox (id, identifier, request_id, revision)
+      SELECT lpad(n::text, 32, '0')::uuid, 'not a name', gen_random_uuid(), 1
+        FROM generate_series(1, 130) n`);
+    await accepted(api, 'behind', 1);
+    await eventually(async () => expect(await relayed(nats.url, nats.prefix)).toHaveLength(1));
+    expect(api.logLines.filter((line) => line.includes('outbox_row_invalid'))).not.toEqual([]);
+    await postgres.pool.query(`UPDATE outbox SET identifier = 'repaired' WHERE sent_at IS NULL`);
+    await allSent(api);
+    await postgres.close();
     await api.stop();
     await nats.drop();
   });

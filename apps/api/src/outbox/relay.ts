@@ -6,9 +6,9 @@
  * is also safe if a process crashes: a row that was published but not marked is published again
  * with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
  */
-import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
+import { type BackoffPolicy, backoffDelayMs, systemRandom, unreachable } from '@windlass/base';
 import { isPassing } from '@windlass/errors';
-import { type Bus, encodeMessage, publishMany, subjects } from '@windlass/nats';
+import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
 import { type Journal, type OutboxRow, SubjectKind } from '@windlass/postgres';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
 import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
@@ -20,7 +20,9 @@ const rowsPerBatchMax = 128;
 const publishDeadlineMs = 3_000;
 /** Longest delay for rows of crashed processes, which send no wake-up. */
 const pollMs = 1_000;
-/** During a NATS outage. */
+/** An invalid row fails again with each retry. */
+const invalidRowLogMs = 60_000;
+/** During a NATS outage, and for rows that have failed. */
 const backoffPolicy: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 export type OutboxRelay = {
@@ -43,6 +45,7 @@ export function createOutboxRelay(options: {
     'Outbox rows by the result of an attempt to publish them.',
     ['outcome'],
   );
+  let quietUntilMs = 0;
   let rung = false;
   let wakeUp: (() => void) | null = null;
 
@@ -53,42 +56,82 @@ export function createOutboxRelay(options: {
     },
     run: async (signal) => {
       let failures = 0;
+      /** Rows up to this one were attempted, and some have failed. Newer rows don't wait for them. */
+      let keptUntilId: string | undefined;
+      let retryAtMs: number | null = null;
+      const nextDelayMs = () => {
+        failures += 1;
+        return backoffDelayMs(failures, backoffPolicy, systemRandom);
+      };
       while (!signal.aborted) {
         rung = false;
         // Don't start without a connection. The open transaction would lock rows and delay the
         // activity feed for nothing.
         if (!isConnected(bus)) {
-          failures += 1;
-          await rest(backoffDelayMs(failures, backoffPolicy, systemRandom), signal, false);
+          await rest(nextDelayMs(), signal, false);
           continue;
         }
-        const { locked, sent } = await journal.relayOutbox(rowsPerBatchMax, publishRows);
-        relayed.inc({ outcome: 'sent' }, sent);
-        relayed.inc({ outcome: 'kept' }, locked - sent);
-        failures = sent < locked ? failures + 1 : 0;
-        if (failures === 1) log.warn('outbox_relay_behind', { locked, sent });
-        if (failures > 0)
-          await rest(backoffDelayMs(failures, backoffPolicy, systemRandom), signal, false);
-        else if (locked < rowsPerBatchMax) await rest(pollMs, signal, true);
+        if (retryAtMs !== null && performance.now() >= retryAtMs) {
+          keptUntilId = undefined;
+          retryAtMs = null;
+        }
+        const { locked, sent, lastId } = await relayBatch(keptUntilId);
+        if (sent < locked) {
+          if (failures === 0 && keptUntilId === undefined)
+            log.warn('outbox_relay_behind', { locked, sent });
+          keptUntilId = lastId;
+        }
+        if (locked === rowsPerBatchMax) {
+          if (sent === 0) await rest(backoffPolicy.initialMs, signal, false);
+        } else if (keptUntilId === undefined) {
+          failures = 0;
+          await rest(pollMs, signal, true);
+        } else {
+          retryAtMs ??= performance.now() + nextDelayMs();
+          await rest(Math.max(0, retryAtMs - performance.now()), signal, true);
+        }
       }
     },
   };
 
-  async function publishRows(rows: readonly OutboxRow[]): Promise<readonly string[]> {
-    const results = await publishMany(
-      bus,
-      rows.map((row) => ({
-        id: row.id,
-        traceparent: row.traceparent,
+  async function relayBatch(afterId: string | undefined) {
+    let lastId = afterId;
+    const publishRows = async (rows: readonly OutboxRow[]) => {
+      lastId = rows.at(-1)?.id;
+      const stored = await Promise.all(rows.map(publishRow));
+      return rows.filter((_, index) => stored[index]).map((row) => row.id);
+    };
+    const { locked, sent } = await journal.relayOutbox(rowsPerBatchMax, publishRows, afterId);
+    relayed.inc({ outcome: 'sent' }, sent);
+    relayed.inc({ outcome: 'kept' }, locked - sent);
+    return { locked, sent, lastId };
+  }
+
+  /** Never rejects. A row that can't become a message is kept: a newer version may know it. */
+  async function publishRow(row: OutboxRow): Promise<boolean> {
+    const { id, traceparent } = row;
+    try {
+      const wake = wakeFor(row, subjectPrefix);
+      const result = await publish(bus, {
+        id,
+        traceparent,
         deadlineMs: publishDeadlineMs,
-        ...wakeFor(row, subjectPrefix),
-      })),
-    );
-    const failed = results.find((result) => !result.ok);
-    if (failed?.ok === false) {
-      log.debug('outbox_publish_failed', { kind: failed.error.kind, reason: failed.error.reason });
+        ...wake,
+      });
+      if (!result.ok) {
+        log.debug('outbox_publish_failed', {
+          kind: result.error.kind,
+          reason: result.error.reason,
+        });
+      }
+      return result.ok;
+    } catch (error) {
+      if (performance.now() >= quietUntilMs) {
+        quietUntilMs = performance.now() + invalidRowLogMs;
+        log.error('outbox_row_invalid', { id, error });
+      }
+      return false;
     }
-    return rows.filter((_, index) => results[index]?.ok === true).map((row) => row.id);
   }
 
   /** Waits for the delay, the abort signal or, with `wakes`, a wake-up since the last round. */
@@ -126,7 +169,7 @@ function wakeFor(row: OutboxRow, subjectPrefix: string) {
         ...encodeMessage(DatabaseWakeSchema, { resourceName: identifier }),
       };
     default:
-      return kind satisfies never;
+      return unreachable(kind);
   }
 }
 

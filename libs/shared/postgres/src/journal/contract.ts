@@ -112,10 +112,13 @@ export type Journal = {
   /**
    * Locks up to `limit` unsent rows (SKIP LOCKED), passes them to `publish`, and marks those whose
    * IDs it returns as sent. Returns how many rows were locked and sent.
+   *
+   * @param afterId skips the rows up to this one
    */
   readonly relayOutbox: (
     limit: number,
     publish: (rows: readonly OutboxRow[]) => Promise<readonly string[]>,
+    afterId?: string,
   ) => Promise<{ readonly locked: number; readonly sent: number }>;
   /** Age of the oldest unsent row in milliseconds (0 = none), and the number of unsent rows. */
   readonly outboxLag: () => Promise<{ readonly oldestMs: number; readonly unsent: number }>;

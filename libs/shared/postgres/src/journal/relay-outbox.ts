@@ -14,9 +14,10 @@ export function relayOutbox(
   { hotPath }: Postgres,
   limit: number,
   publish: Publish,
+  afterId = '00000000-0000-0000-0000-000000000000',
 ): Promise<{ readonly locked: number; readonly sent: number }> {
   return hotPath.$transaction(async (client) => {
-    const rows = await client.$queryRawUnsafe<UnsentRow[]>(unsentStatement, limit);
+    const rows = await client.$queryRawUnsafe<UnsentRow[]>(unsentStatement, limit, afterId);
     if (rows.length === 0) return { locked: 0, sent: 0 };
     const locked = new Set(rows.map(({ id }) => id));
     const sentIds = (await publish(rows.map(outboxRow))).filter((id) => locked.has(id));
@@ -35,7 +36,7 @@ function outboxRow(row: UnsentRow): OutboxRow {
 const unsentStatement = `
 SELECT id, kind, identifier, request_id AS request, revision, traceparent, created_at AS "createdAt"
   FROM outbox
- WHERE sent_at IS NULL
+ WHERE sent_at IS NULL AND id > $2::uuid
  ORDER BY id
  LIMIT $1
    FOR UPDATE SKIP LOCKED`;
