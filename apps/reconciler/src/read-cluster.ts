@@ -20,7 +20,7 @@ import {
   type KubeObject,
 } from '@windlass/kube';
 
-type ObservedResource = {
+export type ObservedResource = {
   readonly reading: Reading;
   /** ID of the last operation that was submitted; empty if the resource names none. */
   readonly operation: string;

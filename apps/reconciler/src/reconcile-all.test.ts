@@ -10,7 +10,7 @@ const log = createLog({ app: 'test', level: 'error', format: 'text' });
 const spec = { ...usualSpec, version: '17' };
 
 /** Both databases should have one replica, but have three. */
-async function reconcileWithout(isDown: (group: string) => boolean) {
+async function reconcileWithout(isDown: (group: string) => boolean, rejected = '') {
   const rows = (['kubedb', 'cloudnative-pg'] as const).map((operator: Operator) => ({
     database: {
       name: operator,
@@ -44,6 +44,7 @@ async function reconcileWithout(isDown: (group: string) => boolean) {
     store: {
       listSettled: async (after: string | null) => (after === null ? rows : []),
       startFix: async (_term: string, { name }: ReconciledDatabase['database']) => {
+        if (name === rejected) throw new Error('the row violates a constraint');
         fixed.push(name);
         return null;
       },
@@ -67,4 +68,9 @@ it.each([
 ])('repairs what it can see without %s, and counts the others', async (_what, down, repaired) => {
   const { fixed, unseen } = await reconcileWithout((group) => down === '' || group === down);
   expect({ fixed, unseen }).toEqual({ fixed: repaired, unseen: 2 - repaired.length });
+});
+
+it('continues after a database that it fails to repair, and counts it', async () => {
+  const found = await reconcileWithout(() => false, 'kubedb');
+  expect(found).toEqual({ fixed: ['cloudnative-pg'], unseen: 1 });
 });

@@ -7,8 +7,9 @@ import {
   planDatabase,
 } from '@windlass/database-model';
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
+import { isPassing } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
-import { type ClusterReader, kindOf } from './read-cluster.ts';
+import { type ClusterReader, kindOf, type ObservedResource } from './read-cluster.ts';
 
 export type ReconcileDeps = {
   readonly store: Pick<ReconcilerStore, 'listSettled' | 'startFix' | 'adopt'>;
@@ -20,12 +21,12 @@ export type ReconcileDeps = {
 
 const rowsPageMax = 500;
 
-/** unseen: databases whose state in the cluster couldn't be read. */
+/** unseen: databases whose state in the cluster couldn't be read, or that couldn't be reconciled. */
 export type Found = Record<Difference['action'] | 'missing' | 'held-back' | 'unseen', number>;
 
 /** @param term null: changes nothing, and only logs the differences */
 export async function reconcileAll(deps: ReconcileDeps, term: string | null): Promise<Found> {
-  const { store, log } = deps;
+  const { log } = deps;
   const found = { fix: 0, report: 0, ignore: 0, adopt: 0, missing: 0, 'held-back': 0, unseen: 0 };
   // Read before the cluster, so that newer changes by users don't look like drift.
   const rows = await readSettled(deps);
@@ -44,27 +45,46 @@ export async function reconcileAll(deps: ReconcileDeps, term: string | null): Pr
     if (observed === undefined || observed.reading.isPaused) continue;
     // The row is outdated, maybe because PostgreSQL was restored. A worker updates it.
     if (observed.operation > row.lastOperation) continue;
-    const { spec, driftPolicy, name } = database;
-    const plan = planDatabase(spec, observed.reading.spec, driftPolicy, observed.requests);
-    for (const difference of plan) {
-      found[difference.action] += 1;
-      log.info('database_differs', { database: name, ...difference });
-    }
-    if (term === null) continue;
-    const adopted = adoptedChange(plan);
-    const fix = nextFix(plan);
-    if (adopted !== null) await store.adopt(term, database, adopted, reasonOf(plan, 'adopt'));
-    else if (fix !== null && isHeldBack(row, Date.now())) {
-      found['held-back'] += 1;
-      log.warn('repair_held_back', { database: name, fixes: row.fixes });
-    } else if (fix !== null) {
-      const deadlineMs = deps.settings.operationDeadlineMs;
-      const operation = await store.startFix(term, database, fix, deadlineMs);
-      if (operation !== null)
-        log.info('repair_started', { database: name, type: fix.type, id: operation.id });
+    try {
+      await reconcile(deps, term, { row, observed }, found);
+    } catch (error) {
+      // Only an outage of PostgreSQL stops the others.
+      if (isPassing(error)) throw error;
+      found.unseen += 1;
+      log.error('database_not_reconciled', { database: database.name, error });
     }
   }
   return found;
+}
+
+/** @param found is increased by the differences of this database */
+async function reconcile(
+  deps: ReconcileDeps,
+  term: string | null,
+  { row, observed }: { readonly row: ReconciledDatabase; readonly observed: ObservedResource },
+  found: Found,
+): Promise<void> {
+  const { store, log } = deps;
+  const { database } = row;
+  const { spec, driftPolicy, name } = database;
+  const plan = planDatabase(spec, observed.reading.spec, driftPolicy, observed.requests);
+  for (const difference of plan) {
+    found[difference.action] += 1;
+    log.info('database_differs', { database: name, ...difference });
+  }
+  if (term === null) return;
+  const adopted = adoptedChange(plan);
+  const fix = nextFix(plan);
+  if (adopted !== null) await store.adopt(term, database, adopted, reasonOf(plan, 'adopt'));
+  else if (fix !== null && isHeldBack(row, Date.now())) {
+    found['held-back'] += 1;
+    log.warn('repair_held_back', { database: name, fixes: row.fixes });
+  } else if (fix !== null) {
+    const deadlineMs = deps.settings.operationDeadlineMs;
+    const operation = await store.startFix(term, database, fix, deadlineMs);
+    if (operation !== null)
+      log.info('repair_started', { database: name, type: fix.type, id: operation.id });
+  }
 }
 
 function reasonOf(plan: readonly Difference[], action: Difference['action']): string {

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { createWorkerMeters } from '../meters.ts';
 import { compareWithCluster } from './compare.ts';
 import { handleSync, type SyncDeps } from './handle-sync.ts';
+import { recheckDue } from './rechecks.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
 const deployment = (namespace: string): Deployment => ({
@@ -26,22 +27,23 @@ function refusal(kinds: string): KubeError {
 }
 
 /** The cluster denies reads in the namespace `closed`. Deployments in `foreign` aren't ours. */
-function syncDeps() {
+function syncDeps(failure: Error = refusal('pods')) {
   const asked = new Set<string | null>();
   const recorded: string[] = [];
   const list = async (_resource: unknown, { namespace }: { namespace: string | null }) => {
     asked.add(namespace);
-    if (namespace === 'closed') throw refusal('pods');
+    if (namespace === 'closed') throw failure;
     const items = namespace === null ? ['closed', 'foreign', 'open'].map(deployment) : [];
     return { items, resourceVersion: '9', continue: null };
   };
   const get = async (_resource: unknown, { namespace }: { namespace: string }) => {
     asked.add(namespace);
-    throw refusal('deployments');
+    throw failure;
   };
   const store = {
     holderOf: async (namespace: string, identifier: string) =>
       namespace === 'foreign' ? null : { namespace, identifier, adopted: null },
+    takeDueRechecks: async () => [{ namespace: 'closed', identifier: 'web', adopted: null }],
     newestObservedVersion: async () => '1',
     listObservedVersions: async () => [],
     recordObserved: async ({ identifier }: { identifier: string }) => {
@@ -66,6 +68,20 @@ it('continues with the other namespaces if one denies access', async () => {
   const { deps, recorded } = syncDeps();
   await compareWithCluster(deps);
   expect(recorded).toEqual(['web-open']);
+});
+
+it('continues after a namespace that times out, and fails at the end', async () => {
+  const timeout = new KubeError({ operation: 'list pods', status: 504, reason: '', message: '' });
+  const { deps, recorded } = syncDeps(timeout);
+  await expect(compareWithCluster(deps)).rejects.toBe(timeout);
+  expect(recorded).toEqual(['web-open']);
+});
+
+it('continues after an object that causes an unexpected error', async () => {
+  const { deps, recorded } = syncDeps(new TypeError('unexpected content'));
+  await compareWithCluster(deps);
+  expect(recorded).toEqual(['web-open']);
+  await recheckDue(deps, 2);
 });
 
 it('never reads objects of other installations', async () => {

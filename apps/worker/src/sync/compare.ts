@@ -5,6 +5,7 @@
 import { labelNames, managerName } from '@windlass/base';
 import { objectName } from '@windlass/deployment-model';
 import type { DeploymentName, ObservedVersion } from '@windlass/deployment-store';
+import { isPassing } from '@windlass/errors';
 import {
   classifyKubeError,
   compareResourceVersions,
@@ -32,6 +33,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
   const present = new Map(
     list.items.map((object) => [`${object.metadata.namespace}/${object.metadata.name}`, object]),
   );
+  const unavailable = new Map<string, KubeError>();
   let after: string | null = null;
   for (;;) {
     const rows: readonly ObservedVersion[] = await deps.store.listObservedVersions(
@@ -50,7 +52,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
       } else {
         present.delete(key);
         const isRecorded = object.metadata.resourceVersion === row.resourceVersion;
-        if (!isRecorded) await syncIfPossible(deps, row, object);
+        if (!isRecorded) await syncIfPossible(deps, row, object, unavailable);
       }
     }
     const last = rows.at(-1);
@@ -60,21 +62,34 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
   for (const object of present.values()) {
     const { namespace = '', name = '' } = object.metadata;
     const holder = await deps.store.holderOf(namespace, name);
-    if (holder !== null && isShown(holder, object)) await syncIfPossible(deps, holder, object);
+    if (holder !== null && isShown(holder, object)) {
+      await syncIfPossible(deps, holder, object, unavailable);
+    }
   }
+  // So that the comparison is repeated.
+  const [error] = unavailable.values();
+  if (error !== undefined) throw error;
 }
 
-/** Missing rights in one namespace must not stop the comparison of the others. */
+/**
+ * One object or namespace must not stop the comparison of the others.
+ *
+ * @param unavailable by namespace, its transient error; this function adds to it
+ */
 async function syncIfPossible(
   deps: SyncDeps,
   holder: DeploymentName,
   object: Deployment,
+  unavailable: Map<string, KubeError>,
 ): Promise<void> {
+  const { namespace, identifier } = holder;
+  if (unavailable.has(namespace)) return;
   try {
     await syncPresent(deps, holder, object);
   } catch (error) {
-    if (!(error instanceof KubeError) || classifyKubeError(error) === 'passing') throw error;
-    const { namespace, identifier } = holder;
-    deps.log.warn('deployment_not_compared', { namespace, identifier, reason: error.message });
+    if (deps.signal.aborted || (!(error instanceof KubeError) && isPassing(error))) throw error;
+    if (error instanceof KubeError && classifyKubeError(error) === 'passing') {
+      unavailable.set(namespace, error);
+    } else deps.log.warn('deployment_not_compared', { namespace, identifier, error });
   }
 }

@@ -1,5 +1,6 @@
 /** Rechecks unsettled rollouts. PostgreSQL stores when one is due, and gives it to one worker. */
 import type { DeploymentName } from '@windlass/deployment-store';
+import { isPassing } from '@windlass/errors';
 import { KubeError } from '@windlass/kube';
 import { recheck, type SyncDeps } from './handle-sync.ts';
 
@@ -12,13 +13,13 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<v
   }
 }
 
-/** Errors of Kubernetes are only logged, because the next check will try again. */
+/** Only an outage of PostgreSQL delays the others. The next check will try again. */
 async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<void> {
   try {
     await recheck(deps, name);
   } catch (error) {
-    if (!(error instanceof KubeError)) throw error;
+    if (!(error instanceof KubeError) && isPassing(error)) throw error;
     const { namespace, identifier } = name;
-    deps.log.warn('look_failed', { namespace, identifier, reason: error.message });
+    deps.log.warn('look_failed', { namespace, identifier, error });
   }
 }
