@@ -13,7 +13,7 @@
  * databases/advance-database.ts.
  */
 import { timestampMs } from '@bufbuild/protobuf/wkt';
-import { newUuid, pause } from '@windlass/base';
+import { newUuid, pause, systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeploymentStores } from '@windlass/deployment-store';
 import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
@@ -41,6 +41,7 @@ import {
   RevisionWakeSchema,
 } from '@windlass/proto/deployment/v1';
 import type { Log, Metrics } from '@windlass/telemetry';
+import { createBulkhead, slowAfterMs } from './bulkhead.ts';
 import type { WorkerSettings } from './config.ts';
 import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
 import { createDeadLetterOffice, type DeadLetterOffice } from './dead-letters.ts';
@@ -207,45 +208,53 @@ function consumeRevisions(
 ): Consumption {
   const { letters, meters, wakeActivity } = parts;
   const workerId = newUuid();
+  const concurrency = settings.revisionConcurrency;
+  const { findNamespace } = revisions;
+  const bulkhead = createBulkhead({ concurrency, findNamespace, clock: systemClock });
   return consume(bus, {
     stream: streamName(settings.natsSubjectPrefix, StreamKind.Revisions),
     consumer: revisionConsumer,
-    concurrency: settings.revisionConcurrency,
+    concurrency,
+    slowAfterMs,
     ackWaitMs,
     deliveriesMax,
     backoff: redeliveryBackoff,
-    handle: typedHandler(RevisionWakeSchema, ({ identifier }, _message, { signal }) =>
-      handleWake(
-        {
-          revisions,
-          log,
-          meters,
-          workerId,
-          claimLeaseMs: settings.claimLeaseMs,
-          attemptsMax: settings.attemptsMax,
-          backoff: { initialMs: settings.retryInitialMs, maxMs: settings.retryMaxMs },
-          wakeActivity,
-          publishDeadLetter: letters.revision,
-          tryRevision: (claim, isLeased) => {
-            const holdsClaim = async () =>
-              isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
-            const sync = { ...parts.sync, signal };
-            const deps: TryDeps = {
-              kube,
-              signal,
-              holdsClaim,
-              backupSecret: settings.backupEncryptionSecret,
-              recordFound: (object) => recordFound(sync, claim, object),
-              catchUp: (object) => catchUp(sync, claim, object, claim),
-              isUnknown: async (object) =>
-                (await compareWithRecords(sync, claim, object)).kind === 'unknown',
-              mayBeFromBackup: () => recovery.predatesEpoch(claim.createdAt),
-            };
-            return tryRevision(deps, claim);
+    handle: typedHandler(RevisionWakeSchema, ({ identifier }, { deliveries }, { signal }) =>
+      bulkhead(identifier, deliveries, (attempting) =>
+        handleWake(
+          {
+            revisions,
+            log,
+            meters,
+            workerId,
+            claimLeaseMs: settings.claimLeaseMs,
+            attemptsMax: settings.attemptsMax,
+            backoff: { initialMs: settings.retryInitialMs, maxMs: settings.retryMaxMs },
+            wakeActivity,
+            publishDeadLetter: letters.revision,
+            tryRevision: (claim, isLeased) => {
+              attempting(claim.namespace);
+              const holdsClaim = async () =>
+                isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
+              const sync = { ...parts.sync, signal };
+              const deps: TryDeps = {
+                kube,
+                signal,
+                holdsClaim,
+                backupSecret: settings.backupEncryptionSecret,
+                recordFound: (object) => recordFound(sync, claim, object),
+                catchUp: (object) => catchUp(sync, claim, object, claim),
+                isUnknown: async (object) =>
+                  (await compareWithRecords(sync, claim, object)).kind === 'unknown',
+                mayBeFromBackup: () => recovery.predatesEpoch(claim.createdAt),
+              };
+              return tryRevision(deps, claim);
+            },
+            recordWritten: (claim, object) =>
+              recordWritten({ ...parts.sync, signal }, claim, object),
           },
-          recordWritten: (claim, object) => recordWritten({ ...parts.sync, signal }, claim, object),
-        },
-        identifier,
+          identifier,
+        ),
       ),
     ),
     onDeadLetter: (message, reason) => letters.message(message, reason, message.deliveries),
@@ -276,6 +285,7 @@ function consumeSyncs(
     stream: streamName(settings.natsSubjectPrefix, StreamKind.Sync),
     consumer: syncConsumer,
     concurrency: settings.syncConcurrency,
+    slowAfterMs,
     ackWaitMs,
     deliveriesMax,
     backoff: redeliveryBackoff,

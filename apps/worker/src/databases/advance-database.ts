@@ -53,13 +53,19 @@ export type AdvanceDeps = Cluster & {
 /** A check takes milliseconds. A worker that holds the lease for longer counts as crashed. */
 export const leaseMs = 15_000;
 
-export async function advanceDatabase(deps: AdvanceDeps, resourceName: string): Promise<Verdict> {
+/** @param attempting called with the database's namespace, before the cluster is called */
+export async function advanceDatabase(
+  deps: AdvanceDeps,
+  resourceName: string,
+  attempting?: (namespace: string) => void,
+): Promise<Verdict> {
   const leased = await deps.store.leaseDatabase(resourceName, leaseMs);
   if (leased.kind === 'unknown') return { kind: 'ack' };
   if (leased.kind === 'busy') {
     return { kind: 'retry', delayMs: leased.delayMs, reason: 'another worker has the lease' };
   }
   const { lease } = leased;
+  attempting?.(lease.database.namespace);
   const update = await takeStep(deps, lease).catch((error) => handleError(deps, lease, error));
   const released = await deps.store.recordAndRelease(lease, update);
   logProgress(deps.log, lease, update);

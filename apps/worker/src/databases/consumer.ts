@@ -5,7 +5,7 @@
  *
  * Read next: advance-database.ts.
  */
-import { labelNames, managerName, newUuid, pause } from '@windlass/base';
+import { labelNames, managerName, newUuid, pause, systemClock } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
@@ -25,6 +25,7 @@ import {
 } from '@windlass/nats';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
 import type { Log } from '@windlass/telemetry';
+import { createBulkhead, slowAfterMs } from '../bulkhead.ts';
 import type { WorkerSettings } from '../config.ts';
 import type { DeadLetterOffice } from '../dead-letters.ts';
 import { readingValidMs } from '../sync/cluster-reading.ts';
@@ -68,17 +69,23 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   const { natsSubjectPrefix: prefix, backupEncryptionSecret } = settings;
   const [namespace = '', name = ''] = backupEncryptionSecret?.split('/') ?? [];
   const backupSecret = name === '' ? null : { namespace, name };
+  const concurrency = settings.operationWorkers;
+  const { findNamespace } = store;
+  const bulkhead = createBulkhead({ concurrency, findNamespace, clock: systemClock });
   const consumption = consume(bus, {
     stream: streamName(prefix, StreamKind.Databases),
     consumer: consumerName,
-    concurrency: settings.operationWorkers,
+    concurrency,
+    slowAfterMs,
     ackWaitMs: leaseMs,
     deliveriesMax,
     backoff: redeliveryBackoff,
     handle: typedHandler(DatabaseWakeSchema, ({ resourceName }, message, { signal }) => {
       const wakeIfReplaced = () => wakeAgainIfReplaced(deps, resourceName, message);
       const check = { store, kube, log, signal, wakeActivity, wakeIfReplaced, backupSecret };
-      return advanceDatabase(check, resourceName);
+      return bulkhead(resourceName, message.deliveries, (attempting) =>
+        advanceDatabase(check, resourceName, attempting),
+      );
     }),
     onDeadLetter: (message, reason) => deps.letters.message(message, reason, message.deliveries),
   });

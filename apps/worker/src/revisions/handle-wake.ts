@@ -25,7 +25,7 @@ import { watchLease } from './lease-watch.ts';
 import { FailureCode, type TryOutcome } from './outcome.ts';
 
 export type HandleWakeDeps = {
-  readonly revisions: Omit<RevisionQueue, 'findStalled'>;
+  readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findStalled'>;
   readonly log: Log;
   readonly meters: WorkerMeters;
   readonly workerId: string;

@@ -438,6 +438,8 @@ export type DatabaseStore = {
     mark: OperationMark,
     spec: DatabaseSpec,
   ) => Promise<boolean>;
+  /** Null if the resource is unknown. */
+  readonly findNamespace: (resourceName: string) => Promise<string | null>;
   /** Resources with operations that are due for a check. */
   readonly findDue: (limit: number) => Promise<readonly string[]>;
   /**

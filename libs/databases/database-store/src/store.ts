@@ -10,6 +10,7 @@ import type { DatabaseStore } from './contract.ts';
 import { countOverdue } from './count-overdue.ts';
 import { createDatabase } from './create-database.ts';
 import { findDue, listKnownResources } from './find-due.ts';
+import { findNamespace } from './find-namespace.ts';
 import { readLeader } from './leadership.ts';
 import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts';
 import { putDatabase } from './put-database.ts';
@@ -56,6 +57,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     setDeadlineClock: bound(setDeadlineClock),
     recordAndRelease: bound(recordAndRelease),
     catchUp: bound(catchUp),
+    findNamespace: bound(findNamespace),
     findDue: bound(findDue),
     recordReading: convertingErrors((engine, operator, validMs) =>
       recordClusterReading(postgres, [engine, operator], validMs),

@@ -38,6 +38,7 @@ import { usageOf } from './requests/quotas.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createEndRevision } from './revisions/end-revision.ts';
+import { findNamespace } from './revisions/find-namespace.ts';
 import { findStalled } from './revisions/find-stalled.ts';
 import { releaseRevision } from './revisions/release-revision.ts';
 import { renewClaim } from './revisions/renew-claim.ts';
@@ -84,6 +85,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       renewClaim: bound(renewClaim),
       endRevision: convertingErrors(createEndRevision(postgres)),
       releaseRevision: bound(releaseRevision),
+      findNamespace: bound(findNamespace),
       findStalled: bound(findStalled),
     },
     observed: {

@@ -183,7 +183,9 @@ describe('requests of the calls', () => {
   it('reuses its connections, and opens no more than the limit', async () => {
     for (let round = 0; round < 20; round += 1) await client.apply(deployments, web, windlass);
     expect(connections).toBe(1);
-    await Promise.all(Array.from({ length: 100 }, () => client.get(deployments, key)));
+    await Promise.all(
+      Array.from({ length: callSocketsMax + 20 }, () => client.get(deployments, key)),
+    );
     expect(connections).toBe(callSocketsMax);
   });
 });

@@ -1,7 +1,10 @@
 /** All limits of this adapter, with their reasons. */
 
-/** Sockets for calls to one API server. More than the callers use at once (16 in flight). */
-export const callSocketsMax = 32;
+/**
+ * Sockets for calls to one API server. More than the callers can leave waiting in an admission
+ * webhook that hangs, so that other calls still get one.
+ */
+export const callSocketsMax = 256;
 /** Sockets for watches: one per list-and-watch (two per database engine), and its successor. */
 export const watchSocketsMax = 32;
 /** Sockets for followed logs, one per container. The API follows 100 logs with 10 pods each. */

@@ -22,6 +22,8 @@ export type RevisionQueue = {
     delayMs: number,
     counts: boolean,
   ) => Promise<boolean>;
+  /** Null if the identifier is unknown. */
+  readonly findNamespace: (identifier: string) => Promise<string | null>;
   /** Identifiers whose oldest open revision hasn't been touched for this time. */
   readonly findStalled: (idleMs: number, limit: number) => Promise<readonly string[]>;
 };

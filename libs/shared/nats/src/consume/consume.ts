@@ -77,6 +77,11 @@ export type ConsumeOptions = {
   /** Maximum concurrent handlers in this process. As many messages again are kept ready. */
   readonly concurrency: number;
   /**
+   * After this time, a handler no longer counts for `concurrency`, so that another one can start.
+   * At most twice as many run. Default: never.
+   */
+  readonly slowAfterMs?: number;
+  /**
    * How long the server waits for a sign of life before it delivers a message again, for example
    * after a crash. At least 300. Signs of life are sent three times as often.
    */

@@ -35,6 +35,33 @@ function gate() {
 }
 
 describe('concurrency', () => {
+  it('starts as many handlers again while the first ones are slow', async () => {
+    const { bus, prefix } = await setUp();
+    const names = Array.from({ length: 8 }, (_, index) => `web-${index}`);
+    await publishMany(
+      bus,
+      names.map((name) => wake(prefix, name)),
+    );
+    const { wait, open } = gate();
+    let [running, runningMax, done] = [0, 0, 0];
+    consumeRevisions(bus, prefix, {
+      concurrency: 2,
+      slowAfterMs: 1,
+      handle: async () => {
+        running += 1;
+        runningMax = Math.max(runningMax, running);
+        await wait();
+        running -= 1;
+        done += 1;
+        return { kind: 'ack' };
+      },
+    });
+    await eventually(() => running === 4);
+    open();
+    await eventually(() => done === names.length);
+    expect(runningMax).toBe(4);
+  });
+
   it('never exceeds its limits of handlers and messages', async () => {
     const { bus, prefix, waiting, info } = await setUp();
     await publishMany(

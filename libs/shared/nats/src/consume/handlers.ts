@@ -41,6 +41,7 @@ export type HandlersOptions = RetryPolicy & {
   readonly concurrency: number;
   readonly ackWaitMs: number;
   readonly handlerDeadlineMs: number;
+  readonly slowAfterMs?: number;
   readonly handle: (message: ReceivedMessage, context: HandlerContext) => Promise<Verdict>;
   readonly onDeadLetter: (message: ReceivedMessage, reason: string) => Promise<void>;
 };
@@ -57,6 +58,7 @@ export class Handlers {
   readonly #meters: ConsumerMeters;
   readonly #waiting: Held[] = [];
   readonly #running = new Set<Held>();
+  readonly #slow = new Set<Held>();
   readonly #working: NodeJS.Timeout;
   #isStopping = false;
   #onIdle: () => void = () => undefined;
@@ -83,9 +85,9 @@ export class Handlers {
    */
   get room(): number {
     if (this.#isStopping) return 0;
-    const sound = this.#options.concurrency - this.#overdueCount;
+    const sound = this.#runningMax - this.#overdueCount;
     const held = this.#waiting.length + this.#running.size - this.#overdueCount;
-    return 2 * sound - held;
+    return sound + Math.min(sound, this.#options.concurrency) - held;
   }
 
   /** Waits until half of the waiting messages have started, so that a request is worthwhile. */
@@ -141,8 +143,19 @@ export class Handlers {
     });
   }
 
+  get #runningMax(): number {
+    const { concurrency } = this.#options;
+    return concurrency + Math.min(concurrency, this.#slow.size);
+  }
+
+  #markSlow(held: Held): void {
+    this.#slow.add(held);
+    this.#startNext();
+    this.#onRoom();
+  }
+
   #startNext(): void {
-    while (this.#running.size < this.#options.concurrency) {
+    while (this.#running.size < this.#runningMax) {
       const held = this.#waiting.shift();
       if (held === undefined) break;
       this.#running.add(held);
@@ -152,6 +165,8 @@ export class Handlers {
   }
 
   async #run(held: Held): Promise<void> {
+    const { slowAfterMs } = this.#options;
+    const slow = slowAfterMs && setTimeout(() => this.#markSlow(held), slowAfterMs);
     try {
       const verdict = await this.#handle(held);
       await this.#settle(held, verdict);
@@ -160,6 +175,8 @@ export class Handlers {
       this.#meters.message('lost');
       this.#log.error('nats_settling_failed', { ...place(held.delivery), error });
     }
+    clearTimeout(slow);
+    this.#slow.delete(held);
     this.#running.delete(held);
     this.#startNext();
     if (this.#running.size === 0) this.#onIdle();

@@ -1,0 +1,100 @@
+/**
+ * Keeps work that hangs, for example in an admission webhook, from taking all handlers. Slow work is
+ * sorted into groups, and all these groups together get half of the handlers. The rest is postponed.
+ *
+ * One group has the objects whose last attempt was slow. Each namespace with a slow attempt is another
+ * one, for its other objects. So a healthy object doesn't compete with the retries of its neighbours.
+ */
+import { backoffDelayMs, type Clock, systemRandom } from '@windlass/base';
+import type { Verdict } from '@windlass/nats';
+
+/** An attempt usually takes milliseconds. */
+export const slowAfterMs = 2_000;
+/** Longer than the delay between two attempts. The next one may run on another worker. */
+const rememberMs = 300_000;
+const postponeBackoff = { initialMs: 500, maxMs: 5_000 };
+/** Deliveries of a message are limited. After this many, a sweep wakes the object again. */
+const postponementsMax = 40;
+/** Not a valid name of a namespace. */
+const retries = '(retries)';
+
+type BulkheadOptions = {
+  readonly concurrency: number;
+  /** null if the object doesn't exist. Only called while some work is slow. */
+  readonly findNamespace: (name: string) => Promise<string | null>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+};
+
+/** @param handle must call `attempting` before each attempt that calls the cluster */
+type Bulkhead = (
+  name: string,
+  deliveries: number,
+  handle: (attempting: (namespace: string) => void) => Promise<Verdict>,
+) => Promise<Verdict>;
+
+type Work = { group: string | null; attempt: { namespace: string; sinceMs: number } | null };
+
+export function createBulkhead(options: BulkheadOptions): Bulkhead {
+  const { concurrency, findNamespace } = options;
+  const { monotonicMs } = options.clock;
+  const running = new Set<Work>();
+  /** When the last attempt ended, if it was slow. Oldest first. */
+  const slowObjects = new Map<string, number>();
+  const slowNamespaces = new Map<string, number>();
+
+  const isSlow = ({ attempt }: Work) =>
+    attempt !== null && monotonicMs() - attempt.sinceMs >= slowAfterMs;
+
+  function findSlowGroups(): ReadonlySet<string | null> {
+    for (const remembered of [slowObjects, slowNamespaces]) {
+      for (const [key, endedMs] of remembered) {
+        if (monotonicMs() - endedMs < rememberMs) break;
+        remembered.delete(key);
+      }
+    }
+    const groups = new Set<string | null>(slowNamespaces.keys());
+    if (slowObjects.size > 0) groups.add(retries);
+    for (const work of running) if (isSlow(work)) groups.add(work.group);
+    return groups;
+  }
+
+  function isFull(group: string, slowGroups: ReadonlySet<string | null>): boolean {
+    if (!slowGroups.has(group)) return false;
+    const groups = [...running].map((work) => work.group).filter((each) => slowGroups.has(each));
+    const share = concurrency / 2 / new Set([group, ...groups]).size;
+    return groups.filter((each) => each === group).length >= share;
+  }
+
+  function remember(name: string, work: Work): void {
+    if (work.attempt === null) return;
+    const { namespace } = work.attempt;
+    slowObjects.delete(name);
+    slowNamespaces.delete(namespace);
+    if (!isSlow(work)) return;
+    slowObjects.set(name, monotonicMs());
+    slowNamespaces.set(namespace, monotonicMs());
+  }
+
+  return async (name, deliveries, handle) => {
+    const work: Work = { group: null, attempt: null };
+    const slowGroups = findSlowGroups();
+    if (slowGroups.size > 0) {
+      work.group = slowObjects.has(name) ? retries : await findNamespace(name);
+      if (work.group !== null && isFull(work.group, slowGroups)) {
+        if (deliveries >= postponementsMax) return { kind: 'ack' };
+        const delayMs = backoffDelayMs(deliveries, postponeBackoff, systemRandom);
+        return { kind: 'retry', delayMs, reason: `slow work in ${work.group} is at its limit` };
+      }
+    }
+    running.add(work);
+    try {
+      return await handle((namespace) => {
+        work.group ??= namespace;
+        work.attempt = { namespace, sinceMs: monotonicMs() };
+      });
+    } finally {
+      running.delete(work);
+      remember(name, work);
+    }
+  };
+}
