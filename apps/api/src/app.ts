@@ -34,11 +34,13 @@ import { consoleOptionsOf } from './console/settings.ts';
 import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
+import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDependencies } from './deployments/dependencies.ts';
 import { createAdmission } from './deployments/policy.ts';
 import { deploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
+import { createPlaces } from './http/places.ts';
 import { createWaitPlaces } from './http/wait-places.ts';
 import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
@@ -227,6 +229,7 @@ function dependenciesOfJobs(
       requests,
       deadLetters,
       installation,
+      dryRuns: createPlaces(dryRunLimits),
       admission: createAdmission(policy),
       policy,
       readDatabaseOwners: (names, transaction) => ownersOfObjects(databases, names, transaction),

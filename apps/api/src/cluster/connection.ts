@@ -7,7 +7,7 @@ import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
 
 /** A client waits for the result, and gateways usually time out after 30 s or less. */
 export const clusterDeadlineMs = 10_000;
-/** Calls per user to each endpoint that reads the cluster. All users share its 32 sockets. */
+/** Calls per user to each endpoint that reads the cluster. All users share its sockets. */
 export const clusterRateLimit = { max: 20, timeWindow: 1_000 } as const;
 /** Retry-After for the client if the cluster doesn't send one. */
 const clusterRetryAfterMs = 5_000;

@@ -1,9 +1,26 @@
 import { type KubeClient, KubeError, type KubeObject } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { dryRun } from './cluster-dry-run.ts';
+import { createPlaces } from '../http/places.ts';
+import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 
 const refusal = (status: number, reason: string) =>
   new KubeError({ operation: 'test', status, reason, message: reason, about: 'object' });
+
+const tried = {
+  identity: {
+    identifier: 'web',
+    namespace: 'shop',
+    userId: 'alice',
+    requestId: 'r-1',
+    installation: 'i-1',
+    revision: 1,
+  },
+  spec: { image: 'nginx:1.27', replicas: 1 },
+  patch: null,
+  applied: null,
+  uid: null,
+  operation: 'UPDATE',
+} as const;
 
 it('retries if the object changes meanwhile, for example during a rollout', async () => {
   let tries = 0;
@@ -15,21 +32,25 @@ it('retries if the object changes meanwhile, for example during a rollout', asyn
     },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
-  const shown = await dryRun(kube as unknown as KubeClient, {
-    identity: {
-      identifier: 'web',
-      namespace: 'shop',
-      userId: 'alice',
-      requestId: 'r-1',
-      installation: 'i-1',
-      revision: 1,
-    },
-    spec: { image: 'nginx:1.27', replicas: 1 },
-    patch: null,
-    applied: null,
-    uid: null,
-    operation: 'UPDATE',
-  });
+  const shown = await dryRun(kube as unknown as KubeClient, tried);
   expect(shown.problems).toEqual([]);
   expect(tries).toBe(3);
+});
+
+it('limits the dry runs of one user that wait for the cluster', async () => {
+  const webhook = Promise.withResolvers<void>();
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
+  const kube = {
+    get: () => Promise.reject(refusal(404, 'NotFound')),
+    create: (_resource: unknown, object: KubeObject) => webhook.promise.then(() => object),
+  } as unknown as KubeClient;
+  const places = createPlaces({ max: 2, perUserMax: 1 });
+  const start = (userId: string) =>
+    limitedDryRun(kube, places, { ...tried, identity: { ...tried.identity, userId } });
+  const first = start('alice');
+  expect(() => start('alice')).toThrow('Too many dry runs');
+  const other = start('bob');
+  webhook.resolve();
+  await Promise.all([first, other]);
+  await start('alice');
 });

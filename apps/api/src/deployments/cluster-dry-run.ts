@@ -18,6 +18,7 @@ import {
   type WantedChange,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
   type KubeClient,
@@ -26,6 +27,7 @@ import {
   userLabelOf,
 } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
+import type { Places } from '../http/places.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
@@ -46,6 +48,25 @@ type TriedChange = Omit<WantedChange, 'identity'> & {
 
 /** The status changes often during a rollout, and each change causes a conflict and a retry. */
 const triesMax = 5;
+
+/** A dry run keeps up to three sockets while an admission webhook hangs. All users share them. */
+export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
+
+/**
+ * Like `dryRun`, but takes one of the places of the deployment's owner.
+ *
+ * @throws WindlassError `rate-limited` if there is none
+ */
+export function limitedDryRun(
+  kube: KubeClient,
+  places: Places,
+  tried: TriedChange,
+): Promise<Shown> {
+  const place = places.take(tried.identity.userId);
+  if (place.ok) return dryRun(kube, tried).finally(place.value);
+  const detail = 'Too many dry runs are waiting for the cluster.';
+  throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
+}
 
 /** The manifests, the problems that the cluster reports, and the diff. */
 export async function dryRun(kube: KubeClient, tried: TriedChange): Promise<Shown> {

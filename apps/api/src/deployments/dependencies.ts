@@ -5,6 +5,7 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { LogStreams } from '../cluster/log-streams.ts';
+import type { Places } from '../http/places.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
 import type { Admission } from './policy.ts';
 
@@ -18,6 +19,7 @@ export type DeploymentDependencies = {
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitPlaces;
+  readonly dryRuns: Places;
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;

@@ -12,7 +12,7 @@ import type { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
 import { dryRunProblemsOf } from '../http/dry-run.ts';
-import { type DryRunProblem, dryRun } from './cluster-dry-run.ts';
+import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { addressTaken, objectTaken, quotaExceeded } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
@@ -30,7 +30,7 @@ export async function dryRunChange(
     deps.requests.getDeployment({ userId: null }, identifier),
     deps.requests.getAdopted(identifier),
   ]);
-  const shown = await dryRun(requireKube(deps.kube), {
+  const shown = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, {
     identity: {
       identifier,
       namespace,
@@ -80,7 +80,7 @@ export async function dryRunCreate(
     holder === undefined ||
     (holder.type === RequestType.Delete && holder.status === RequestStatus.Success);
   const taken = { code: 'identifier-taken', field: 'identifier', message: 'is taken' };
-  const shown = await dryRun(kube, {
+  const shown = await limitedDryRun(kube, deps.dryRuns, {
     identity: { identifier, namespace, userId, requestId, installation, adopted, revision: 1 },
     spec,
     patch: null,
