@@ -374,7 +374,9 @@ describe('a term (invariant 2)', () => {
     await reconciler.recordBackups(term, ['cloudnative-pg'], [backup]);
     expect(await required('saved')).toMatchObject({ lastBackupAt: null, backupsReadAt: null });
     const read = { ...before, backupsReadAt: expect.any(Date) };
-    await reconciler.recordBackups(term, ['kubedb'], [backup]);
+    // Anybody can create a backup, with any text as the name of its resource.
+    const unstorable = { ...backup, resourceName: 'a\0' };
+    await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable]);
     expect(await required('saved')).toEqual({ ...read, lastBackupAt: backup.at });
     await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }]);
     expect(await required('saved')).toEqual(read);

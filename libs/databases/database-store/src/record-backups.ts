@@ -15,10 +15,10 @@ export async function recordBackups(
   operators: readonly Operator[],
   backups: readonly LastBackup[],
 ): Promise<void> {
-  const times = backups.map(({ namespace, resourceName, at }) => [
-    `${namespace}/${resourceName}`,
-    at,
-  ]);
+  const times = backups
+    // Anybody can create a backup. Text that PostgreSQL can't store would fail the statement.
+    .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
+    .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
   await prisma.$executeRawUnsafe(
     backupsStatement,
     term,
