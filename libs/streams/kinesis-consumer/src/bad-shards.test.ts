@@ -161,6 +161,14 @@ describe('a record that always fails', () => {
     expect(stored).toEqual([]);
   });
 
+  it('is not parked while the output is down', async () => {
+    let parked = 0;
+    const fleet = fleetWith({ process: rejecting([]), park: async () => void (parked += 1) });
+    required(fleet.workers.get('worker-0'), 'the worker').links.output.trouble.isCut = true;
+    await fleet.time.pass(10_000);
+    expect(parked).toBe(0);
+  });
+
   it.each([false, true])('is parked, and the shard can end (flush: %s)', async (keeps) => {
     const stored: string[] = [];
     const parked: unknown[] = [];
