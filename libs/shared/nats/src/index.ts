@@ -37,7 +37,6 @@ export {
 export { publishCore, subscribeCore } from './publish/core.ts';
 export {
   publish,
-  publishMany,
   publishOrThrow,
 } from './publish/publish.ts';
 export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
