@@ -197,7 +197,7 @@ export function startWorker(deps: WorkerDeps): void {
 }
 
 function consumeRevisions(
-  { settings, bus, revisions, recovery, kube, log }: WorkerDeps,
+  { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
   parts: {
     readonly letters: DeadLetterOffice;
     readonly meters: ReturnType<typeof createWorkerMeters>;
@@ -235,6 +235,7 @@ function consumeRevisions(
               signal,
               holdsClaim,
               backupSecret: settings.backupEncryptionSecret,
+              teams,
               recordFound: (object) => recordFound(sync, claim, object),
               catchUp: (object) => catchUp(sync, claim, object, claim),
               isUnknown: async (object) =>

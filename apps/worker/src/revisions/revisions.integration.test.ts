@@ -459,6 +459,7 @@ function tryAs(
     isUnknown: async () => false,
     mayBeFromBackup: async () => false,
     backupSecret: `${claim.namespace}/backups`,
+    teams: fixture.teams,
   };
   return tryRevision(deps, claim);
 }

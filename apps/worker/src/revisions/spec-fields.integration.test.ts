@@ -3,12 +3,14 @@ import type { DeploymentSpec } from '@windlass/deployment-model';
 import { deployments, findObject, ingresses } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
+import { testSettings, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
 beforeAll(async () => {
   fixture = await workerFixture();
-  fixture.start();
+  const backupEncryptionSecret = `${fixture.namespace}/backups`;
+  const settings = { ...testSettings, natsSubjectPrefix: fixture.prefix, backupEncryptionSecret };
+  fixture.start({ settings });
 });
 afterAll(async () => {
   await fixture?.close();
@@ -63,6 +65,26 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
   expect(await podOf()).toEqual(good);
 });
 
+it("doesn't roll back to a sidecar that reads the Secret of the backups", async () => {
+  const { kube, namespace } = fixture;
+  const name = 'curious';
+  const edit = (patch: Parameters<typeof kube.jsonPatch>[2]) =>
+    kube.jsonPatch(deployments, { namespace, name }, patch, { fieldManager: 'kubectl-patch' });
+  const path = '/spec/template/spec/containers/1';
+  await fixture.ended(await fixture.create(name));
+  const value = { name: 'debug', image: 'debug:1', envFrom: [{ secretRef: { name: 'backups' } }] };
+  await edit([{ op: 'add', path, value }]);
+  await eventually(async () => {
+    await fixture.wakeSync(name);
+    const seen = await fixture.requests.getDeployment({ userId: 'ada' }, name);
+    expect(seen).toMatchObject({ health: 'Healthy', observedGeneration: 2 });
+  });
+  await update(name, (spec) => ({ ...spec, image: 'other:2' }));
+  await edit([{ op: 'remove', path }]);
+  const request = await fixture.ended(await fixture.change(name, 'ROLLBACK'));
+  expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
+});
+
 const service = { ports: [{ port: 80 }] };
 const ingress = { host: 'shop.example.com' };
 const ingressOf = (name: string) =>
@@ -112,4 +134,18 @@ it('writes nothing if somebody else has an Ingress with this name', async () => 
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
   expect(await fixture.find(name)).toBeNull();
   expect(await ingressOf(name)).toEqual(theirs);
+});
+
+it('creates no Ingress if the team has lost its host since the change was accepted', async () => {
+  const team = { namespace: fixture.namespace, team: 'shop', groups: [], users: [], hosts: [] };
+  await eventually(async () => {
+    await fixture.teams.saveList(await fixture.teams.listVersion(), [team]);
+    expect(await fixture.teams.listNamespaces()).toContainEqual(
+      expect.objectContaining({ namespace: team.namespace }),
+    );
+  });
+  const late = { service, ingress: { host: 'late.example.com' } };
+  const request = await fixture.ended(await fixture.create('late', late));
+  expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
+  expect(await ingressOf('late')).toBeNull();
 });

@@ -9,6 +9,7 @@
  */
 import {
   dependencyProblems,
+  hostViolations,
   type PlannedCall,
   planDeletion,
   planRevision,
@@ -26,6 +27,7 @@ import {
   KubeError,
   type KubeObject,
 } from '@windlass/kube';
+import type { TeamStore } from '@windlass/postgres';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import { identityOf } from './identity.ts';
 import {
@@ -38,6 +40,7 @@ import {
 
 export type TryDeps = RecordChecks & {
   readonly kube: KubeClient;
+  readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
   /** Confirms that this worker still has the claim. */
   readonly holdsClaim: () => Promise<boolean>;
@@ -102,6 +105,40 @@ function addsBackupSecret(
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
 
+/** An adoption and a rollback take whole pods, which can read Secrets in ways that a spec can't have. */
+function takesOverBackupSecret(
+  { namespace, operation }: ClaimedRevision,
+  { deployment, formerTemplate }: DeploymentState,
+  backupSecret: string | null,
+): boolean {
+  const readsIt = (pod: unknown) =>
+    podSecretNames(pod).some((name) => `${namespace}/${name}` === backupSecret);
+  const present = deployment?.spec?.template?.spec;
+  if (operation === 'ADOPT') return readsIt(present);
+  return readsIt(formerTemplate?.spec) && !readsIt(present);
+}
+
+/**
+ * The team may have lost the host while the change was queued. And the API lets a deployment keep its host, but can't
+ * know whether somebody has deleted the Ingress.
+ */
+async function checkHost(
+  { teams }: TryDeps,
+  { namespace, spec, applied }: ClaimedRevision,
+  calls: readonly PlannedCall[],
+): Promise<TryOutcome | null> {
+  const verb = calls.find(({ kind }) => kind === 'Ingress')?.verb;
+  if (verb === undefined || spec.ingress === undefined) return null;
+  const found = (await teams.listNamespaces()).find((each) => each.namespace === namespace);
+  if (found === undefined) return null;
+  const present = verb === 'create' ? [] : [applied?.spec ?? spec];
+  const team = { isOpen: true, hosts: found.hosts };
+  const [violation] = hostViolations(spec, { namespace, team, present });
+  if (violation === undefined) return null;
+  const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
+  return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+}
+
 async function tryOnce(
   deps: TryDeps,
   claim: ClaimedRevision,
@@ -137,11 +174,10 @@ async function readAndWrite(
   if (stopped !== null) return stopped;
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
-  if (operation === 'ADOPT') {
-    const secrets = podSecretNames(state.deployment?.spec?.template?.spec);
-    const isBackupSecret = (name: string) => `${claim.namespace}/${name}` === deps.backupSecret;
-    if (secrets.some(isBackupSecret)) return backupSecretRefusal(deps);
-  } else if (state.deployment !== null) await deps.recordFound(state.deployment);
+  if (takesOverBackupSecret(claim, state, deps.backupSecret)) return backupSecretRefusal(deps);
+  const lostHost = await checkHost(deps, claim, plan.calls);
+  if (lostHost !== null) return lostHost;
+  if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;
   return send(deps, change, plan.calls, state.deployment);
 }

@@ -34,6 +34,7 @@ import {
   createRecoveryStore,
   createTeamStore,
   readInstallation,
+  type TeamStore,
 } from '@windlass/postgres';
 import { DeploymentWakeSchema, RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics } from '@windlass/telemetry';
@@ -43,6 +44,7 @@ import { startWorker, type WorkerDeps } from '../app.ts';
 export type WorkerFixture = DeploymentStores & {
   readonly installation: () => Promise<string>;
   readonly databases: DatabaseStore;
+  readonly teams: TeamStore;
   readonly kube: KubeClient;
   readonly bus: Bus;
   readonly prefix: string;
@@ -121,6 +123,7 @@ export async function workerFixture(
   const kube = await connectKube({ kubeconfigPath, context: null, log, metrics });
   const stores = createDeploymentStores(postgres);
   const databases = createDatabaseStore(postgres);
+  const teams = createTeamStore(postgres);
   const stops: (() => Promise<void>)[] = [];
 
   const wakeRevision = async (identifier: string) => {
@@ -134,6 +137,7 @@ export async function workerFixture(
     ...stores,
     installation: () => readInstallation(postgres),
     databases,
+    teams,
     kube,
     bus,
     prefix: nats.prefix,
@@ -146,8 +150,8 @@ export async function workerFixture(
         settings,
         ...stores,
         databases,
-        teams: createTeamStore(postgres),
         recovery: createRecoveryStore(postgres),
+        teams,
         bus,
         kube,
         log,

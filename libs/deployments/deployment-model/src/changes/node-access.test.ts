@@ -1,18 +1,60 @@
 import { expect, it } from 'vitest';
-import { toDeployment } from '../spec/index.ts';
+import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
+/** Plans a rollback to `wanted`. The other arguments are what kubectl has added to the pods, then and now. */
+function rollBack(former: object, present: object, wanted: DeploymentSpec = spec) {
+  const edited = (added: { readonly containers?: readonly object[] }) => {
+    const manifest = toDeployment(wanted, identity);
+    const containers = [...manifest.spec.template.spec.containers, ...(added.containers ?? [])];
+    return live(manifest, { spec: { template: { spec: { ...added, containers } } } });
+  };
+  const formerTemplate = Reflect.get(Reflect.get(edited(former), 'spec'), 'template');
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' }, spec: wanted };
+  return plan(change, { deployment: edited(present), formerTemplate });
+}
+
+const debug = { name: 'debug', securityContext: { capabilities: { add: ['SYS_ADMIN'] } } };
+const disk = (path: string) => ({ volumes: [{ name: 'disk', hostPath: { path } }] });
+
 it.each([
-  [{ hostPID: true }, 'hostPID'],
-  [{ volumes: [{ name: 'disk', hostPath: { path: '/' } }] }, 'hostPath /'],
-])("a rollback doesn't give access to the node that somebody has removed: %o", (access, name) => {
-  const deployment = live(toDeployment(spec, identity));
-  const given = live(deployment, { spec: { template: { spec: access } } });
-  const template = Reflect.get(Reflect.get(given, 'spec'), 'template');
-  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } };
-  expect(plan(change, { deployment, formerTemplate: template })).toMatchObject({
+  ['hostPID', { hostPID: true }, {}],
+  ['volumes[0].hostPath', disk('/'), {}],
+  ['volumes[0].hostPath', disk('/'), disk('/var/log')],
+  ['must not be SYS_ADMIN', { containers: [debug] }, {}],
+  ['must not be SYS_ADMIN', { containers: [debug] }, { containers: [{ ...debug, name: 'vpn' }] }],
+  ['privileged', { initContainers: [{ name: 'tune', securityContext: { privileged: true } }] }, {}],
+  ['nodeName', { nodeName: 'control-1' }, {}],
+  ['priorityClassName', { priorityClassName: 'system-node-critical' }, {}],
+])("a rollback doesn't restore a right that somebody has removed: %s", (name, former, present) => {
+  expect(rollBack(former, present)).toMatchObject({
     obstacle: 'node-access',
-    message: expect.stringContaining(`(${name})`),
+    message: expect.stringContaining(name),
   });
-  expect(plan(change, { deployment: given, formerTemplate: template }).kind).toBe('calls');
+  expect(rollBack(former, former).kind).toBe('calls');
+});
+
+it('a rollback keeps the rights of a container that has moved in the list', () => {
+  expect(rollBack({ containers: [{ name: 'logs' }, debug] }, { containers: [debug] }).kind).toBe(
+    'calls',
+  );
+});
+
+it('a rollback restores the rights of the spec, which the API has checked', () => {
+  const wanted = { ...spec, securityContext: { privileged: true } };
+  const formerTemplate = toDeployment(wanted, identity).spec.template;
+  const change = { operation: 'ROLLBACK', patch: { securityContext: wanted.securityContext } };
+  expect(plan(change, { formerTemplate }).kind).toBe('calls');
+});
+
+it('a restored sidecar must be restricted if the spec is', () => {
+  const securityContext = {
+    runAsNonRoot: true,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ['ALL'] },
+    seccompProfile: { type: 'RuntimeDefault' },
+  } as const;
+  const former = { containers: [{ name: 'logs', securityContext: { runAsUser: 0 } }] };
+  expect(rollBack(former, {}).kind).toBe('calls');
+  expect(rollBack(former, {}, { ...spec, securityContext }).kind).toBe('obstacle');
 });

@@ -31,7 +31,7 @@ import { withForeignInit } from './init-containers.ts';
 import { exactPatch, mergePatch } from './merge-patch.ts';
 import { keepMountedVolumes } from './mounted-volumes.ts';
 import { contraryOfAll, contrarySpec, withoutUnchanged } from './named-fields.ts';
-import { nodeAccess } from './node-access.ts';
+import { findRestoredAccess } from './node-access.ts';
 import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 import { planIngress } from './plan-ingress.ts';
@@ -66,7 +66,7 @@ export function planChange(change: WantedChange, state: ClusterState): Plan {
     (spec.service === undefined ? null : obstacleIn('Service', service, change)) ??
     (spec.ingress === undefined ? null : obstacleIn('Ingress', ingress, change));
   if (foreign !== null) return foreign;
-  const former = removedAccess(state);
+  const former = removedAccess(change, state);
   if (former !== null) return former;
   const named = contraryOf(change, state);
   const calls = [
@@ -83,13 +83,15 @@ export function planChange(change: WantedChange, state: ClusterState): Plan {
 }
 
 /** Otherwise, the deployment's owner could get it back, and then run another image with it. */
-function removedAccess({ deployment, formerTemplate }: ClusterState): Plan | null {
-  const present = nodeAccess(deployment?.spec?.template ?? {});
-  const removed = nodeAccess(formerTemplate ?? {}).filter((access) => !present.includes(access));
+function removedAccess(change: WantedChange, state: ClusterState): Plan | null {
+  const { deployment, formerTemplate } = state;
+  if (formerTemplate === null) return null;
+  const removed = findRestoredAccess(change, formerTemplate, deployment?.spec?.template ?? {});
   if (removed.length === 0) return null;
+  const rules = removed.map(({ field, message }) => `${field} ${message}`);
   const message =
-    `This version had access to its node (${removed.join(', ')}), which somebody has removed with kubectl. ` +
-    'Only they can restore it.';
+    'This version had rights that somebody has since removed with kubectl. Only they can restore it. ' +
+    `To run its image without them, deploy that image. (${rules.join('; ')})`;
   return { kind: 'obstacle', obstacle: Obstacle.NodeAccess, message };
 }
 

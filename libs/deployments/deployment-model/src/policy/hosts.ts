@@ -1,17 +1,18 @@
 /** Checks the host of an Ingress, so that nobody takes over the address of another team. */
-import type { DeploymentSpec } from '../spec/index.ts';
+import { type DeploymentSpec, ingressAddress } from '../spec/index.ts';
 import type { NamespaceContext } from './namespaces.ts';
 import type { Violation } from './policy.ts';
 
 const annotation = 'windlass.dev/hosts';
 
-/** A deployment keeps the host that it has. */
+/** A deployment keeps the address that it has. Another path could take the traffic of the host's new team. */
 export function hostViolations(
   { ingress }: DeploymentSpec,
   context: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
 ): readonly Violation[] {
   if (ingress === undefined) return [];
-  if (context.present.some((spec) => spec.ingress?.host === ingress.host)) return [];
+  const had = context.present.flatMap((spec) => spec.ingress ?? []).map(ingressAddress);
+  if (had.includes(ingressAddress(ingress))) return [];
   const message = refusalOf(ingress.host, context);
   return message === null ? [] : [{ rule: 'Ingress Hosts', field: 'ingress.host', message }];
 }
