@@ -12,6 +12,7 @@ import {
   defectsOf,
   desktop,
   newPage,
+  openSecondTab,
   phone,
   sees,
   seesSoon,
@@ -124,8 +125,10 @@ function firstVisit(): void {
     );
     expect(ours.map(({ name }) => name).join()).toMatch(/^(?!.*oidc).*\.woff2/);
     expect(ours.reduce((sum, { transferSize }) => sum + transferSize, 0)).toBeLessThan(250_000);
+    const other = await openSecondTab(page);
     await button(page, 'Sign out').click();
-    await page.getByLabel('Name').waitFor();
+    for (const tab of [page, other]) await tab.getByLabel('Name').waitFor();
+    await other.close();
   });
 
   it('has all pages in the single pod, without locks and streams', async () => {
@@ -196,8 +199,11 @@ function signInWithProvider(): void {
     await link(page, 'Databases').click();
     expect((await call).status()).toBe(200);
 
+    const other = await openSecondTab(page);
     await button(page, 'Sign out').click();
     await page.waitForURL(/session\/end/, { waitUntil: 'commit' });
+    await sees(other, /You are signed out/);
+    await other.close();
   });
 
   it('stops after a refusal, and after an answer that it did not ask for', async () => {

@@ -1,8 +1,9 @@
 /** Sign-in where the API accepts any name, such as on the local stack. */
 import { Button, Stack, TextInput } from '@mantine/core';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { ConsoleSettings } from './settings.ts';
+import { onSignOutInOtherTab, signOutOtherTabs } from './sign-out.ts';
 import { SignedIn } from './signed-in.tsx';
 
 /** The name is no secret. It is stored, so that links also work in a new tab. */
@@ -14,6 +15,7 @@ type ByNameProps = Pick<ConsoleSettings, 'regions'> & { readonly children: React
 
 export function ByName({ regions, children }: ByNameProps) {
   const [userId, setUserId] = useState(() => localStorage.getItem(storageKey));
+  useEffect(() => onSignOutInOtherTab(leave), []);
   if (userId === null) {
     const signIn = (name: string) => {
       localStorage.setItem(storageKey, name);
@@ -28,8 +30,13 @@ export function ByName({ regions, children }: ByNameProps) {
   );
 }
 
-/** Reloads, so that the next user sees none of this user's answers. */
 function signOut(): void {
+  signOutOtherTabs();
+  leave();
+}
+
+/** Reloads, so that the next user sees none of this user's answers. */
+function leave(): void {
   localStorage.removeItem(storageKey);
   location.reload();
 }

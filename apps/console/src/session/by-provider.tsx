@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { Login } from './oidc.ts';
 import type { ConsoleSettings, Provider } from './settings.ts';
+import { onSignOutInOtherTab, signOutOtherTabs } from './sign-out.ts';
 import { SignedIn } from './signed-in.tsx';
 
 type ByProviderProps = Pick<ConsoleSettings, 'regions'> & {
@@ -19,10 +20,15 @@ type State =
 
 export function ByProvider({ provider, regions, children }: ByProviderProps) {
   const [state, setState] = useState<State>({ kind: 'waiting' });
+  useEffect(() => onSignOutInOtherTab(() => setState({ kind: 'signed-out' })), []);
   useEffect(() => {
     import('./oidc.ts')
       .then(({ logIn }) => logIn(provider))
-      .then((login) => login !== null && setState({ kind: 'signed-in', login }))
+      .then((login) => {
+        if (login === null) return;
+        // Another tab may have signed out in the meantime.
+        setState((now) => (now.kind === 'signed-out' ? now : { kind: 'signed-in', login }));
+      })
       .catch((error: unknown) => {
         const problem = error instanceof Error ? error.message : String(error);
         setState({ kind: 'failed', problem });
@@ -46,6 +52,7 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
       const { token, logOut } = state.login;
       const signOut = () => {
         setState({ kind: 'signed-out' });
+        signOutOtherTabs();
         logOut();
       };
       return (

@@ -25,6 +25,14 @@ export async function newPage(browser: Browser, user: string | null, viewport = 
   return { page, errors };
 }
 
+/** Opens the same page in the same profile, and waits until it is signed in. */
+export async function openSecondTab(page: Page): Promise<Page> {
+  const tab = await page.context().newPage();
+  await tab.goto(page.url(), { waitUntil: 'commit' });
+  await sees(tab, /Sign out/);
+  return tab;
+}
+
 /** Waits until the text is visible. The error contains what the page says instead. */
 export function sees(where: Page | Locator, text: RegExp): Promise<void> {
   const locator = 'goto' in where ? where.locator('body') : where;

@@ -1,0 +1,15 @@
+/** Signs out in all tabs. Each tab has its own credentials in memory, which would otherwise stay valid. */
+
+/** A channel doesn't receive its own messages. */
+const channel = new BroadcastChannel('windlass.sign-out');
+
+export function signOutOtherTabs(): void {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target
+  channel.postMessage(null);
+}
+
+/** Returns a function that removes the listener. */
+export function onSignOutInOtherTab(listener: () => void): () => void {
+  channel.addEventListener('message', listener);
+  return () => channel.removeEventListener('message', listener);
+}
