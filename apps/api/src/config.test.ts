@@ -43,6 +43,8 @@ describe('the settings', () => {
     ['TRUSTED_PROXIES', { TRUSTED_PROXIES: '10.0.0.1,::/0', AUTH_MODE: 'header' }],
     ['AUTH_MODE', { JWT_ISSUER: 'https://id.example.com' }],
     ['AUTH_MODE', { TRUSTED_PROXIES: '10.0.0.1', JWT_JWKS_URL: 'https://id.example.com/keys' }],
+    ['ADMIN_USERS', { ADMIN_USERS: 'CN=root,OU=People' }],
+    ['VIEWER_USERS', { VIEWER_USERS: 'uid=ada, dc=acme' }],
     ['ALLOWED_HOSTS', { ALLOWED_HOSTS: 'localhost,https://windlass.example.com' }],
   ])('refuse what lets anybody act as any user: %s of %j', (problem, env) => {
     expect(problemsOf(env)).toEqual([problem]);

@@ -61,6 +61,7 @@ const accessSettings = {
   adminUsers: setting.list({
     env: 'ADMIN_USERS',
     default: [],
+    holdsNames: true,
     itemForm: 'user IDs',
     description: 'Users that are always admins, regardless of their roles.',
   }),
@@ -74,6 +75,7 @@ const accessSettings = {
   viewerUsers: setting.list({
     env: 'VIEWER_USERS',
     default: [],
+    holdsNames: true,
     itemForm: 'user IDs',
     description: 'Users that read what admins read, except credentials, such as people on call.',
   }),
@@ -91,7 +93,7 @@ const accessSettings = {
     pattern: /^[A-Za-z][A-Za-z0-9-]*$/,
     form: 'name of a header',
     description:
-      "Header with the user's groups, separated by commas, such as X-Forwarded-Groups (header mode). The proxy must set or remove it in each request. Unset: users have no groups.",
+      "Header with the user's groups, separated by commas or as a JSON list, such as X-Forwarded-Groups (header mode). The proxy must set or remove it in each request. Unset: users have no groups.",
   }),
   jwtIssuer: setting.string({
     env: 'JWT_ISSUER',
@@ -134,6 +136,12 @@ const accessSettings = {
     default: 'sub',
     maxLength: 128,
     description: 'Claim with the user ID. `a.b` is the field `b` of the claim `a`.',
+  }),
+  jwtEmailVerifiedRequired: setting.boolean({
+    env: 'JWT_EMAIL_VERIFIED_REQUIRED',
+    default: true,
+    description:
+      "With `JWT_USER_CLAIM=email`, rejects tokens without `email_verified`. Turn it off only if your provider never sends this claim, and users can't choose their address.",
   }),
   jwtRolesClaim: setting.string({
     env: 'JWT_ROLES_CLAIM',

@@ -34,6 +34,7 @@ type AuthSettings = RoleSettings & {
   readonly jwtRolesClaim: string;
   readonly jwtGroupsClaim: string;
   readonly jwtIdTokensAllowed: boolean;
+  readonly jwtEmailVerifiedRequired: boolean;
 };
 
 export function createAccess(settings: AuthSettings, nowMs: () => number): Access {
@@ -72,6 +73,7 @@ export function createAccess(settings: AuthSettings, nowMs: () => number): Acces
           rolesClaim: settings.jwtRolesClaim,
           groupsClaim: settings.jwtGroupsClaim,
           idTokensAllowed: settings.jwtIdTokensAllowed,
+          emailVerifiedRequired: settings.jwtEmailVerifiedRequired,
           ...roles,
         }),
         claimedUser: (request) => claimedTokenUser(request, settings.jwtUserClaim),

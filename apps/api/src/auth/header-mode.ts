@@ -3,6 +3,7 @@
  * peers may send it; see trusted-proxies.ts.
  */
 import type { IncomingHttpHeaders } from 'node:http';
+import { parseNameList } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { type Authenticate, addressOf, type Identity, parseUserId } from '../http/caller.ts';
@@ -52,7 +53,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
         fields: [{ field: 'header.x-user-id', message: parsed.error }],
       });
     }
-    const roles = trust === 'neighbour' || !readsRoles ? [] : listOf(request, rolesHeader);
+    const roles = trust === 'neighbour' || !readsRoles ? [] : listOf(request, rolesHeader).names;
     const { groupsHeader } = options;
     return {
       userId: parsed.value,
@@ -116,14 +117,14 @@ function detourOf(
 }
 
 function groupsOf(request: FastifyRequest, name: string): ReturnType<typeof boundedGroups> {
-  const found = boundedGroups(listOf(request, name));
-  if (!found.groupsOmitted) return found;
+  const { names, rejected } = listOf(request, name);
+  const found = boundedGroups(names);
+  if (!found.groupsOmitted) return { ...found, groupsOmitted: rejected.length > 0 };
   const message = `must have at most ${groupsMax} groups, of at most ${groupLengthMax} characters each`;
   throw headerRefusal(name, 'has too many groups, or one that is too long', message);
 }
 
-/** The items of a header, separated by commas. */
-function listOf(request: FastifyRequest, name: string): readonly string[] {
+function listOf(request: FastifyRequest, name: string): ReturnType<typeof parseNameList> {
   const lowerName = name.toLowerCase();
   const names = request.raw.rawHeaders.filter((_text, index) => index % 2 === 0);
   if (names.filter((each) => each.toLowerCase() === lowerName).length > 1) {
@@ -132,7 +133,7 @@ function listOf(request: FastifyRequest, name: string): readonly string[] {
   }
   // Node.js reads headers as Latin-1, but proxies send names in UTF-8.
   const text = Buffer.from(header(request, lowerName) ?? '', 'latin1').toString('utf8');
-  return text.split(',').map((item) => item.trim());
+  return parseNameList(text);
 }
 
 function headerRefusal(name: string, problem: string, message: string): WindlassError {

@@ -31,6 +31,8 @@ type JwtModeOptions = RoleSettings & {
   /** Claim with the groups: a path, or a name with dots, such as `https://example.com/groups`. */
   readonly groupsClaim: string;
   readonly idTokensAllowed: boolean;
+  /** False: a token without `email_verified` counts as verified. */
+  readonly emailVerifiedRequired: boolean;
 };
 
 /** Algorithms that can be configured. `none` and symmetric algorithms are not allowed. */
@@ -70,7 +72,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
     const { payload, protectedHeader } = await verify(token);
     const problem =
       tokenTypeProblem(protectedHeader, payload, options.idTokensAllowed) ??
-      emailProblem(payload, options.userClaim);
+      emailProblem(payload, options);
     if (problem !== null) throw new WindlassError('unauthenticated', problem);
     const userId = claimAt(payload, options.userClaim);
     const parsed = typeof userId === 'string' ? parseUserId(userId) : null;
@@ -80,8 +82,10 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
         `The token's claim ${options.userClaim} is not a valid user ID.`,
       );
     }
-    const roles = rolesOf(claimAt(payload, options.rolesClaim));
     const groups = payload[options.groupsClaim] ?? claimAt(payload, options.groupsClaim);
+    // A single group is one name, so "Shop admin" must not give the role "admin".
+    const areGroups = options.rolesClaim === options.groupsClaim;
+    const roles = rolesOf(areGroups ? [groups].flat() : claimAt(payload, options.rolesClaim));
     return {
       userId: parsed.value,
       role: roleOf(options, parsed.value, roles),
@@ -117,9 +121,18 @@ export function claimedTokenUser({ headers }: FastifyRequest, userClaim: string)
 }
 
 /** Otherwise, whoever can enter any e-mail address at the provider could act as its owner. */
-function emailProblem(payload: JWTPayload, userClaim: string): string | null {
-  const isUnverified = userClaim === 'email' && String(payload['email_verified']) === 'false';
-  return isUnverified ? "The provider has not verified the token's e-mail address." : null;
+export function emailProblem(
+  payload: JWTPayload,
+  { userClaim, emailVerifiedRequired }: Pick<JwtModeOptions, 'userClaim' | 'emailVerifiedRequired'>,
+): string | null {
+  if (userClaim.split('.').at(-1) !== 'email') return null;
+  const verified = claimAt(payload, `${userClaim}_verified`) ?? payload['email_verified'];
+  // Amazon Cognito sends a string.
+  if (verified === true || verified === 'true') return null;
+  if (verified !== undefined) return "The provider has not verified the token's e-mail address.";
+  return emailVerifiedRequired
+    ? 'The token has no claim email_verified. If the provider never sends it, an admin can set JWT_EMAIL_VERIFIED_REQUIRED to false.'
+    : null;
 }
 
 /** 503 if the provider's keys can't be read. Otherwise, the token is wrong (401). */

@@ -112,6 +112,8 @@ describe('header mode behind a proxy with a shared secret', () => {
     expect((await api.call('alice', 'GET', path, { headers: right })).status).toBe(403);
     const roles = { ...right, 'x-user-roles': 'user, admin' };
     expect((await api.call('alice', 'GET', path, { headers: roles })).status).toBe(200);
+    const split = { ...right, 'x-user-roles': 'CN=Not,admin,OU=Groups' };
+    expect((await api.call('alice', 'GET', path, { headers: split })).status).toBe(403);
     // Without ADMIN_ROLE, the proxy may pass on the header of a client.
     expect((await open.call('alice', 'GET', path, { headers: roles })).status).toBe(403);
     // The proxy has added its own header to that of the client.
@@ -193,16 +195,31 @@ describe('jwt mode', () => {
 
   it('takes no unverified e-mail address, and no ID token, unless it is set to', async () => {
     const own = await startTestApi({
-      env: { ...jwtEnv(keys.url), JWT_USER_CLAIM: 'email', JWT_ID_TOKENS_ALLOWED: 'true' },
+      env: {
+        ...jwtEnv(keys.url),
+        JWT_USER_CLAIM: 'email',
+        JWT_ID_TOKENS_ALLOWED: 'true',
+        JWT_ROLES_CLAIM: 'groups',
+        ADMIN_ROLE: 'admin',
+      },
     });
     const statuses = [];
-    for (const email_verified of [true, undefined, false, 'false']) {
+    for (const email_verified of [true, 'true', undefined, null, false, 'false']) {
       const token = await keys.sign({ email: 'a@example.com', email_verified, at_hash: 'x' });
       const headers = { authorization: `Bearer ${token}` };
       statuses.push((await own.call(null, 'GET', requests, { headers })).status);
     }
+    const token = await keys.sign({
+      email: 'a@example.com',
+      email_verified: true,
+      groups: 'Shop admin',
+    });
+    const me = await own.call(null, 'GET', '/api/v1/me', {
+      headers: { authorization: `Bearer ${token}` },
+    });
     await own.stop();
-    expect(statuses).toEqual([200, 200, 401, 401]);
+    expect(statuses).toEqual([200, 200, 401, 401, 401, 401]);
+    expect(me.body).toMatchObject({ role: 'user', groups: ['Shop admin'] });
   });
 
   it('allows for the clock tolerance', async () => {

@@ -112,6 +112,7 @@ const grpcSettings = {
   adminNames: setting.list({
     env: 'ADMIN_CERTIFICATE_NAMES',
     default: [],
+    holdsNames: true,
     description: 'Names in client certificates that give the same rights.',
   }),
   peerToken: setting.secret({
@@ -123,6 +124,7 @@ const grpcSettings = {
   peerNames: setting.list({
     env: 'PEER_CERTIFICATE_NAMES',
     default: [],
+    holdsNames: true,
     description: 'With mutual TLS: names in the certificates of the nodes.',
   }),
   peerHttpProxy: setting.boolean({

@@ -4,7 +4,7 @@ import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { teamLabel, teamNamespaceOf } from './team-namespace.ts';
+import { findRejectedEntries, teamLabel, teamNamespaceOf } from './team-namespace.ts';
 
 export type TeamsDeps = {
   readonly kube: Pick<KubeClient, 'listAll'>;
@@ -21,11 +21,12 @@ const namespacesMax = 10_000;
 export function keepCopyingTeams(deps: TeamsDeps, stopping: AbortSignal): Promise<void> {
   const { log } = deps;
   let wasForbidden = false;
+  const reported = new Map<string, string>();
   return superviseLoop(
     'teams',
     async (signal) => {
       while (!signal.aborted) {
-        const isForbidden = (await copyTeams(deps, signal)) === 'forbidden';
+        const isForbidden = (await copyTeams(deps, signal, reported)) === 'forbidden';
         // Only once, because an installation without teams doesn't need this permission.
         if (isForbidden && !wasForbidden) {
           log.warn('teams_not_listed', { reason: 'no permission to list namespaces' });
@@ -41,10 +42,13 @@ export function keepCopyingTeams(deps: TeamsDeps, stopping: AbortSignal): Promis
 /**
  * Only a complete list changes the copy. A refusal isn't an empty list: that would lock all members
  * out of their namespaces.
+ *
+ * @param reported the rejected entries of each namespace that are already in the log
  */
 export async function copyTeams(
   { kube, teams, log }: TeamsDeps,
   signal: AbortSignal,
+  reported = new Map<string, string>(),
 ): Promise<'listed' | 'forbidden'> {
   const version = await teams.listVersion();
   const selection = { namespace: null, labelSelector: teamLabel, itemsMax: namespacesMax };
@@ -53,6 +57,15 @@ export async function copyTeams(
     throw error;
   });
   if (list === null) return 'forbidden';
+  for (const { metadata } of list.items) {
+    const { name: namespace = '' } = metadata;
+    const entries = findRejectedEntries(metadata).join(',');
+    if (entries !== '' && entries !== reported.get(namespace)) {
+      const remedy = 'write the annotation as a valid JSON list of strings';
+      log.warn('team_entries_rejected', { namespace, entries, remedy });
+    }
+    reported.set(namespace, entries);
+  }
   const labelled = list.items.flatMap(({ metadata }) => teamNamespaceOf(metadata) ?? []);
   for (const changed of await teams.saveList(version, labelled)) {
     log.info('team_namespace_changed', changed);

@@ -25,3 +25,17 @@ it("leaves out what PostgreSQL can't store", () => {
 it('finds no team in an empty label', () => {
   expect(teamNamespaceOf({ ...shop, labels: { [teamLabel]: '' } })).toBeNull();
 });
+
+it.each([
+  ['CN=Shop Devs,OU=Groups,DC=acme', []],
+  ['sales, cn=Doe\\, John, ou=Groups, ops', ['ops', 'sales']],
+  ['["CN=Shop Devs,OU=Groups,DC=acme", "ops"]', ['CN=Shop Devs,OU=Groups,DC=acme', 'ops']],
+  ['["CN=Shop Devs,OU=Groups", ops, sales]', []],
+  ['["ops", 1]', []],
+  ['[EU] Sales,ops', ['[EU] Sales', 'ops']],
+  ['CN=Shop Devs', ['CN=Shop Devs']],
+  ['team=shop,YWRh==', ['YWRh==', 'team=shop']],
+])('reads a JSON list, and never splits a distinguished name: %s', (text, groups) => {
+  const annotations = { 'windlass.dev/groups': text };
+  expect(teamNamespaceOf({ ...shop, annotations })?.groups).toEqual(groups);
+});

@@ -1,4 +1,5 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/teams.md. */
+import { parseNameList } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube';
 import type { TeamNamespace } from '@windlass/postgres';
 
@@ -17,10 +18,18 @@ export function teamNamespaceOf({ name, labels, annotations }: ObjectMeta): Team
   };
 }
 
+/** The entries that are left out, because they are parts of a name or invalid JSON. */
+export function findRejectedEntries({ annotations }: ObjectMeta): readonly string[] {
+  return ['groups', 'users', 'hosts'].flatMap(
+    (list) => parseNameList(annotations?.[`windlass.dev/${list}`] ?? '').rejected,
+  );
+}
+
 /** PostgreSQL can't store some of these. One such item would stop the updates of all teams. */
 const unprintable = /[\p{Cc}\p{Cs}]/u;
 
 function itemsOf(annotation = ''): readonly string[] {
-  const items = annotation.split(',').map((item) => item.trim());
-  return [...new Set(items)].filter((item) => item !== '' && !unprintable.test(item)).sort();
+  return [...new Set(parseNameList(annotation).names)]
+    .filter((item) => item !== '' && !unprintable.test(item))
+    .sort();
 }

@@ -9,6 +9,7 @@ export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
 export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
 export { MinHeap } from './min-heap.ts';
+export { findSplitName, parseNameList } from './name-list.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
 export { quantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';

@@ -1,5 +1,5 @@
 /** The types of settings: how each one is parsed and described. */
-import { fail, ok, type Result, required } from '@windlass/base';
+import { fail, findSplitName, ok, type Result, required } from '@windlass/base';
 
 /** The type of the value in a settings file, where types matter; see settings-file.ts. */
 type SettingForm = 'text' | 'number' | 'duration' | 'boolean' | 'list';
@@ -115,6 +115,8 @@ function oneOf<
 type ListOptions = Common &
   Presence<readonly string[]> & {
     readonly itemsMax?: number;
+    /** The items name who gets a right. Rejects a distinguished name, which the commas would split. */
+    readonly holdsNames?: true;
     readonly itemPattern?: RegExp;
     /** Describes the pattern of an item in words: `an address range (CIDR)`. */
     readonly itemForm?: string;
@@ -136,6 +138,12 @@ function list<const Options extends ListOptions>(
       const items = splitList(text);
       if (items.length > itemsMax) {
         return fail(`must have at most ${itemsMax} items, not ${items.length}`);
+      }
+      const parts = options.holdsNames === true ? findSplitName(items) : [];
+      if (parts.length > 0) {
+        return fail(
+          `must not have a name with commas, because each part of ${quote(parts.join(','))} would count as a name`,
+        );
       }
       const bad = items.filter((item) => options.itemPattern?.test(item) === false);
       if (bad.length === 0) return ok(items);
