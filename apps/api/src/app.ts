@@ -132,6 +132,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     timeoutMaxMs: settings.waitTimeoutMaxMs,
     stopping: scope.signal,
     monotonicMs: systemClock.monotonicMs,
+    nowMs: systemClock.nowMs,
   });
   const onCommitted = (identifier: string) => {
     messaging.onCommitted(identifier);

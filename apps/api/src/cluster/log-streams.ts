@@ -10,7 +10,7 @@ import { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { heartbeatFrame } from '../events/frames.ts';
-import { type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { createPlaces } from '../http/places.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
@@ -159,8 +159,7 @@ async function watchAccess({ caller, isVisible }: Follow, output: Output): Promi
   for (;;) {
     await pause(accessCheckMs, output.ended);
     if (output.ended.aborted) return;
-    const scope = scopeOf({ ...caller, teams: caller.teams.latest() });
-    if (!(await isVisible(scope))) output.end('access-lost');
+    if (!(await isVisible(getCurrentScope(caller)))) output.end('access-lost');
   }
 }
 

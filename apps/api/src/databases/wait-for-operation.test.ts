@@ -23,6 +23,7 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
     timeoutMaxMs: 20_000,
     stopping: signal,
     monotonicMs: () => performance.now(),
+    nowMs: Date.now,
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
   const request = { caller: testCaller('alice'), signal } as FastifyRequest;

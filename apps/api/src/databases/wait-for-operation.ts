@@ -2,7 +2,8 @@
 import type { DatabaseOperation, DatabaseStore } from '@windlass/database-store';
 import { isPassing } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
-import { scopeOf } from '../http/caller.ts';
+import { getCurrentScope } from '../http/caller.ts';
+import { accessLost } from '../http/refusals.ts';
 import type { WaitPlace } from '../http/wait-places.ts';
 import type { EndedQuery } from './schemas/parameters.ts';
 
@@ -33,17 +34,23 @@ export async function waitForOperations(
   const place = wait === undefined || first === undefined ? null : reserve();
   if (first === undefined || place === null) return operations;
   const current = [...operations];
+  const readAgain = async ({ id }: DatabaseOperation) => {
+    const read = await databases.getOperation(getCurrentScope(caller), id);
+    if (read === null) throw accessLost();
+    return read;
+  };
   const isDone = async () => {
     for (const [index, operation] of current.entries()) {
       if (operation.endedAt !== null) continue;
-      const read = await nullInOutage(databases.getOperation(scopeOf(caller), operation.id));
+      const read = await nullInOutage(readAgain(operation));
       current[index] = read ?? operation;
       // The others wait behind this one.
       if (read === null || read.endedAt === null) return false;
     }
     return true;
   };
-  await place.wait({ identifier: first.database, isDone, timeoutSeconds, signal });
+  const { expiresAtMs } = caller;
+  await place.wait({ identifier: first.database, isDone, timeoutSeconds, expiresAtMs, signal });
   return current;
 }
 

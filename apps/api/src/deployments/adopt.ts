@@ -49,7 +49,7 @@ export async function adoptDeployment(
     return sendDryRun(reply, await tryCreation(deps, caller, adoption));
   // The same hash as in `carryOutChange`, which gets the retries.
   const hash = payloadHash(`${Operation.Adopt} ${identifier}`, body);
-  return answerRequest(deps, request, reply, { scope: scopeOf(caller), query }, async () => {
+  return answerRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, adoption, hash);
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

@@ -1,7 +1,6 @@
 /** Sends the response for a request: status, headers, and the result of the wait. */
 import { RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
-import type { Scope } from '@windlass/postgres';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { entityTag } from '../http/entity-tag.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
@@ -26,7 +25,7 @@ export async function answerRequest(
   deps: DeploymentDependencies,
   request: FastifyRequest,
   reply: FastifyReply,
-  { scope, query }: { readonly scope: Scope; readonly query: WaitQuery },
+  query: WaitQuery,
   produce: () => Promise<{ readonly status: 200 | 202; readonly record: RequestRecord }>,
 ): Promise<FastifyReply> {
   const { wait: waitFor, timeoutSeconds = 0 } = query;
@@ -37,7 +36,13 @@ export async function answerRequest(
   const place = deps.waits.reserve(request.caller.userId);
   try {
     const { status, record } = await produce();
-    const wait = { scope, record, waitFor, timeoutSeconds, signal: request.signal };
+    const wait = {
+      caller: request.caller,
+      record,
+      waitFor,
+      timeoutSeconds,
+      signal: request.signal,
+    };
     const ended = await waitForRollout(deps.requests, place, wait);
     return await sendRequest(reply, status, ended.record, ended.waited);
   } finally {

@@ -36,7 +36,7 @@ export async function createDeployment(
   }
   const { identifier, refusal } = creation;
   if (refusal !== null && !(await isKeyUsed(deps, request))) throw refusal;
-  return answerRequest(deps, request, reply, { scope: scopeOf(caller), query }, async () => {
+  return answerRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

@@ -43,7 +43,7 @@ export async function putDeployment(
   };
   const put = { update, creation: { ...body, identifier } };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));
-  return answerRequest(deps, request, reply, { scope: call.scope, query }, async () => {
+  return answerRequest(deps, request, reply, query, async () => {
     const outcome = await updateOrCreate(deps, request, put);
     if (!('request' in outcome)) throw refusalOf(outcome, call.target);
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { createActivityFeed } from '../events/activity-feed.ts';
 import { createWaitPlaces } from '../http/wait-places.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
+import { testCaller } from '../testing/teams.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 
@@ -38,7 +39,11 @@ const accepted: RequestRecord = {
 const feed = createActivityFeed({ journal: memoryFeed(), log });
 afterAll(() => feed.stop());
 
-function waitOn(requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>, waitFor: WaitFor) {
+function waitOn(
+  requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>,
+  waitFor: WaitFor,
+  expiresAtMs: number | null = null,
+) {
   const { signal } = new AbortController();
   const monotonicMs = () => performance.now();
   const timeoutMaxMs = 20_000;
@@ -48,9 +53,10 @@ function waitOn(requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>, wa
     timeoutMaxMs,
     stopping: signal,
     monotonicMs,
+    nowMs: Date.now,
   });
   const wait = {
-    scope: { userId: 'alice' },
+    caller: { ...testCaller('alice'), expiresAtMs },
     record: accepted,
     waitFor,
     timeoutSeconds: 20,
@@ -60,6 +66,13 @@ function waitOn(requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>, wa
 }
 
 describe('a wait', () => {
+  it("ends when the caller's token expires", async () => {
+    const readings: RequestRecord[] = [accepted, { ...accepted, status: 'SUCCESS' }];
+    const getRequest = async () => readings.shift() ?? null;
+    const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied, 0);
+    expect(ended.waited).toEqual({ outcome: 'timeout' });
+  });
+
   it('survives a failover of PostgreSQL: an accepted request never gets a 503', async () => {
     let looks = 0;
     const getRequest = async (): Promise<RequestRecord> => {

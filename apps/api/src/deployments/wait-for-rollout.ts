@@ -5,7 +5,9 @@
 import { Health, RequestStatus, RequestType } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { isPassing } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
+import { isInScope } from '@windlass/postgres';
+import { type Caller, getCurrentScope } from '../http/caller.ts';
+import { accessLost } from '../http/refusals.ts';
 import type { WaitPlace } from '../http/wait-places.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
@@ -13,7 +15,7 @@ import { type Waited, WaitOutcome } from './schemas/request.ts';
 type Store = Pick<RequestStore, 'getRequest' | 'getDeployment'>;
 
 type RolloutWait = {
-  readonly scope: Scope;
+  readonly caller: Caller;
   /** The request, with the revision to wait for. */
   readonly record: RequestRecord;
   readonly waitFor: WaitFor;
@@ -39,6 +41,7 @@ export async function waitForRollout(
   const end = await place.wait({
     identifier: wait.record.identifier,
     timeoutSeconds: wait.timeoutSeconds,
+    expiresAtMs: wait.caller.expiresAtMs,
     signal: wait.signal,
     isDone: async () => {
       try {
@@ -49,6 +52,7 @@ export async function waitForRollout(
         if (!isPassing(error)) throw error;
         progress = { ...progress, deployment: null };
       }
+      if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
       return progress.outcome !== null;
     },
   });
@@ -62,10 +66,10 @@ export async function waitForRollout(
 
 async function readProgress(
   requests: Store,
-  { scope, record: { revision }, waitFor }: RolloutWait,
+  { caller, record: { revision }, waitFor }: RolloutWait,
   known: RequestRecord,
 ): Promise<Progress> {
-  const record = (await requests.getRequest(scope, known.id)) ?? known;
+  const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
   const withoutHealth = (outcome: WaitOutcome | null) => ({ record, deployment: null, outcome });
   if (record.revision > revision) return withoutHealth(WaitOutcome.Superseded);
   if (record.status === RequestStatus.Failure) return withoutHealth(WaitOutcome.Failed);

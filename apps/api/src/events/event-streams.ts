@@ -16,7 +16,7 @@ import {
   type Scope,
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
-import { type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { createPlaces } from '../http/places.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
@@ -148,8 +148,7 @@ function createClient(
   cut: (reason: 'slow' | 'behind') => void,
 ) {
   const { journal, feed } = options;
-  /** The caller can join or leave a team while the stream is open. */
-  const scopeNow = (): Scope => scopeOf({ ...caller, teams: caller.teams.latest() });
+  const scopeNow = (): Scope => getCurrentScope(caller);
   /** IDs that were sent while catching up, and may also come from the feed. */
   const sent = new Set<string>();
   let pending: ActivityRecord[] | null = [];

@@ -76,3 +76,8 @@ export function actorOf({ userId, role, remoteAddress }: Caller): Actor {
 export function scopeOf({ userId, role, teams: { own, all } }: Caller): Scope {
   return { userId: role === 'user' ? userId : null, teams: { own, all } };
 }
+
+/** For calls that last long, because the caller can join or leave a team in the meantime. */
+export function getCurrentScope(caller: Caller): Scope {
+  return scopeOf({ ...caller, teams: caller.teams.latest() });
+}

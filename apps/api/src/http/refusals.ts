@@ -13,6 +13,12 @@ export function versionMismatch(version: number): WindlassError {
   return new WindlassError('version-mismatch', detail, { extra: { version } });
 }
 
+export function accessLost(): WindlassError {
+  const detail =
+    "You have lost access to it while waiting. This doesn't cancel a change that was already accepted.";
+  return new WindlassError('not-found', detail);
+}
+
 /** Null without problems. */
 export function policyRefusal(fields: readonly FieldProblem[]): WindlassError | null {
   if (fields.length === 0) return null;

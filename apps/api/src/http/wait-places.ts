@@ -35,6 +35,8 @@ type WaitOptions = {
   readonly isDone: () => Promise<boolean>;
   /** From the query. It is cut to `timeoutMaxMs`. */
   readonly timeoutSeconds: number;
+  /** Of the caller's credentials. The wait then ends like a timeout, and the next one needs new credentials. */
+  readonly expiresAtMs: number | null;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 };
@@ -56,6 +58,7 @@ export function createWaitPlaces(options: {
   /** Aborts when the process stops. Waits then end, and the responses are sent. */
   readonly stopping: AbortSignal;
   readonly monotonicMs: () => number;
+  readonly nowMs: () => number;
 }): WaitPlaces {
   const { feed, monotonicMs } = options;
   /** A single user can't take all places. */
@@ -81,9 +84,11 @@ export function createWaitPlaces(options: {
     identifier,
     isDone,
     timeoutSeconds,
+    expiresAtMs,
     signal,
   }: WaitOptions): Promise<WaitEnd> {
-    const endMs = monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs);
+    const validMs = (expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
+    const endMs = monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
     const changes = watchChanges(feed, identifier, [signal, options.stopping]);
     try {
       while (!(await isDone())) {

@@ -69,7 +69,7 @@ function getRequestRoute(server: ApiServer, deps: DeploymentDependencies): void 
       const scope = scopeOf(caller);
       const read = () => requireRequest(deps.requests, scope, { request: request.params.id });
       if (query.wait !== undefined) {
-        return answerRequest(deps, request, reply, { scope, query }, async () => ({
+        return answerRequest(deps, request, reply, query, async () => ({
           status: 200,
           record: await read(),
         }));
