@@ -43,17 +43,17 @@ export type Change = {
   readonly rollbackTo: number | null;
   /** For ADOPT: the object that replaces the adopted one. */
   readonly adopted?: Adopted;
-  /** The part of the change that can name Secrets and accounts. Required if `plan` calls `admit`. */
+  /** The part of the change that can name Secrets and accounts. */
   readonly secretsIn?: (rollbackSpec: DeploymentSpec | null) => SecretUser;
   /**
    * Returns the new spec, or an error. Must be pure: it is called while the row is locked.
    *
-   * @param admit checks the new spec against the rules and the policy; null if it is accepted
+   * @param admit checks the change against the rules and the policy; null if it is accepted
    */
   readonly plan: (
     current: CurrentRequest,
     rollbackSpec: DeploymentSpec | null,
-    admit: (spec: DeploymentSpec) => WindlassError | null,
+    admit: (change: SpecChange) => WindlassError | null,
   ) => Result<SpecChange, WindlassError>;
 };
 
@@ -73,15 +73,17 @@ export async function carryOutChange(
     operation: change.operation,
     rollbackTo: change.rollbackTo,
     ...(change.adopted && { adopted: change.adopted }),
-    readOwners: (transaction, rollbackSpec) =>
-      deps.readDatabaseOwners(secretNames(change.secretsIn?.(rollbackSpec) ?? {}), transaction),
+    readOwners: (transaction, rollbackSpec, { isDeployed, spec }) => {
+      const checked = [change.secretsIn?.(rollbackSpec) ?? {}, isDeployed ? {} : spec];
+      return deps.readDatabaseOwners(checked.flatMap(secretNames), transaction);
+    },
     plan: (current, rollbackSpec, owners) =>
-      change.plan(current, rollbackSpec, (spec) =>
-        admitChange(deps, request.caller, current, spec, owners),
+      change.plan(current, rollbackSpec, (planned) =>
+        admitChange(deps, request.caller, current, planned, owners),
       ),
   };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryChange(deps, input));
-  return answerRequest(deps, request, reply, { scope: input.scope, query }, async () => {
+  return answerRequest(deps, request, reply, query, async () => {
     const outcome = await deps.requests.changeRequest(input);
     if (!('request' in outcome)) throw refusalOf(outcome, change.target);
     const record = outcome.request;
@@ -109,12 +111,12 @@ export async function callOf(
   };
 }
 
-/** Checks the new spec of a deployment against the rules and the policy. Null if it is accepted. */
+/** Checks a change against the rules and the policy. Null if it is accepted. */
 export function admitChange(
   deps: DeploymentDependencies,
   caller: Caller,
   current: CurrentRequest,
-  spec: DeploymentSpec,
+  { spec, patch }: SpecChange,
   owners: ReadonlyMap<string, readonly string[]>,
 ): WindlassError | null {
   const { adopted } = current;
@@ -123,8 +125,26 @@ export function admitChange(
   return deps.admission(spec, current.identifier, {
     ...namespaceContextOf(caller, current.namespace),
     databaseOwners: ownersSeenBy(current.userId, owners),
-    present: [current.spec, current.running],
+    present: findPresent(current, patch),
   });
+}
+
+/**
+ * What stays allowed, because the deployment has it. The spec alone doesn't prove that: it may never
+ * have been applied, and a change that sets a field restores what somebody has removed with kubectl.
+ */
+function findPresent(
+  { spec, running, isDeployed }: CurrentRequest,
+  patch: SpecChange['patch'],
+): readonly Partial<DeploymentSpec>[] {
+  if (!isDeployed) return [];
+  // The pods haven't been read yet.
+  if (running.image === undefined) return [spec];
+  const unchanged = Object.entries(spec).filter(
+    ([field]) =>
+      field === 'service' || field === 'ingress' || (patch !== null && !(field in patch)),
+  );
+  return [Object.fromEntries(unchanged), running];
 }
 
 async function tryChange(deps: DeploymentDependencies, input: ChangeInput): Promise<DryRun> {

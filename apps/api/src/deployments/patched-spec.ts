@@ -20,7 +20,7 @@ export function patchedSpec(
   current: RequestRecord,
   patch: PatchBody,
   isShapedRight: ShapeCheck,
-  admit: (spec: DeploymentSpec) => WindlassError | null,
+  admit: (change: SpecChange) => WindlassError | null,
 ): Result<SpecChange, WindlassError> {
   const { identifier, namespace, ...changes } = patch;
   const immutable = [
@@ -33,7 +33,7 @@ export function patchedSpec(
     return fail(invalidChange((isShapedRight.errors ?? []).map(problemOf)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
-  const refusal = admit(spec);
+  const refusal = admit({ spec, patch: changes });
   if (refusal !== null) return fail(refusal);
   // Host and path together. Otherwise, the failure of an earlier change could result in an address that nobody has checked.
   const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };

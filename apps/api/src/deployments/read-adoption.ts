@@ -9,7 +9,7 @@ import {
   type Ownership,
   readOwnership,
 } from '@windlass/deployment-model';
-import { podHashOf, readRunningSpec } from '@windlass/deployment-store';
+import { type CurrentRequest, podHashOf, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import type { FastifyRequest } from 'fastify';
@@ -90,6 +90,20 @@ export async function readAdoption(
   if (refusal !== null) return fail(refusal);
   const former = takeover ? readOwnership(live.metadata) : null;
   return ok({ spec, adopted, isMarked: isManaged(live.metadata), former });
+}
+
+/** After an unadoption, the pods no longer count towards a quota. Null if the caller can do this. */
+export function checkUnadoption(
+  deps: DeploymentDependencies,
+  caller: Caller,
+  { namespace, adopted, isCounted }: CurrentRequest,
+): WindlassError | null {
+  const outside = adoptionNamespaceRefusal(deps, caller, namespace);
+  if (outside !== null || adopted !== null || !isCounted || caller.role === 'admin') return outside;
+  return new WindlassError(
+    'forbidden',
+    'Only admins can unadopt a deployment that Windlass has created, because its pods would no longer count towards the quota. Ask an admin, or delete it.',
+  );
 }
 
 /** Null if the caller can adopt and unadopt in this namespace. */

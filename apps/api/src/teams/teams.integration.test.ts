@@ -1,7 +1,13 @@
 /** What a caller's teams allow. ../access.integration.test.ts checks who sees what. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { eventually } from '@windlass/testkit';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, endOldestOperation } from '../testing/worker-stand-in.ts';
+import {
+  endOldest,
+  endOldestOperation,
+  hideDeployment,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 
 let api: TestApi;
 const hosts = ['*.shop.example.com'];
@@ -35,6 +41,14 @@ it('shows callers their groups, teams and namespaces', async () => {
   const { body: admin } = await api.call('root', 'GET', '/api/v1/me');
   expect(admin.teams).toEqual([]);
   expect(admin.namespaces.slice(0, 2)).toMatchObject([{ name: 'blog' }, { name: 'shop' }]);
+});
+
+it.each([
+  ['CN=Shop,OU=Groups,sales', { groups: ['sales'], groupsOmitted: true }],
+  ['["CN=Shop,OU=Groups"]', { groups: ['CN=Shop,OU=Groups'], groupsOmitted: false }],
+])("doesn't take the parts of a group's name for groups: %s", async (groups, expected) => {
+  const headers = { 'x-user-groups': groups };
+  expect((await api.call('grace', 'GET', '/api/v1/me', { headers })).body).toMatchObject(expected);
 });
 
 it.each([
@@ -88,4 +102,125 @@ it('hands workers what it has accepted before the label was lost', async () => {
     (await api.call('root', 'GET', `/api/v1/${path}`)).body.status;
   expect(await statusOf(`deployments/requests/${request.id}`)).toBe('SUCCESS');
   expect(await statusOf(`operations/${operations[0].id}`)).toBe('done');
+});
+
+describe('a right that was removed', () => {
+  const call = (method: string, path: string, body?: object, user = 'ada') =>
+    api.call(user, method, `/api/v1/${path}`, { body });
+  const setShop = (more: object) => api.setTeams([{ ...shop, ...more }, blog]);
+  const hostRefusal = { status: 422, body: { errors: [{ field: 'ingress.host' }] } };
+  const site = (name: string) => ({
+    namespace: 'shop',
+    image: 'nginx:1.27',
+    service: { ports: [{ port: 80 }] },
+    ingress: { host: `${name}.shop.example.com` },
+  });
+  afterEach(() => setShop({}));
+
+  it('stops the replay of a dead letter', async () => {
+    await call('PUT', 'deployments/dead', site('dead'));
+    await endOldest(api, 'dead', { kind: 'failure', deadLetter: true });
+    const [{ id }] = (await call('GET', 'dead-letters')).body.items;
+    await setShop({ hosts: [] });
+    expect(await call('POST', `dead-letters/${id}/replay`)).toMatchObject(hostRefusal);
+    const all = await call('POST', 'dead-letters/replay', {}, 'root');
+    expect(all.body).toMatchObject({ replayed: 0, rejected: 1 });
+    await setShop({});
+    expect((await call('POST', `dead-letters/${id}/replay`)).status).toBe(202);
+  });
+
+  it.each(['failed', 'missing'])('stops each change that creates a %s deployment', async (name) => {
+    const { id } = (await call('PUT', `deployments/${name}`, site(name))).body;
+    await endOldest(api, name, { kind: name === 'failed' ? 'failure' : 'success' });
+    if (name === 'missing') await hideDeployment(api, 'shop', name);
+    await setShop({ hosts: [] });
+    for (const [method, path, body] of [
+      ['POST', `deployments/${name}/restart`, {}],
+      ['PUT', `deployments/${name}`, site(name)],
+      ['PATCH', `deployments/requests/${id}`, { replicas: 2 }],
+    ] as const) {
+      expect(await call(method, path, body)).toMatchObject(hostRefusal);
+    }
+    expect((await call('DELETE', `deployments/${name}`)).status).toBe(202);
+  });
+
+  it('leaves a deployment its address, but gives it no other path on that host', async () => {
+    const { id } = (await call('PUT', 'deployments/kept', site('kept'))).body;
+    await endOldest(api, 'kept');
+    await showDeployment(api, { id });
+    await setShop({ hosts: [] });
+    const patch = { ingress: { path: '/login' } };
+    expect(await call('PATCH', `deployments/requests/${id}`, patch)).toMatchObject(hostRefusal);
+    const updated = await call('PUT', 'deployments/kept', { ...site('kept'), image: 'nginx:1.28' });
+    expect(updated.status).toBe(202);
+  });
+
+  it("doesn't come back from the spec after somebody has removed it from the pods", async () => {
+    await api.setTeams([shop, blog, { namespace: 'default', team: 'all', users: ['ada'] }]);
+    const body = { image: 'nginx:1.27', serviceAccountName: 'deployer' };
+    const { id } = (await call('PUT', 'deployments/account', body)).body;
+    await endOldest(api, 'account');
+    await setShop({});
+    await showDeployment(api, { id });
+    const refusal = { status: 422, body: { errors: [{ field: 'serviceAccountName' }] } };
+    const put = await call('PUT', 'deployments/account', { ...body, image: 'nginx:1.28' });
+    expect(put).toMatchObject(refusal);
+    const rollback = await call('POST', 'deployments/account/rollback', { revision: 1 });
+    expect(rollback).toMatchObject(refusal);
+    // This change leaves the account of the pods as it is.
+    const patched = await call('PATCH', `deployments/requests/${id}`, { image: 'nginx:1.28' });
+    expect(patched.status).toBe(202);
+  });
+
+  it('ends each kind of wait', async () => {
+    const database = { namespace: 'shop', engine: 'postgres' };
+    const waits = [
+      call('PUT', 'deployments/waited?wait=applied', site('waited')),
+      call('PUT', 'databases/put?wait=ended', database),
+      call('POST', 'databases?wait=ended', { ...database, name: 'posted' }),
+    ];
+    for (const path of [
+      'deployments/requests?identifier=waited',
+      'databases/put',
+      'databases/posted',
+    ]) {
+      await eventually(async () => {
+        const { status, body } = await call('GET', path);
+        return status === 200 && body.items?.length !== 0;
+      });
+    }
+    await setShop({ users: [] });
+    for (const answer of await Promise.all(waits)) {
+      expect(answer).toMatchObject({
+        status: 404,
+        body: { detail: expect.stringContaining('lost access') },
+      });
+    }
+  });
+
+  it("members can't free their quota by unadopting what Windlass has created", async () => {
+    await call('PUT', 'deployments/miner', site('miner'));
+    expect((await call('POST', 'deployments/miner/unadopt')).status).toBe(403);
+    await endOldest(api, 'miner');
+    expect((await call('POST', 'deployments/miner/unadopt')).status).toBe(403);
+    expect((await call('POST', 'deployments/miner/unadopt', {}, 'root')).status).toBe(202);
+    await endOldest(api, 'miner', { kind: 'failure', deadLetter: true });
+    const [{ id }] = (await call('GET', 'dead-letters')).body.items;
+    expect((await call('POST', `dead-letters/${id}/replay`)).status).toBe(403);
+    // A failed creation has no pods, and may hold the name of a Deployment that they want to adopt.
+    await call('PUT', 'deployments/taken', site('taken'));
+    await endOldest(api, 'taken', { kind: 'failure' });
+    expect((await call('POST', 'deployments/taken/unadopt')).status).toBe(202);
+  });
+
+  it('pods count for the quota until a change that removes them has succeeded', async () => {
+    const scale = (replicas: number) => call('POST', 'deployments/big/scale', { replicas }, 'bob');
+    const used = async () => (await api.requests.usageOf('bob')).replicas;
+    const before = await used();
+    await call('PUT', 'deployments/big', { image: 'nginx:1.27', replicas: 9 }, 'bob');
+    await endOldest(api, 'big');
+    await scale(0);
+    await endOldest(api, 'big', { kind: 'failure', deadLetter: true });
+    expect(await used()).toBe(before + 9);
+  });
 });

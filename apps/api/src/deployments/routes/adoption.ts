@@ -9,7 +9,7 @@ import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts'
 import { adoptDeployment } from '../adopt.ts';
 import { carryOutChange } from '../change.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
-import { adoptionNamespaceRefusal } from '../read-adoption.ts';
+import { checkUnadoption } from '../read-adoption.ts';
 import { adoptBodyReference } from '../schemas/adoption.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { acceptedHeaders, changeResponses, requestOrDryRun } from '../schemas/responses.ts';
@@ -70,13 +70,13 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
       operationId: 'unadoptDeployment',
       summary: 'Stop managing a deployment, and leave it running',
       description:
-        'Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Also for deployments that Windlass has created. In a namespace without a team, only admins can do this.',
+        'Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Only admins can do this for a deployment that Windlass has created, or in a namespace without a team.',
       tags: ['operations'],
       params: deploymentParams,
       querystring: changeQuery,
       headers: changeHeaders,
       body: emptyBody,
-      response: changeResponses,
+      response: { ...changeResponses, ...problemResponses('forbidden', 'quota-exceeded') },
     },
     handler: (request, reply) =>
       carryOutChange(deps, request, reply, request.query, {
@@ -84,10 +84,9 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
         operation: Operation.Unadopt,
         body: null,
         rollbackTo: null,
-        plan: ({ namespace, spec }) => {
-          // The pods no longer count for a quota, so in a shared namespace anybody could run any number.
-          const refusal = adoptionNamespaceRefusal(deps, request.caller, namespace);
-          return refusal === null ? ok({ spec, patch: {} }) : fail(refusal);
+        plan: (current) => {
+          const refusal = checkUnadoption(deps, request.caller, current);
+          return refusal === null ? ok({ spec: current.spec, patch: {} }) : fail(refusal);
         },
       }),
   });

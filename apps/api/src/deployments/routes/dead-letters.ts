@@ -1,14 +1,18 @@
 /** Dead letters: work that was given up. Users can read, replay and drop them. */
+import { Operation, secretNames } from '@windlass/deployment-model';
+import type { AdmitReplay, ReplayOutcome } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { actorOf, scopeOf } from '../../http/caller.ts';
+import { actorOf, type Caller, scopeOf } from '../../http/caller.ts';
 import { listQuery, readPage } from '../../http/page.ts';
 import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { text } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { sendRequest } from '../answer.ts';
+import { admitChange } from '../change.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
+import { adoptionNamespaceRefusal, checkUnadoption } from '../read-adoption.ts';
 import { presentDeadLetter, type ReplayCounts } from '../schemas/dead-letter.ts';
 import { deadLetterParams } from '../schemas/parameters.ts';
 import { acceptedHeaders } from '../schemas/responses.ts';
@@ -82,28 +86,31 @@ function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDependencies):
       operationId: 'replayDeadLetter',
       summary: 'Retry a dead letter',
       description:
-        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision.',
+        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.',
       tags: ['dead letters'],
       params: deadLetterParams,
       querystring: noQuery,
       body: emptyBody,
       response: {
         202: jsonResponse('A new revision was accepted.', 'DeploymentRequest', acceptedHeaders),
-        ...problemResponses('not-found', 'conflict', 'malformed-body', 'unsupported-media-type'),
+        ...problemResponses(
+          'not-found',
+          'conflict',
+          'forbidden',
+          'policy-violation',
+          'malformed-body',
+          'unsupported-media-type',
+        ),
       },
     },
     handler: async (request, reply) => {
-      const { caller } = request;
-      const scope = scopeOf(caller);
-      const outcome = await deps.deadLetters.replayDeadLetter(
-        scope,
-        request.params.id,
-        actorOf(caller),
-      );
+      const outcome = await replay(deps, request.caller, request.params.id);
       switch (outcome.kind) {
         case 'replayed':
           deps.onCommitted(outcome.request.identifier);
           return sendRequest(reply, 202, outcome.request);
+        case 'rejected':
+          throw outcome.error;
         case 'not-found':
           throw noDeadLetter();
         case 'superseded':
@@ -120,6 +127,21 @@ function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDependencies):
       }
     },
   });
+}
+
+/** The policy may have changed since, and the caller may have fewer rights than who made the change. */
+function replay(deps: DeploymentDependencies, caller: Caller, id: string): Promise<ReplayOutcome> {
+  const admit: AdmitReplay = async (current, change, transaction) => {
+    const { operation, namespace } = current;
+    if (operation === Operation.Delete) return null;
+    if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);
+    const owners = await deps.readDatabaseOwners(secretNames(change.spec), transaction);
+    return (
+      (operation === Operation.Adopt ? adoptionNamespaceRefusal(deps, caller, namespace) : null) ??
+      admitChange(deps, caller, current, change, owners)
+    );
+  };
+  return deps.deadLetters.replayDeadLetter(scopeOf(caller), id, actorOf(caller), admit);
 }
 
 /** Dead letters per call, which take a few seconds of transactions at most. */
@@ -176,9 +198,16 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies)
       }
       const limit = chosen?.length ?? asked ?? lettersDefault;
       const ids = chosen ?? (await deadLetters.listForReplay(scope, limit + 1));
-      const counts = { replayed: 0, superseded: 0, ended: 0, notReplayable: 0, notFound: 0 };
+      const counts = {
+        replayed: 0,
+        rejected: 0,
+        superseded: 0,
+        ended: 0,
+        notReplayable: 0,
+        notFound: 0,
+      };
       for (const id of ids.slice(0, limit)) {
-        const outcome = await deadLetters.replayDeadLetter(scope, id, actorOf(caller));
+        const outcome = await replay(deps, caller, id);
         if (outcome.kind === 'replayed') deps.onCommitted(outcome.request.identifier);
         counts[countOf[outcome.kind]] += 1;
       }
@@ -192,6 +221,7 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies)
 
 const countOf = {
   replayed: 'replayed',
+  rejected: 'rejected',
   superseded: 'superseded',
   'already-ended': 'ended',
   'not-found': 'notFound',

@@ -1,6 +1,11 @@
 /** Operations on a deployment: POST /api/v1/deployments/:id/<operation>. */
 import { assert, fail, ok } from '@windlass/base';
-import { Operation, operationChange } from '@windlass/deployment-model';
+import {
+  type DeploymentSpec,
+  Operation,
+  operationChange,
+  type SpecChange,
+} from '@windlass/deployment-model';
 import { type TUnsafe, Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { changeHeaders, emptyBody } from '../../http/schemas/parameters.ts';
@@ -32,7 +37,7 @@ function scaleDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
     body: scaleBody,
     change: (body) => ({
       body,
-      plan: (current) => ok(operationChange('SCALE', current.spec, body)),
+      plan: toPlan((spec) => operationChange('SCALE', spec, body)),
     }),
   });
 }
@@ -45,7 +50,7 @@ function restartDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
     body: emptyBody,
     change: () => {
       const nowMs = deps.nowMs();
-      return { plan: (current) => ok(operationChange('RESTART', current.spec, { nowMs })) };
+      return { plan: toPlan((spec) => operationChange('RESTART', spec, { nowMs })) };
     },
   });
 }
@@ -57,7 +62,7 @@ function pauseDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
     description:
       'Changes are still accepted, but pods are not replaced until you resume the rollout.',
     body: emptyBody,
-    change: () => ({ plan: (current) => ok(operationChange('PAUSE', current.spec)) }),
+    change: () => ({ plan: toPlan((spec) => operationChange('PAUSE', spec)) }),
   });
 }
 
@@ -66,7 +71,7 @@ function resumeDeploymentRoute(server: ApiServer, deps: DeploymentDependencies):
     operation: Operation.Resume,
     summary: 'Resume the rollout',
     body: emptyBody,
-    change: () => ({ plan: (current) => ok(operationChange('RESUME', current.spec)) }),
+    change: () => ({ plan: toPlan((spec) => operationChange('RESUME', spec)) }),
   });
 }
 
@@ -100,11 +105,20 @@ function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDependencies
         const podsOnly = body?.revision === undefined;
         const change = operationChange('ROLLBACK', current.spec, { spec: rollbackSpec, podsOnly });
         // The policy may have changed since that revision.
-        const refusal = admit(change.spec);
+        const refusal = admit(change);
         return refusal === null ? ok(change) : fail(refusal);
       },
     }),
   });
+}
+
+/** For operations that need no permission, unless they create the Deployment with its whole spec. */
+function toPlan(operate: (spec: DeploymentSpec) => SpecChange): Change['plan'] {
+  return (current, _rollbackSpec, admit) => {
+    const change = operate(current.spec);
+    const refusal = current.isDeployed ? null : admit(change);
+    return refusal === null ? ok(change) : fail(refusal);
+  };
 }
 
 /** The type that Fastify gives a body. */

@@ -72,6 +72,9 @@ const replayAllSchema = Type.Object(
     ended: Type.Integer({
       description: 'Not replayed, because they were already replayed or dropped.',
     }),
+    rejected: Type.Integer({
+      description: 'Not replayed, because they are no longer allowed. Replay one alone to see why.',
+    }),
     notReplayable: Type.Integer({ description: 'Not replayed, because they have no request.' }),
     notFound: Type.Integer({ description: 'IDs for which the caller has no dead letter.' }),
     more: Type.Boolean({ description: 'True if there may be more. Call it again for the rest.' }),

@@ -10,19 +10,20 @@ import {
   retryRaces,
   scopeValues,
 } from '@windlass/postgres/sql';
-import { lockRequest } from '../requests/locked-request.ts';
+import { lockRequest, toCurrentRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 import { lettersWithNamespace } from './dead-letter-record.ts';
-import type { ReplayOutcome } from './dead-letters.ts';
+import type { AdmitReplay, ReplayOutcome } from './dead-letters.ts';
 
 export async function replayDeadLetter(
   { prisma }: Postgres,
   scope: Scope,
   id: string,
   actor: Actor,
+  admit: AdmitReplay = async () => null,
 ): Promise<ReplayOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  return retryRaces(() => prisma.$transaction((client) => replay(client, scope, id, actor)));
+  return retryRaces(() => prisma.$transaction((client) => replay(client, scope, id, actor, admit)));
 }
 
 async function replay(
@@ -30,6 +31,7 @@ async function replay(
   scope: Scope,
   id: string,
   actor: Actor,
+  admit: AdmitReplay,
 ): Promise<ReplayOutcome> {
   const letter = await queryOne<LetterRow>(client, lockLetterStatement, ...scopeValues(scope), id);
   if (letter === null) return { kind: 'not-found' };
@@ -45,11 +47,14 @@ async function replay(
   });
   if (!moved.ok) return { kind: 'superseded' };
   const { patch } = letter;
+  const spec = rebasedSpec(locked.base, letter.operation, { spec: locked.record.spec, patch });
+  const error = await admit(toCurrentRequest(locked), { spec, patch }, client);
+  if (error !== null) return { kind: 'rejected', error };
   const opened = await openRevision(client, {
     request: locked.record,
     type: moved.value.type,
     operation: replayOperation(locked.record),
-    spec: rebasedSpec(locked.base, letter.operation, { spec: locked.record.spec, patch }),
+    spec,
     patch,
     actor,
     action: 'dead-letter.replay',

@@ -29,7 +29,7 @@ import {
 import { hasCrashed, workingSpecsMax } from '../observed/working-specs.ts';
 import { checkAddress, claimAddress } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
-import { type LockedRequest, lockRequest } from './locked-request.ts';
+import { type LockedRequest, lockRequest, toCurrentRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
 import { exceededQuota } from './quotas.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
@@ -70,12 +70,9 @@ export async function changeLocked(
     if (typeof input.rollbackTo === 'number') return { kind: 'revision-not-found' };
     return { kind: 'no-earlier-version', isAdopted: locked.adopted !== null };
   }
-  const owners = (await input.readOwners?.(client, rollback.spec)) ?? new Map<string, string[]>();
-  const planned = input.plan(
-    { ...record, spec: locked.base, running: locked.running, adopted: locked.adopted },
-    rollback.spec,
-    owners,
-  );
+  const current = toCurrentRequest(locked);
+  const owners = await input.readOwners?.(client, rollback.spec, current);
+  const planned = input.plan(current, rollback.spec, owners ?? new Map());
   if (!planned.ok) return { kind: 'refused', error: planned.error };
   const { spec, patch } = planned.value;
   if (moved.value.type !== RequestType.Delete) {

@@ -14,7 +14,7 @@ import {
   scopeValues,
 } from '@windlass/postgres/sql';
 import { requestById } from './get-request.ts';
-import type { ChangeInput, RequestRecord } from './requests.ts';
+import type { ChangeInput, CurrentRequest, RequestRecord } from './requests.ts';
 
 export type LockedRequest = {
   readonly record: RequestRecord;
@@ -25,6 +25,8 @@ export type LockedRequest = {
   /** What the pods run with, as the watcher has last seen it. Also has what others set with kubectl. */
   readonly running: Partial<DeploymentSpec>;
   readonly adopted: Adopted | null;
+  /** See `CurrentRequest`. */
+  readonly isDeployed: boolean;
   /** What currently counts for the quota. */
   readonly counted: { readonly deployments: number; readonly replicas: number };
 };
@@ -49,11 +51,18 @@ export async function lockRequest(
     base: held.base ?? record.spec,
     running: held.running ?? {},
     adopted: held.adopted,
+    isDeployed: held.adopted !== null || (held.base !== null && !held.isMissing),
     counted: { deployments: Number(held.counted ?? false), replicas: held.replicas ?? 0 },
   };
 }
 
-type HeldRow = { readonly open: number } & OuterJoined<
+export function toCurrentRequest(locked: LockedRequest): CurrentRequest {
+  const { record, base, running, adopted, isDeployed, counted } = locked;
+  const isCounted = counted.deployments > 0;
+  return { ...record, spec: base, running, adopted, isDeployed, isCounted };
+}
+
+type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
   Pick<Model.Identifier, 'replicas' | 'counted'> &
     Pick<LockedRequest, 'adopted' | 'base' | 'running'>
 >;
@@ -102,9 +111,10 @@ SELECT (SELECT count(*)::int FROM revisions r
            AND r.operation <> 'DELETE'
          ORDER BY r.revision DESC
          LIMIT 1) AS base,
-       (SELECT jsonb_strip_nulls(d.running) FROM deployments d
-         WHERE d.identifier = $1 AND d.request_id = $2::uuid::text AND NOT d.tombstone) AS running,
+       jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
        x.replicas, x.counted, x.adopted
   FROM (VALUES (true)) AS one(present)
+  LEFT JOIN deployments d
+    ON d.identifier = $1 AND d.request_id = $2::uuid::text AND NOT d.tombstone
   LEFT JOIN identifiers x
     ON x.identifier = $1 AND x.request_id = $2 AND x.released_at IS NULL`;

@@ -50,7 +50,7 @@ async function put(client: Queryable, input: PutInput): Promise<PutOutcome> {
     ...input,
     operation: Operation.Update,
     plan: (current, _rollbackSpec, owners) => {
-      const refusal = input.admit(current, change.spec, owners);
+      const refusal = input.admit(current, change, owners);
       return refusal === null ? ok(change) : fail(refusal);
     },
   });

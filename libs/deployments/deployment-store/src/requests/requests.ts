@@ -237,6 +237,10 @@ export type CurrentRequest = RequestRecord & {
   /** What the pods run with, also if somebody has set it with kubectl. Empty without a Deployment. */
   readonly running: Partial<DeploymentSpec>;
   readonly adopted: Adopted | null;
+  /** False if the next change creates the Deployment: all revisions have failed, or somebody has deleted it. */
+  readonly isDeployed: boolean;
+  /** Whether it counts towards the quota, because it has pods or may get them. */
+  readonly isCounted: boolean;
 };
 
 export type ChangeInput = {
@@ -266,6 +270,7 @@ export type ChangeInput = {
   readonly readOwners?: (
     transaction: Queryable,
     rollbackSpec: DeploymentSpec | null,
+    current: CurrentRequest,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
   /**
    * Calculates the change from the newest spec that wasn't refused. For ROLLBACK, it also gets the
@@ -310,10 +315,10 @@ export type PutInput = Omit<ChangeInput, 'operation' | 'rollbackTo' | 'adopted' 
   readonly spec: PutSpec;
   /** Null if the caller has named none. */
   readonly namespace: string | null;
-  /** Checks the new spec, if there is one. Pure. An error is returned as `refused`. */
+  /** Checks the change, if there is one. Pure. An error is returned as `refused`. */
   readonly admit: (
     current: CurrentRequest,
-    spec: DeploymentSpec,
+    change: SpecChange,
     owners: ReadonlyMap<string, readonly string[]>,
   ) => Error | null;
 };

@@ -18,12 +18,17 @@ export async function rebaseOpen(
     newest = waits && newest !== null ? rebasedSpec(newest, row.operation, row) : row.spec;
     if (waits) rebased.push({ revision: Number(row.revision), spec: newest });
   }
+  // A dead letter may or may not have reached the cluster.
+  const isUncertain = rows.at(-1)?.status === RevisionStatus.Failure;
+  const replicas = isUncertain
+    ? Math.max(...rows.map(({ spec }) => spec.replicas))
+    : newest?.replicas;
   await client.$executeRawUnsafe(
     rebaseStatement,
     identifier,
     request,
     JSON.stringify(rebased),
-    newest?.replicas ?? 0,
+    replicas ?? 0,
     newest !== null,
   );
 }

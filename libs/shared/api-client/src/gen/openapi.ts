@@ -338,7 +338,7 @@ export interface paths {
         put?: never;
         /**
          * Stop managing a deployment, and leave it running
-         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Also for deployments that Windlass has created. In a namespace without a team, only admins can do this.
+         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Only admins can do this for a deployment that Windlass has created, or in a namespace without a team.
          */
         post: operations["unadoptDeployment"];
         delete?: never;
@@ -439,7 +439,7 @@ export interface paths {
         put?: never;
         /**
          * Retry a dead letter
-         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision.
+         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.
          */
         post: operations["replayDeadLetter"];
         delete?: never;
@@ -3282,6 +3282,8 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
+            /** @description Not replayed, because they are no longer allowed. Replay one alone to see why. */
+            rejected: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
             /** @description IDs for which the caller has no dead letter. */
@@ -6717,7 +6719,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentRequest"];
                 };
             };
-            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
+            /** @description validation-failed: The request is not valid. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6735,7 +6737,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7219,6 +7221,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description forbidden: Not allowed. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7239,6 +7250,15 @@ export interface operations {
             };
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description policy-violation: Not allowed by the policy. */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
