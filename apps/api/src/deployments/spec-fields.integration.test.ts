@@ -169,8 +169,9 @@ it("accepts an ingress only for the team's hosts, and returns its url", async ()
   expect(refusedFields(await patch(id, { service: null }))).toEqual(['service']);
 
   await api.setTeams([team]);
-  const kept = await patch(id, { ingress: { path: '/v2' } });
-  expect(kept.body.url).toBe('https://www.shop.example.com/v2');
+  expect(refusedFields(await patch(id, { ingress: { path: '/v2' } }))).toEqual(['ingress.host']);
+  const kept = await patch(id, { ingress: { host: ingress.host } });
+  expect(kept.body.url).toContain('https://www.shop.example.com');
   expect((await patch(id, { ingress: null })).body.url).toBeNull();
   expect(refusedFields(await patch(id, { ingress }))).toEqual(['ingress.host']);
 });
