@@ -24,11 +24,12 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
   useEffect(() => {
     import('./oidc.ts')
       .then(({ logIn }) => logIn(provider))
-      .then((login) => {
-        if (login === null) return;
-        // Another tab may have signed out in the meantime.
-        setState((now) => (now.kind === 'signed-out' ? now : { kind: 'signed-in', login }));
-      })
+      // Another tab may have signed out in the meantime.
+      .then((login) =>
+        setState((now) =>
+          login === null || now.kind === 'signed-out' ? now : { kind: 'signed-in', login },
+        ),
+      )
       .catch((error: unknown) => {
         const problem = error instanceof Error ? error.message : String(error);
         setState({ kind: 'failed', problem });

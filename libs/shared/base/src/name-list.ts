@@ -10,8 +10,8 @@ const jsonStart = /^\s*\[\s*["\]]/;
 /** The items that look like the parts of distinguished names, and all items between them. */
 export function findSplitName(items: readonly string[]): readonly string[] {
   if (items.length < 2 || !items.some((item) => namePart.test(item))) return [];
-  const hasValue = (item: string) => item.includes('=');
-  return items.slice(items.findIndex(hasValue), items.findLastIndex(hasValue) + 1);
+  const hasValue = items.map((item) => item.includes('='));
+  return items.slice(hasValue.indexOf(true), hasValue.lastIndexOf(true) + 1);
 }
 
 type NameList = {
