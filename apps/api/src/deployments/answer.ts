@@ -1,7 +1,6 @@
 /** Sends the response for a request: status, headers, and the result of the wait. */
 import { RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
-import type { Scope } from '@windlass/postgres';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { actorOf } from '../http/caller.ts';
 import { entityTag } from '../http/entity-tag.ts';
@@ -28,7 +27,7 @@ export async function answerRequest(
   deps: DeploymentDependencies,
   request: FastifyRequest,
   reply: FastifyReply,
-  { scope, query }: { readonly scope: Scope; readonly query: WaitQuery },
+  query: WaitQuery,
   produce: () => Promise<{ readonly status: 200 | 202; readonly record: RequestRecord }>,
 ): Promise<FastifyReply> {
   const { wait: waitFor, timeoutSeconds = 0 } = query;
@@ -45,7 +44,7 @@ export async function answerRequest(
     const retried = isOwn ? null : await deps.requests.findRevisionByKey(record, call);
     const revision = query.revision ?? retried ?? record.revision;
     const wait = {
-      scope,
+      caller: request.caller,
       record,
       revision,
       isOwn,

@@ -17,7 +17,9 @@ import {
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { isPassing, WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
+import { isInScope } from '@windlass/postgres';
+import { type Caller, getCurrentScope } from '../http/caller.ts';
+import { accessLost } from '../http/refusals.ts';
 import type { WaitPlace } from '../http/wait-places.ts';
 import { presentHealth } from './schemas/deployment.ts';
 import { WaitFor } from './schemas/parameters.ts';
@@ -26,7 +28,7 @@ import { type Waited, WaitOutcome } from './schemas/request.ts';
 type Store = Pick<RequestStore, 'getRequest' | 'getDeployment' | 'getAwaited'>;
 
 type RolloutWait = {
-  readonly scope: Scope;
+  readonly caller: Caller;
   readonly record: RequestRecord;
   readonly revision: number;
   /** Whether the caller has made this revision. Otherwise, an autoscaler may have scaled it long ago. */
@@ -56,6 +58,7 @@ export async function waitForRollout(
   const end = await place.wait({
     identifier: wait.record.identifier,
     timeoutSeconds: wait.timeoutSeconds,
+    expiresAtMs: wait.caller.expiresAtMs,
     signal: wait.signal,
     isDone: async () => {
       try {
@@ -66,6 +69,7 @@ export async function waitForRollout(
         if (!isPassing(error)) throw error;
         progress = { ...progress, deployment: null };
       }
+      if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
       return progress.outcome !== null;
     },
   });
@@ -81,10 +85,10 @@ export async function waitForRollout(
 
 async function readProgress(
   requests: Store,
-  { scope, revision, isOwn, waitFor }: RolloutWait,
+  { caller, revision, isOwn, waitFor }: RolloutWait,
   known: RequestRecord,
 ): Promise<Progress> {
-  const record = (await requests.getRequest(scope, known.id)) ?? known;
+  const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
   const withoutHealth = (outcome: WaitOutcome | null) => ({ record, deployment: null, outcome });
   const superseded = (message: string) => ({ ...withoutHealth(WaitOutcome.Superseded), message });
   if (record.revision !== revision) {
