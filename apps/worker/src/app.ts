@@ -44,6 +44,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import type { WorkerSettings } from './config.ts';
 import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
 import { createDeadLetterOffice, type DeadLetterOffice } from './dead-letters.ts';
+import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMeters } from './meters.ts';
 import { keepCheckingRecords } from './recovery/check-loop.ts';
 import { handleWake } from './revisions/handle-wake.ts';
@@ -112,7 +113,8 @@ const recheckIntervalMs = 500;
 /** Share of the grace period for handlers to finish. Unfinished messages are delivered again. */
 const stopShare = 0.5;
 
-export function startWorker(deps: WorkerDeps): void {
+export function startWorker(given: WorkerDeps): void {
+  const deps = { ...given, kube: withDeletedNamespaces(given.kube) };
   const { settings, bus, revisions, observed, kube, log, scope } = deps;
   const prefix = settings.natsSubjectPrefix;
   const meters = createWorkerMeters(deps.metrics);

@@ -94,6 +94,7 @@ function clusterOf(objects: Readonly<Record<string, readonly KubeObject[]>>) {
       const missing = { status: 404, reason: 'NotFound', about: 'object', message: '' } as const;
       throw new KubeError({ operation: 'get', ...missing });
     },
+    list: async () => ({ items: [{ metadata: { name: 'the-namespace' } }] }),
     listAll: async (kind: Kind) => ({ items: itemsOf(kind) }),
     listMetadata: async (kind: Kind) => itemsOf(kind),
     create: writing('create'),

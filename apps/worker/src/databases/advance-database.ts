@@ -14,11 +14,13 @@
  * must not or can't happen. record.ts ends it if no step is possible, and `leaseDatabase` if it is
  * still queued, or a deletion overtakes it. The worker's README has a table of all ways.
  */
+import { namespaceDeletedReason } from '@windlass/base';
 import { type Driver, nextStep, type SecretReference } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
 import { classifyKubeError, KubeError, type KubeObject } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
 import type { Log } from '@windlass/telemetry';
+import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { applyStep, deleteResource } from './apply.ts';
 import { chooseOperator } from './choose-operator.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
@@ -60,7 +62,9 @@ export async function advanceDatabase(deps: AdvanceDeps, resourceName: string): 
     return { kind: 'retry', delayMs: leased.delayMs, reason: 'another worker has the lease' };
   }
   const { lease } = leased;
-  const update = await takeStep(deps, lease).catch((error) => handleError(deps, lease, error));
+  const update = await takeStep(deps, lease)
+    .then((taken) => explainAbsence(deps, lease, taken))
+    .catch((error) => handleError(deps, lease, error));
   const released = await deps.store.recordAndRelease(lease, update);
   logProgress(deps.log, lease, update);
   deps.wakeActivity(lease.database.name);
@@ -93,6 +97,19 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
   return updateAfterStep(context, outcome);
+}
+
+/** A database can't be recreated if it is missing because its namespace was deleted. */
+async function explainAbsence(
+  { kube, signal }: AdvanceDeps,
+  { database: { namespace } }: DatabaseLease,
+  update: DatabaseUpdate,
+): Promise<DatabaseUpdate> {
+  const { reading, status } = update;
+  if (status !== 'present' || reading?.health !== 'missing') return update;
+  if (!(await isNamespaceDeleted(kube, { namespace, signal }))) return update;
+  const message = `The namespace ${namespace} was deleted.`;
+  return { ...update, reading: { ...reading, reason: namespaceDeletedReason, message } };
 }
 
 /** The cluster is unavailable, or an object was changed after it was read. A later check retries. */

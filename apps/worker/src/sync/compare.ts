@@ -12,6 +12,7 @@ import {
   deployments,
   KubeError,
 } from '@windlass/kube';
+import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { isShown, type SyncDeps, syncPresent } from './handle-sync.ts';
 
 /** Rows read per query. */
@@ -32,6 +33,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
   const present = new Map(
     list.items.map((object) => [`${object.metadata.namespace}/${object.metadata.name}`, object]),
   );
+  const deleted = new Map<string, boolean>();
   let after: string | null = null;
   for (;;) {
     const rows: readonly ObservedVersion[] = await deps.store.listObservedVersions(
@@ -43,7 +45,16 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
       const object = present.get(key);
       if (object === undefined || !isShown(row, object)) {
         const { namespace, identifier } = row;
-        const changed = await deps.store.recordAbsent(namespace, identifier, list.resourceVersion);
+        const isGone =
+          deleted.get(namespace) ??
+          (await isNamespaceDeleted(deps.kube, { namespace, signal: deps.signal }));
+        deleted.set(namespace, isGone);
+        const changed = await deps.store.recordAbsent(
+          namespace,
+          identifier,
+          list.resourceVersion,
+          isGone,
+        );
         if (!changed) continue;
         deps.meters.comparedAbsent.inc();
         deps.wakeActivity(identifier);

@@ -13,6 +13,7 @@ import type {
 import { isRevisionOfOurs, podHashOf, readRunningSpec } from '@windlass/deployment-store';
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
+import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMeters } from '../meters.ts';
 import { observe } from './observe.ts';
 import { isYoung, type JudgedHealth, readHealth, readHealthQuickly } from './read-health.ts';
@@ -173,7 +174,13 @@ async function syncAbsent(deps: SyncDeps, holder: DeploymentName): Promise<void>
     await syncPresent(deps, holder, appeared);
     return;
   }
-  const changed = await deps.store.recordAbsent(namespace, identifier, list.resourceVersion);
+  const isGone = await isNamespaceDeleted(deps.kube, { namespace, signal: deps.signal });
+  const changed = await deps.store.recordAbsent(
+    namespace,
+    identifier,
+    list.resourceVersion,
+    isGone,
+  );
   if (changed) deps.wakeActivity(identifier);
 }
 

@@ -7,7 +7,13 @@ export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
 export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
-export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
+export {
+  isManaged,
+  labelNames,
+  managerName,
+  namespaceDeletedReason,
+  userLabelValue,
+} from './labels.ts';
 export { MinHeap } from './min-heap.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
 export { quantityNanos } from './quantity.ts';

@@ -19,6 +19,7 @@ export type ObservedStore = {
     namespace: string,
     identifier: string,
     resourceVersion: string,
+    isNamespaceDeleted?: boolean,
   ) => Promise<boolean>;
   /**
    * Records that the cluster shows its Deployments now. Without another reading within this time,

@@ -1,5 +1,5 @@
 /** Records that the cluster doesn't have an object any more. */
-import { assert } from '@windlass/base';
+import { assert, namespaceDeletedReason } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 
@@ -13,6 +13,7 @@ export async function recordAbsent(
   namespace: string,
   identifier: string,
   resourceVersion: string,
+  isNamespaceDeleted = false,
 ): Promise<boolean> {
   assert(/^\d{1,20}$/.test(resourceVersion), 'a resource version is a whole number');
   const rows = await prisma.$queryRawUnsafe<unknown[]>(
@@ -20,6 +21,7 @@ export async function recordAbsent(
     namespace,
     identifier,
     resourceVersion,
+    isNamespaceDeleted ? namespaceDeletedReason : 'NotFound',
   );
   return rows.length > 0;
 }
@@ -28,7 +30,7 @@ const absentStatement = `
 WITH written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT x.identifier, x.namespace, x.request_id::text, '', 0, 0, 0, r.spec ->> 'image',
-         x.replicas, 0, 0, 0, coalesce((r.spec ->> 'paused')::boolean, false), 'Missing', 'NotFound',
+         x.replicas, 0, 0, 0, coalesce((r.spec ->> 'paused')::boolean, false), 'Missing', $4::text,
          'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}', '[]', NULL, NULL, $3::numeric(20, 0),
          $3::numeric(20, 0), q.created_at,
          x.user_id, x.first_revision, q.type = 'DELETE',
@@ -45,7 +47,7 @@ WITH written AS (
   SELECT w.user_id, w.namespace, w.identifier, x.request_id,
          CASE WHEN w.tombstone THEN 'deployment.deleted' ELSE 'deployment.changed' END,
          CASE WHEN w.tombstone THEN '{}' ELSE
-           jsonb_build_object('health', 'Missing', 'reason', 'NotFound', 'revision', 0,
+           jsonb_build_object('health', 'Missing', 'reason', $4::text, 'revision', 0,
                               'replicas', w.replicas, 'readyReplicas', 0) END
     FROM written w JOIN identifiers x ON x.identifier = w.identifier
    WHERE w.shown
