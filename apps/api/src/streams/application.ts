@@ -76,6 +76,11 @@ export function isMissed({ isReplaced, state }: Worker): boolean {
   return (state === 'silent' || state === 'failed') && !isReplaced;
 }
 
+/** Kinesis says that the stream doesn't exist, so there are no records to read or lose. */
+export function isStreamMissing({ error }: Worker): boolean {
+  return /ResourceNotFoundException: Stream\b/i.test(error);
+}
+
 /** @param known undefined for the application's first message */
 export function afterStatus(
   known: Application | undefined,
@@ -121,7 +126,8 @@ export function afterListening(
       return [isSilent ? { ...worker, state: 'silent' } : worker];
     }
     // If it has never read anything, its settings may have named the wrong stream.
-    const keptMs = isMissed(worker) && application.fleet !== null ? missedMs : shownMs;
+    const hasWork = application.fleet !== null && !application.workers.some(isStreamMissing);
+    const keptMs = isMissed(worker) && hasWork ? missedMs : shownMs;
     return untilMs - worker.heardMs < keptMs ? [worker] : [];
   });
   return workers.length === 0 ? null : afterTakeovers({ ...application, workers });

@@ -1,6 +1,12 @@
 /** What is wrong with an application, by the thresholds of docs/runbooks/stream-*.md. Pure. */
 import { formatAge, formatCount } from '@windlass/base';
-import { type Application, isAlive, isMissed, type Worker } from './application.ts';
+import {
+  type Application,
+  isAlive,
+  isMissed,
+  isStreamMissing,
+  type Worker,
+} from './application.ts';
 import {
   describeLag,
   describeLoss,
@@ -88,10 +94,11 @@ function nobodyReads({ application, isComplete, nowMs, shards }: Situation): Fin
     (worst, shard) => Math.max(worst, shard.lagSeconds),
     Math.floor((nowMs - sinceMs) / 1_000),
   );
-  const loss = describeLoss(fleet?.retentionSeconds ? fleet.retentionSeconds - lagSeconds : null);
+  const retentionSeconds = broken.some(isStreamMissing) ? 0 : fleet?.retentionSeconds;
+  const loss = describeLoss(retentionSeconds ? retentionSeconds - lagSeconds : null);
   const who = broken.length === 1 ? 'its worker is' : `all ${broken.length} workers are`;
   return {
-    severity: 'critical',
+    severity: broken.some(isStreamMissing) && !workers.some(isAlive) ? 'warning' : 'critical',
     state: error === undefined ? 'silent' : 'unable',
     sinceMs,
     summary:

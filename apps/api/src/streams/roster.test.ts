@@ -63,6 +63,28 @@ function pair() {
   return api;
 }
 
+describe('a stream that was deleted', () => {
+  const error = 'ResourceNotFoundException: Stream orders under account 1 not found.';
+
+  it('loses no records, and is forgotten soon after its workers', () => {
+    const api = listening();
+    api.send('a', { shards: [shard(0)] });
+    api.send('a', { error });
+    expect(api.said()).toMatch(/^critical: .*not found\.$/);
+    api.send('a', { error, ...stopped });
+    expect(api.said()).toMatch(/^warning: /);
+    api.pass(600);
+    expect(reportStreams(api.knowledge()).problems).toEqual([]);
+  });
+
+  it('is forgotten when its workers read another one', () => {
+    const api = pair();
+    api.pass(12);
+    api.send('a', { stream: 'orders-2' });
+    expect(reportStreams(api.knowledge()).problems).toEqual([]);
+  });
+});
+
 describe('workers', () => {
   it('one that dies is a problem until the others have its shards', () => {
     const api = pair();

@@ -1,6 +1,12 @@
 /** All applications that this process has heard of, within limits. No I/O, and no clock. */
 import type { CoreMessage } from '@windlass/nats';
-import { type Application, afterListening, afterStatus, itemCountOf } from './application.ts';
+import {
+  type Application,
+  afterListening,
+  afterStatus,
+  isAlive,
+  itemCountOf,
+} from './application.ts';
 import type { Knowledge } from './present.ts';
 import { readStatus } from './read-status.ts';
 
@@ -40,7 +46,17 @@ export class Roster {
     const total = [...this.#entries.values()].reduce((sum, entry) => sum + entry.items, items);
     if (total - (known?.items ?? 0) > itemsMax) return `more than ${itemsMax} workers and shards`;
     this.#entries.set(key, { application, items });
+    this.#forgetFormerStreams(application, read.value.worker);
     return null;
+  }
+
+  /** A worker that now reads another stream will never report on its former one again. */
+  #forgetFormerStreams(current: Application, worker: string): void {
+    for (const [key, { application }] of this.#entries) {
+      const { name, stream, workers } = application;
+      if (name !== current.name || stream === current.stream || workers.some(isAlive)) continue;
+      if (workers.some((each) => each.name === worker)) this.#entries.delete(key);
+    }
   }
 
   /** NATS has answered a ping that was sent at this time, so all earlier messages have arrived. */

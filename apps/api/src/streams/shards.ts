@@ -93,10 +93,12 @@ export function describeLag(shard: Shard): string {
   return growthSeconds <= -trendSecondsMin ? `${behind} and catching up` : behind;
 }
 
+export const losingRecords = '; records are being lost';
+
 /** The end of a sentence; empty if the retention is unknown. */
 export function describeLoss(lostInSeconds: number | null): string {
   if (lostInSeconds === null) return '';
-  if (lostInSeconds <= 0) return '; records are being lost';
+  if (lostInSeconds <= 0) return losingRecords;
   // It is an estimate, so minutes only matter near the end.
   const seconds = lostInSeconds < 7_200 ? lostInSeconds : lostInSeconds - (lostInSeconds % 3_600);
   return `; records will be lost in ${formatAge(1_000 * seconds)}`;
