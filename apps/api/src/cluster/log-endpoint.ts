@@ -4,7 +4,7 @@ import type { KubeClient, Pod } from '@windlass/kube';
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import { integer, label, subdomain } from '../http/schemas/primitives.ts';
-import { problemResponses, responseHeader } from '../http/schemas/responses.ts';
+import { eventStreamContent, problemResponses, responseHeader } from '../http/schemas/responses.ts';
 import { allPodsMax, chooseLogs } from './choose-logs.ts';
 import type { Follow, LogStreams } from './log-streams.ts';
 import { readLogs } from './logs.ts';
@@ -56,7 +56,10 @@ export const logResponses = {
     },
     content: {
       'text/plain': { schema: { type: 'string' } },
-      'text/event-stream': { schema: { type: 'string' } },
+      ...eventStreamContent(
+        '`warning` or `end`. A line of the log has no name.',
+        'A line of the log, or JSON for a named event.',
+      ),
     },
   },
   ...problemResponses('not-found', 'conflict'),

@@ -8,7 +8,7 @@ import { identifierSchema } from '../deployments/schemas/request.ts';
 import type { ApiServer } from '../http/api-server.ts';
 import { scopeOf } from '../http/caller.ts';
 import { requestId } from '../http/schemas/primitives.ts';
-import { problemResponses, textResponse } from '../http/schemas/responses.ts';
+import { eventStreamContent, problemResponses } from '../http/schemas/responses.ts';
 import type { EventStreams } from './event-streams.ts';
 
 const eventIdLengthMax = 128;
@@ -57,7 +57,13 @@ export function streamEventsRoute(
       querystring: querySchema,
       headers: headersSchema,
       response: {
-        200: textResponse('The events.', 'text/event-stream'),
+        200: {
+          description: 'The events.',
+          content: eventStreamContent(
+            '`ready`, `gap`, or the type of a change, such as `deployment.changed`.',
+            'JSON. For a change: `type`, `identifier`, `requestId`, `at` and `data`.',
+          ),
+        },
         ...problemResponses('not-found', 'deadline'),
       },
     },

@@ -1,6 +1,32 @@
 /** The parts of the OpenAPI document that don't come from the routes. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
+import { type ErrorCode, errorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
+
+/** The server can respond with these before or instead of any route. */
+const serverErrors: readonly ErrorCode[] = [
+  'malformed-request',
+  'forbidden',
+  'method-not-allowed',
+  'request-timeout',
+  'body-too-large',
+  'uri-too-long',
+  'unsupported-media-type',
+  'expectation-failed',
+  'headers-too-large',
+  'internal',
+  'deadline',
+];
+
+const serverResponses = Object.fromEntries(
+  serverErrors.map((code) => [
+    code,
+    {
+      description: `${code}: ${errorEntry(code).title}.`,
+      content: { [problemMediaType]: { schema: { $ref: '#/components/schemas/Problem' } } },
+    },
+  ]),
+);
 
 export const openapiOptions: FastifyDynamicSwaggerOptions = {
   openapi: {
@@ -30,6 +56,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
       { name: 'health', description: 'Checks that the server responds.' },
     ],
     components: {
+      responses: serverResponses,
       securitySchemes: {
         userHeader: {
           type: 'apiKey',
@@ -43,7 +70,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
     security: [{ userHeader: [] }, { bearer: [] }],
   },
   // Relative to this document, for a proxy with a path prefix. The plugin only takes absolute URLs.
-  transformObject: (document) => ({ ...withOptionalBodies(document), servers: [{ url: '.' }] }),
+  transformObject: (document) => ({ ...completeOperations(document), servers: [{ url: '.' }] }),
   refResolver: {
     // Names the components after the `$id` of their schemas.
     buildLocalReference: (json, _baseUri, _fragment, index) =>
@@ -56,14 +83,19 @@ type Body = {
   readonly content: Readonly<Record<string, { readonly schema?: { readonly type?: unknown } }>>;
 };
 
-/** The plugin marks every body as required. Bodies whose schema allows null are optional. */
-function withOptionalBodies(document: { openapiObject?: object; swaggerObject?: object }): object {
+type Operation = { readonly requestBody?: Body; readonly responses: Record<number, object> };
+
+/** Adds `serverErrors`. Also, the plugin marks every body as required, but those that can be null are optional. */
+function completeOperations(document: { openapiObject?: object; swaggerObject?: object }): object {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the plugin's own output
   const { paths = {} } = document.openapiObject as {
-    readonly paths?: Readonly<Record<string, Readonly<Record<string, { requestBody?: Body }>>>>;
+    readonly paths?: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   };
   for (const operations of Object.values(paths)) {
-    for (const { requestBody } of Object.values(operations)) {
+    for (const { requestBody, responses } of Object.values(operations)) {
+      for (const code of serverErrors) {
+        responses[errorEntry(code).status] ??= { $ref: `#/components/responses/${code}` };
+      }
       if (requestBody === undefined) continue;
       const types = Object.values(requestBody.content).flatMap(({ schema }) => schema?.type ?? []);
       requestBody.required = !types.includes('null');

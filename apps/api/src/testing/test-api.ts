@@ -19,6 +19,7 @@ import { createLog, createMetrics, type Log, type Metrics } from '@windlass/tele
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
 import { startApi } from '../app.ts';
 import { settings as definition } from '../config.ts';
+import { checkResponses } from './check-responses.ts';
 import { type TestTeam, teamNamespace } from './teams.ts';
 
 export type Answer = {
@@ -134,6 +135,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     connectBus: busConnector(scope, nats?.url ?? null, log, metrics),
     kube,
   });
+  const assertDeclared = checkResponses(listening.port);
   // As a readiness probe does. On a busy machine, the first read times out while the routes compile.
   await eventually(listening.readTeams);
   return {
@@ -150,7 +152,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
       await teams.saveList(await teams.listVersion(), labelled.map(teamNamespace));
       await listening.readTeams();
     },
-    stop: scope.stop,
+    stop: () => scope.stop().then(assertDeclared),
   };
 }
 

@@ -27,6 +27,7 @@ export function createDatabaseRoute(server: ApiServer, deps: DatabaseDependencie
         202: jsonResponse('Accepted.', 'AcceptedOperation'),
         ...problemResponses(
           'malformed-body',
+          'not-found',
           'identifier-taken',
           'conflict',
           'quota-exceeded',

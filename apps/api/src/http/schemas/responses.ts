@@ -57,11 +57,19 @@ export function jsonResponse(description: string, schemaName: string, headers: H
   };
 }
 
-export function textResponse(description: string, mediaType: string, headers: Headers = {}) {
+/** For `content`. The schema describes each event of the stream, as OpenAPI 3.2 does with `itemSchema`. */
+export function eventStreamContent(event: string, data: string) {
+  const properties = {
+    event: { type: 'string', description: event },
+    data: { type: 'string', description: data },
+    id: { type: 'string', description: 'The position after this event.' },
+    retry: { type: 'integer', description: 'Milliseconds to wait before reconnecting.' },
+  };
+  const description = 'One server-sent event. The stream has any number of them.';
   return {
-    description,
-    ...(Object.keys(headers).length === 0 ? {} : { headers }),
-    content: { [mediaType]: { schema: { type: 'string' } } },
+    'text/event-stream': {
+      schema: Type.Unsafe<unknown>({ type: 'object', description, properties }),
+    },
   };
 }
 

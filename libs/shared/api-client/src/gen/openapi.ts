@@ -888,7 +888,7 @@ export interface paths {
         };
         /**
          * See what is wrong
-         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer, and says how old it is.
+         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer by default, and says how old it is.
          */
         get: operations["getOverview"];
         put?: never;
@@ -908,7 +908,7 @@ export interface paths {
         };
         /**
          * See why something is in its state
-         * @description For each deployment, database and stream application with this name: its state, since when, the cause, what still works, and the next steps.
+         * @description For each deployment, database, stream application and held lock with this name: its state, since when, the cause, what still works, and the next steps.
          */
         get: operations["explain"];
         put?: never;
@@ -3948,10 +3948,10 @@ export interface components {
              * @description What to do with the thing that the diagnosis is about. Skip actions that you do not know.
              * @enum {string}
              */
-            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "locks" | "streams" | "runbook";
+            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description The step in a few words, such as `roll back to 40`. */
             label: string;
-            /** @description For `compare` and `rollback`. */
+            /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: of the run that crashed. */
             previous?: boolean;
@@ -4228,7 +4228,107 @@ export interface components {
             note: string | null;
         };
     };
-    responses: never;
+    responses: {
+        /** @description malformed-request: The request is malformed. */
+        "malformed-request": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description forbidden: Not allowed. */
+        forbidden: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description method-not-allowed: The method is not allowed. */
+        "method-not-allowed": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description request-timeout: The request took too long to arrive. */
+        "request-timeout": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description body-too-large: The body is too large. */
+        "body-too-large": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description uri-too-long: The URL is too long. */
+        "uri-too-long": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description unsupported-media-type: The media type is not supported. */
+        "unsupported-media-type": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description expectation-failed: The expectation is not supported. */
+        "expectation-failed": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description headers-too-large: The headers are too large. */
+        "headers-too-large": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description internal: Internal error. */
+        internal: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description deadline: Timed out. */
+        deadline: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+    };
     parameters: never;
     requestBodies: never;
     headers: never;
@@ -4259,6 +4359,17 @@ export interface operations {
                     };
                 };
             };
+            400: components["responses"]["malformed-request"];
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            504: components["responses"]["deadline"];
         };
     };
     createDeploymentRequest: {
@@ -4343,6 +4454,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4361,6 +4474,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4370,6 +4484,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4388,6 +4503,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4397,6 +4514,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeployment: {
@@ -4450,6 +4568,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -4459,6 +4578,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4468,6 +4593,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4477,6 +4604,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     putDeployment: {
@@ -4568,6 +4696,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4595,6 +4725,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4604,6 +4735,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4622,6 +4754,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4631,6 +4765,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDeployment: {
@@ -4725,6 +4860,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4752,6 +4889,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4761,6 +4899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4779,6 +4918,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4788,6 +4929,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentRequests: {
@@ -4852,6 +4994,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4861,6 +5009,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4870,6 +5020,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeploymentRequest: {
@@ -4930,6 +5081,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -4939,6 +5091,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4948,6 +5106,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4957,6 +5117,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDeploymentRequest: {
@@ -5051,6 +5212,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5078,6 +5241,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5087,6 +5251,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5105,6 +5270,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5114,6 +5281,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     updateDeploymentRequest: {
@@ -5213,6 +5381,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5240,6 +5410,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5249,6 +5420,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5267,6 +5439,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5276,6 +5450,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeployments: {
@@ -5338,6 +5513,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5347,6 +5528,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5356,6 +5539,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentRevisions: {
@@ -5402,6 +5586,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5411,6 +5596,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5420,6 +5611,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5429,6 +5622,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentPods: {
@@ -5470,6 +5664,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5479,6 +5674,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5488,6 +5685,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5497,6 +5698,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5506,6 +5709,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeploymentLogs: {
@@ -5550,7 +5754,16 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `warning` or `end`. A line of the log has no name. */
+                        event?: string;
+                        /** @description A line of the log, or JSON for a named event. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -5571,6 +5784,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5580,6 +5794,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5589,6 +5805,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5598,6 +5818,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5607,6 +5829,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentEvents: {
@@ -5648,6 +5871,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5657,6 +5881,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5666,6 +5892,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5675,6 +5905,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5684,6 +5916,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     scaleDeployment: {
@@ -5790,6 +6023,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5817,6 +6052,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5826,6 +6062,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5844,6 +6081,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5853,6 +6092,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     restartDeployment: {
@@ -5951,6 +6191,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5978,6 +6220,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5987,6 +6230,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6005,6 +6249,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6014,6 +6260,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     pauseDeployment: {
@@ -6112,6 +6359,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6139,6 +6388,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6148,6 +6398,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6166,6 +6417,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6175,6 +6428,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     resumeDeployment: {
@@ -6273,6 +6527,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6300,6 +6556,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6309,6 +6566,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6327,6 +6585,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6336,6 +6596,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     rollbackDeployment: {
@@ -6442,6 +6703,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6469,6 +6732,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6478,6 +6742,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6496,6 +6761,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6505,6 +6772,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     adoptDeployment: {
@@ -6601,6 +6869,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
             409: {
                 headers: {
@@ -6619,6 +6889,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6628,6 +6899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6646,6 +6918,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6655,6 +6929,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     unadoptDeployment: {
@@ -6753,6 +7028,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6780,6 +7057,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6789,6 +7067,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6807,6 +7086,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6816,6 +7097,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listUnknownObjects: {
@@ -6863,6 +7145,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -6872,6 +7160,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6881,6 +7171,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     streamEvents: {
@@ -6910,7 +7201,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `ready`, `gap`, or the type of a change, such as `deployment.changed`. */
+                        event?: string;
+                        /** @description JSON. For a change: `type`, `identifier`, `requestId`, `at` and `data`. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -6931,6 +7231,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -6940,6 +7241,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -6949,6 +7256,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7014,6 +7323,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7023,6 +7339,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7032,6 +7350,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeadLetter: {
@@ -7073,6 +7392,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7082,6 +7402,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7091,6 +7417,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7100,6 +7428,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     dropDeadLetter: {
@@ -7139,6 +7468,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7148,6 +7478,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7157,6 +7493,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7166,6 +7504,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     replayDeadLetter: {
@@ -7219,6 +7558,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7228,6 +7568,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -7237,6 +7579,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -7246,6 +7590,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7255,6 +7600,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7264,6 +7611,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     replayDeadLetters: {
@@ -7316,6 +7664,11 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -7325,6 +7678,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7334,6 +7688,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7343,6 +7699,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listAudit: {
@@ -7401,6 +7758,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7410,6 +7773,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7419,6 +7784,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabases: {
@@ -7483,6 +7849,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7492,6 +7864,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7501,6 +7875,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     createDatabase: {
@@ -7571,6 +7946,17 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -7580,6 +7966,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -7598,6 +7988,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7607,6 +7999,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabase: {
@@ -7660,6 +8053,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7669,6 +8063,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7678,6 +8078,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7687,6 +8089,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     putDatabase: {
@@ -7779,6 +8182,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -7797,6 +8202,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -7815,6 +8224,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7824,6 +8235,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDatabase: {
@@ -7888,6 +8300,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7897,6 +8310,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -7915,6 +8330,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -7933,6 +8352,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7942,6 +8363,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     changeDatabase: {
@@ -7996,6 +8418,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8005,6 +8428,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8023,6 +8448,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8032,6 +8461,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8041,6 +8472,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listEngines: {
@@ -8079,6 +8511,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8088,6 +8527,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8097,6 +8538,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseOperations: {
@@ -8145,6 +8587,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8154,6 +8597,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8163,6 +8612,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8172,6 +8623,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     startDatabaseOperation: {
@@ -8256,6 +8708,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -8274,6 +8728,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -8292,6 +8750,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8301,6 +8761,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getOperation: {
@@ -8347,6 +8808,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8356,6 +8818,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8365,6 +8833,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8374,6 +8844,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     cancelOperation: {
@@ -8424,6 +8895,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8433,6 +8905,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8442,6 +8916,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8451,6 +8929,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8460,6 +8940,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     retryOperation: {
@@ -8544,6 +9025,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -8562,6 +9045,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -8580,6 +9067,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8589,6 +9078,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseConnection: {
@@ -8630,6 +9120,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8639,6 +9130,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8648,6 +9141,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8657,6 +9154,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8666,6 +9165,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseCredentials: {
@@ -8707,6 +9207,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8716,6 +9217,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8725,6 +9228,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8734,6 +9241,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8743,6 +9252,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabasePods: {
@@ -8784,6 +9294,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8793,6 +9304,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8802,6 +9315,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8811,6 +9328,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8820,6 +9339,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseEvents: {
@@ -8861,6 +9381,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8870,6 +9391,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8879,6 +9402,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8888,6 +9415,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8897,6 +9426,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseLogs: {
@@ -8941,7 +9471,16 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `warning` or `end`. A line of the log has no name. */
+                        event?: string;
+                        /** @description A line of the log, or JSON for a named event. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -8962,6 +9501,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8971,6 +9511,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8980,6 +9522,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8989,6 +9535,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8998,6 +9546,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseBackups: {
@@ -9039,6 +9588,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9048,6 +9598,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9057,6 +9609,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9066,6 +9622,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9075,6 +9633,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseDrift: {
@@ -9116,6 +9675,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9125,6 +9685,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9134,6 +9696,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9143,6 +9709,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9152,6 +9720,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listLocks: {
@@ -9210,6 +9779,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9219,6 +9790,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9228,6 +9803,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9237,6 +9814,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getLockCluster: {
@@ -9287,6 +9865,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9296,6 +9880,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9305,6 +9891,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     forceReleaseLock: {
@@ -9356,6 +9943,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9365,6 +9954,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9374,6 +9967,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9439,6 +10034,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9448,6 +10049,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9457,6 +10060,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getMe: {
@@ -9495,6 +10099,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9504,6 +10115,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9513,12 +10126,16 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getOverview: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description With `wait=6`, each part has 6 seconds to respond. At most 10. */
+                Prefer?: string;
+            };
             path?: never;
             cookie?: never;
         };
@@ -9551,6 +10168,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9560,6 +10184,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9569,14 +10195,18 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     explain: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description With `wait=6`, each part has 6 seconds to respond. At most 10. */
+                Prefer?: string;
+            };
             path: {
-                /** @description The name. */
+                /** @description The name, or the key of a lock. */
                 name: string;
             };
             cookie?: never;
@@ -9610,6 +10240,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9619,6 +10250,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9628,6 +10265,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9637,6 +10276,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
 }
