@@ -12,6 +12,8 @@ import { createSharedCalls } from './shared-calls.ts';
 const watchIntervalMs = 10_000;
 /** Each part of the overview has 500 ms. */
 const reportWaitMs = 300;
+/** A busy machine causes elections, which end within this time. */
+const confirmMs = 1_000;
 
 export type ClusterWatch = {
   readonly read: (scope: ScopeName) => Promise<LockCluster>;
@@ -54,16 +56,29 @@ export function watchCluster(
   }
   void watch();
 
+  async function readReport(): Promise<PartReport> {
+    const answered = new AbortController();
+    void readBoth().then(() => answered.abort());
+    await pause(reportWaitMs, answered.signal);
+    // An earlier failure may be over by now.
+    const regional = await (ended.get('REGIONAL')?.catch(() => null) ?? null);
+    // The same nodes answer for both scopes, so one failure says enough.
+    const global = await ended.get('GLOBAL')?.catch(() => null);
+    return reportOf(regional ?? (await read('REGIONAL')), global ?? null);
+  }
+
   return {
     read,
     report: async () => {
-      const answered = new AbortController();
-      void readBoth().then(() => answered.abort());
-      await pause(reportWaitMs, answered.signal);
-      const regional = await (ended.get('REGIONAL') ?? read('REGIONAL'));
-      // The same nodes answer for both scopes, so one failure says enough.
-      const global = await ended.get('GLOBAL')?.catch(() => null);
-      return reportOf(regional, global ?? null);
+      const report = await readReport();
+      const isNew = report.problems.some(
+        ({ since }) => since !== null && report.readAtMs - Date.parse(since) < confirmMs,
+      );
+      if (!isNew) return report;
+      await pause(confirmMs, signal);
+      calls.clear();
+      await readBoth();
+      return readReport();
     },
     clear: calls.clear,
   };

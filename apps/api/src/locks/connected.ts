@@ -4,13 +4,15 @@
  *
  * Read next: nodes.ts (which node is asked), cluster-view.ts and lock-view.ts (the sentences).
  */
-import { systemClock } from '@windlass/base';
+import { pause, systemClock } from '@windlass/base';
 import { codeOf, WindlassError } from '@windlass/errors';
 import { GrpcError, renewedClientCredentials } from '@windlass/grpc';
 import type { Actor } from '@windlass/postgres';
 import { LockScope } from '@windlass/proto/lock/v1';
+import type { Diagnosis, PartReport } from '../overview/diagnosis.ts';
 import { noRegions } from './cluster-view.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
+import { describeLongestContended, diagnoseLock, type ScopedLock } from './contention.ts';
 import {
   forceReleaseAction,
   type LockDependencies,
@@ -19,11 +21,18 @@ import {
 } from './dependencies.ts';
 import { presentLock } from './lock-view.ts';
 import { isPassing, LockNodes } from './nodes.ts';
-import type { ForceRelease, LockList, ScopeName } from './schemas.ts';
+import { type ForceRelease, keyBytesMax, type LockList, type ScopeName } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
 /** A node waits for up to 3 s for an election. */
 const callDeadlineMs = 4_000;
+/** Pages of locks with a queue that the overview searches in each scope, and their size. */
+const contendedPagesMax = 10;
+const contendedPageSize = 1_000;
+/** After this time, the overview uses the last result of that search, up to this age. */
+const contendedWaitMs = 400;
+const contendedAgeMsMax = 10_000;
+const scopes = ['REGIONAL', 'GLOBAL'] as const;
 
 type Connection = LockParts & { readonly nodes: LockNodes; readonly cluster: ClusterWatch };
 
@@ -42,7 +51,8 @@ export function connectLocks(parts: LockParts): LockDependencies {
   const pages = createSharedCalls<LockList>(systemClock.monotonicMs);
   return {
     isConnected: true,
-    report: cluster.report,
+    report: createReporter(connection),
+    diagnose: (key) => diagnose(connection, key),
     cluster: cluster.read,
     list: (query) => pages.get(JSON.stringify(query), () => readPage(connection, query)),
     forceRelease: (request, actor) =>
@@ -51,6 +61,74 @@ export function connectLocks(parts: LockParts): LockDependencies {
         cluster.clear();
       }),
   };
+}
+
+/** Adds the longest contended lock to the line of the overview. */
+function createReporter(connection: Connection): () => Promise<PartReport> {
+  const searches = createSharedCalls<void>(systemClock.monotonicMs);
+  let last: { readonly text: string | null; readonly atMs: number } | null = null;
+  const search = async () => {
+    // The report itself says if the nodes don't respond.
+    const lists = scopes.map((scope) => listContended(connection, scope).catch(ignoreOutage));
+    const text = describeLongestContended((await Promise.all(lists)).flat());
+    last = { text, atMs: systemClock.nowMs() };
+  };
+  return async () => {
+    const searching = searches.get('contended', search);
+    const [report] = await Promise.all([
+      connection.cluster.report(),
+      Promise.race([searching, pause(contendedWaitMs)]),
+    ]);
+    const isRecent = last !== null && systemClock.nowMs() - last.atMs < contendedAgeMsMax;
+    // Without a recent result, it is better to be late than to leave the lock out.
+    if (!isRecent && report.problems.length === 0) await searching;
+    return last?.text ? { ...report, summary: `${report.summary}; ${last.text}` } : report;
+  };
+}
+
+function ignoreOutage(error: unknown): readonly never[] {
+  if (error instanceof WindlassError || error instanceof GrpcError) return [];
+  throw error;
+}
+
+async function listContended({ nodes, cluster }: Connection, scope: ScopeName) {
+  const { state, waiterCount } = await cluster.read(scope);
+  const found: ScopedLock[] = [];
+  if (state !== 'working' || waiterCount === 0) return found;
+  let pageToken = '';
+  for (let count = 0; count < contendedPagesMax; count += 1) {
+    const request = {
+      scope: LockScope[scope],
+      waitedOnly: true,
+      pageSize: contendedPageSize,
+      pageToken,
+    };
+    const page = await nodes.call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }));
+    found.push(...page.locks.map((lock) => ({ scope, lock })));
+    pageToken = page.nextPageToken;
+    if (pageToken === '') break;
+  }
+  return found;
+}
+
+/** Rejects if the lock isn't found, and a scope couldn't be searched. */
+async function diagnose({ nodes, cluster }: Connection, key: string): Promise<Diagnosis[]> {
+  if (Buffer.byteLength(key) > keyBytesMax) return [];
+  const results = await Promise.allSettled(
+    scopes.map(async (scope) => {
+      if ((await cluster.read(scope)).state === 'off') return [];
+      await requireWorking(cluster, scope);
+      const request = { scope: LockScope[scope], key };
+      const { lock } = await nodes.call((calls) =>
+        calls.get(request, { deadlineMs: callDeadlineMs }),
+      );
+      return lock?.holderCount ? [diagnoseLock({ scope, lock }, systemClock.nowMs())] : [];
+    }),
+  );
+  const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const failed = results.find((result) => result.status === 'rejected');
+  if (found.length === 0 && failed !== undefined) throw listFailure(failed.reason);
+  return found;
 }
 
 async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Promise<LockList> {

@@ -3,7 +3,7 @@ import type { Scope } from '@windlass/lifecycle';
 import type { Actor, Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ApiSettings } from '../config.ts';
-import type { PartReport } from '../overview/diagnosis.ts';
+import type { Diagnosis, PartReport } from '../overview/diagnosis.ts';
 import type { ForceRelease, LockCluster, LockList, ScopeName } from './schemas.ts';
 
 export type LocksQuery = {
@@ -21,6 +21,8 @@ export type LockDependencies = {
   readonly isConnected: boolean;
   /** If the nodes are slow, this is from their last answer. Rejects if none of them answers. */
   readonly report: () => Promise<PartReport>;
+  /** One for each scope in which this key is held. */
+  readonly diagnose: (key: string) => Promise<readonly Diagnosis[]>;
   readonly list: (query: LocksQuery) => Promise<LockList>;
   readonly cluster: (scope: ScopeName) => Promise<LockCluster>;
   readonly forceRelease: (request: ForceRelease, actor: Actor) => Promise<void>;

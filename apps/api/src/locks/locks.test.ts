@@ -4,6 +4,7 @@ import { MemberRole, StatusResponseSchema } from '@windlass/proto/lock/v1/cluste
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ClusterView, clusterViewOf, isConclusive } from './cluster-view.ts';
 import { watchCluster } from './cluster-watch.ts';
+import { describeLongestContended } from './contention.ts';
 import { presentLock } from './lock-view.ts';
 import type { LockNodes } from './nodes.ts';
 import { historyWith, problemsOf, reportOf } from './problems.ts';
@@ -170,6 +171,22 @@ describe('the cluster', () => {
 });
 
 describe('a lock', () => {
+  it('is the longest contended one of both scopes, unless it is an election', () => {
+    const held = (scope: 'GLOBAL' | 'REGIONAL', key: string, minutes: number, value = '') => {
+      const holder = { clientName: 'a', token: 7n, heldMinMs: BigInt(minutes * minuteMs) };
+      const holders = [{ ...holder, metadata: Buffer.from(value) }];
+      return { scope, lock: create(LockSchema, { key, holders, waiterCount: 5 }) };
+    };
+    const locks = [
+      held('REGIONAL', 'short', 1),
+      held('GLOBAL', 'long', 20),
+      held('REGIONAL', 'leader', 90, 'a'),
+    ];
+    expect(describeLongestContended(locks)).toBe(
+      'longest contended: GLOBAL long (a #7, at least 20 min), 5 clients wait',
+    );
+  });
+
   it.each([
     [252, 253, 'billing-7 #8841, 4 h 12 min'],
     [240, 0, 'billing-7 #8841, at least 4 h'],

@@ -2,9 +2,10 @@
  * What is wrong with the lock manager, and since when. Pure. A long queue isn't a problem:
  * elections always have one.
  */
-import { formatAge, formatCount } from '@windlass/base';
+import { formatAge } from '@windlass/base';
 import { type Diagnosis, type PartReport, runbook } from '../overview/diagnosis.ts';
 import { type ClusterView, countVoters } from './cluster-view.ts';
+import { describeQueue } from './contention.ts';
 import type { LockCluster } from './schemas.ts';
 
 /** The API looks every 10 s. After a longer gap, it can't know when a new state began. */
@@ -79,7 +80,7 @@ export function reportOf(regional: LockCluster, global: LockCluster | null): Par
   const { lockCount: locks, waiterCount: waiters } = regional;
   const own =
     regional.state === 'working'
-      ? `${nodesAnswering} of ${nodes} nodes, ${waiters === 0 ? 'nobody waits' : formatCount(waiters, 'client waits', 'clients wait')}`
+      ? `${nodesAnswering} of ${nodes} nodes, ${describeQueue(waiters)}`
       : regional.summary;
   const regions = global?.regions ?? [];
   const regionsAvailable = regions.filter(({ state }) => state === 'available').length;

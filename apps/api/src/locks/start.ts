@@ -14,6 +14,7 @@ export async function startLocks(parts: LockParts): Promise<LockDependencies> {
   return {
     isConnected: false,
     report: refuse,
+    diagnose: async () => [],
     list: refuse,
     cluster: refuse,
     forceRelease: refuse,

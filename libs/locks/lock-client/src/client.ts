@@ -193,7 +193,9 @@ export function assembleClient(
       tryAcquire: (wait = {}) => tryAsk(key, permitsOf(limit, wait), wait),
     }),
     elect: (election, wait = {}) =>
-      campaign(wait, (wanted) => ask(election, wantedExclusive, wanted)),
+      campaign({ value: options.clientName || 'leader', ...wait }, (wanted) =>
+        ask(election, wantedExclusive, wanted),
+      ),
     observe: (election, { signal } = {}) => observeLeader(calls, election, signal),
     get: (key) => readLock(calls, key),
     list: (page = {}) => listLocks(calls, page),

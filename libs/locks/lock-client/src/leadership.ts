@@ -3,7 +3,7 @@ import type { HeldLock, Released } from './held-lock.ts';
 import { bytesOf, type WaitOptions } from './options.ts';
 
 export type ElectOptions = {
-  /** What observers see. At most 4,096 bytes. */
+  /** What observers see. At most 4,096 bytes. Default: the client's name, or `leader` without one. */
   readonly value?: string | Uint8Array;
   /** How long to wait for the leadership. By default, there is no limit. */
   readonly waitMs?: number;
