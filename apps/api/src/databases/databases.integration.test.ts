@@ -176,7 +176,9 @@ describe('an operation', () => {
     });
     expect((await operate('gina', 'shop', { type: 'halt' })).status).toBe(202);
     const halted = await operate('gina', 'shop', { type: 'restart' });
-    expect(halted.body.detail).toBe('The database is halted. Resume it first.');
+    expect(halted.body.detail).toMatch(
+      /^The database is halted. Resume it first: `windlass db resume /,
+    );
     expect((await operate('gina', 'shop', { type: 'resume' })).status).toBe(202);
     const { body } = await api.call('gina', 'GET', `${path}/shop/operations`);
     const types = body.items.map(({ type }: { type: string }) => type);

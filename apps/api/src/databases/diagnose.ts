@@ -1,7 +1,8 @@
 /** Says what is wrong with a database. Pure. The store's `listSuspects` must find all of these. */
-import { canonicalJson, formatAge, formatCount } from '@windlass/base';
+import { canonicalJson, formatAge, formatCount, namespaceDeletedReason } from '@windlass/base';
 import {
   describeSchedule,
+  isCreation,
   missedBackups,
   missedBackupsMax,
   repairsPerHourMax,
@@ -16,9 +17,12 @@ import {
   diagnosisOf,
   type Finding,
   type NextStep,
+  namespaceDeletedFinding,
   runbook,
   troubleLimits,
 } from '../overview/diagnosis.ts';
+import { canRetry } from './plan.ts';
+import { adviseCreateAgain } from './refusals.ts';
 
 type Context = DatabaseWithOperations & {
   readonly nowMs: number;
@@ -33,12 +37,13 @@ export function diagnoseDatabase(found: DatabaseWithOperations, nowMs: number): 
   const { database } = found;
   const context = { ...found, nowMs, age: (since: Date) => formatAge(nowMs - since.getTime()) };
   const health = healthFinding(context);
+  // Without its namespace, nothing else can be repaired.
   const [first = health, ...others] = [
     health.severity === 'none' ? null : health,
     stuckFinding(context),
-    ...failureFindings(context),
-    backupFinding(context),
-    driftFinding(context),
+    ...(database.healthReason === namespaceDeletedReason
+      ? []
+      : [...failureFindings(context), backupFinding(context), driftFinding(context)]),
   ].filter((finding) => finding !== null);
   const { name, namespace, userId } = database;
   const stillWorks = first.severity === 'none' ? null : whatWorks(database);
@@ -66,12 +71,20 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
   const { health, healthSince: since, healthMessage, unreadSince } = database;
   if (database.status === 'deleted') {
     const summary = 'deleted; its data is kept, and is used if you create it again';
-    return { severity: 'none', state: 'deleted', since: null, summary };
+    const causes = [adviseCreateAgain(database)];
+    return { severity: 'none', state: 'deleted', since: null, summary, causes };
   }
   if (unreadSince !== null) {
     const summary = `unknown: the cluster has not been read for ${age(unreadSince)}; it was ${health} before`;
     const next = [runbook('watcher-stale')];
     return { severity: 'none', state: 'unknown', since: unreadSince, summary, next };
+  }
+  if (database.healthReason === namespaceDeletedReason) {
+    const finding = namespaceDeletedFinding(database.namespace, since, nowMs);
+    const causes = [
+      'its volumes were in that namespace; backups that are stored elsewhere are kept',
+    ];
+    return { ...finding, causes, ...(database.deletionProtection && { next: [] }) };
   }
   const running = operations.find(({ status }) => status === 'running');
   const plain = {
@@ -92,18 +105,27 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
   if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
     return { ...plain, severity: 'none' };
   }
+  // If its creation has failed, or its volumes are gone, the failure says what to do.
+  const [newest] = operations;
+  const isTried = newest !== undefined && isCreation(newest.type) && newest.status !== 'done';
+  const recreate: NextStep[] = isTried
+    ? []
+    : [{ action: 'recreate', label: 'recreate it, with its data' }];
   const next: NextStep[] = [
-    { action: 'events', label: 'Kubernetes events' },
-    health === 'missing'
-      ? { action: 'recreate', label: 'recreate it, with its data' }
-      : { action: 'logs', label: 'log' },
+    ...showEvents(database),
+    ...(health === 'missing' ? recreate : [{ action: 'logs', label: 'log' } as const]),
     runbook('database-unhealthy'),
   ];
   return { ...plain, severity: isDown ? 'critical' : 'warning', next };
 }
 
+/** Without an operator, it has no objects in the cluster. */
+function showEvents({ operator }: DatabaseRecord): readonly NextStep[] {
+  return operator === null ? [] : [{ action: 'events', label: 'Kubernetes events' }];
+}
+
 /** An operation that is past its deadline and blocks the others, or that doesn't start. */
-function stuckFinding({ operations, nowMs, age }: Context): Finding | null {
+function stuckFinding({ database, operations, nowMs, age }: Context): Finding | null {
   const open = operations.filter(({ isSettled }) => !isSettled);
   const oldest = open.at(-1);
   if (oldest === undefined) return null;
@@ -119,7 +141,7 @@ function stuckFinding({ operations, nowMs, age }: Context): Finding | null {
     since,
     summary: `${describeOperation(oldest)} ${what} ${age(since)}${reason}`,
     causes: [askedBy(oldest, age), ...(open.length > 1 ? [`${behind} behind it`] : [])],
-    next: [{ action: 'events', label: 'Kubernetes events' }, runbook('operation-stuck')],
+    next: [...showEvents(database), runbook('operation-stuck')],
   };
 }
 
@@ -138,7 +160,10 @@ function failureFindings({ database, operations, age }: Context): readonly Findi
     .flatMap((ofType) => ofType.slice(0, 1))
     .filter((operation) => hasFailed(operation, database))
     .map((operation) => {
+      const { type, id } = operation;
       const since = operation.endedAt ?? operation.createdAt;
+      const hasTarget = database.health !== 'missing' || isCreation(type) || type === 'delete';
+      const retry = { action: 'retry', label: `retry the ${type}`, id } as const;
       return {
         severity: 'warning',
         state: 'operation-failed',
@@ -146,8 +171,8 @@ function failureFindings({ database, operations, age }: Context): readonly Findi
         summary: `${describeOperation(operation)} failed ${age(since)} ago: ${operation.reason}`,
         causes: [askedBy(operation, age)],
         next: [
-          { action: 'events', label: 'Kubernetes events' },
-          { action: 'retry', label: `retry the ${operation.type}`, id: operation.id },
+          ...showEvents(database),
+          ...(hasTarget && canRetry(operation, database) ? [retry] : []),
           runbook('operation-failed'),
         ],
       };
@@ -188,7 +213,9 @@ function backupFinding({ database, operations, age }: Context): Finding | null {
     causes: [`${count} scheduled backups in a row have failed or didn't start`],
     next: [
       { action: 'backups', label: 'backups' },
-      { action: 'backup', label: 'back up now' },
+      ...(whatWorks(database) === null
+        ? []
+        : [{ action: 'backup', label: 'back up now' } as const]),
       runbook('backups-missing'),
     ],
   };

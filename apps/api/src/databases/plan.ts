@@ -11,6 +11,7 @@ import {
   versionProblem,
 } from '@windlass/database-model';
 import {
+  type DatabaseOperation,
   type DatabaseRecord,
   DatabaseStatus,
   type OperationInput,
@@ -18,6 +19,7 @@ import {
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { backupsOf, scheduleProblem } from './backups.ts';
+import { adviseCreateAgain } from './refusals.ts';
 
 /** Deleting a deleted database only makes sense if its data is to be removed too. */
 export function plannedDeletion(removesData: boolean): OperationInput['plan'] {
@@ -31,18 +33,18 @@ export function plannedDeletion(removesData: boolean): OperationInput['plan'] {
 const leaving = 'The database is being deleted, with its data.';
 
 function deletionConflict(
-  { status, deletionProtection, engine, operator }: DatabaseRecord,
+  { name, status, deletionProtection, engine, operator }: DatabaseRecord,
   removesData: boolean,
 ): string | null {
   if (deletionProtection)
-    return 'deletionProtection is on. Set it to false first, for example with `windlass db unprotect`.';
+    return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${name}\`.`;
   if (status === DatabaseStatus.Gone) return leaving;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';
   if (operator === null || driverFor(engine, operator).keepData !== null) return null;
   return (
-    `${operator} removes the volumes of a deleted database. Halt the database instead, ` +
-    'or delete it with ?data=delete.'
+    `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${name}\` instead. ` +
+    `To remove it permanently, run \`windlass db delete ${name} --delete-data\`.`
   );
 }
 
@@ -68,10 +70,23 @@ export function plannedOperation(
   };
 }
 
-function conflictOf(type: OperationType, { status, spec, health }: DatabaseRecord): string | null {
+/** Whether the API would accept a retry of this operation now. */
+export function canRetry(
+  { type, removesData }: DatabaseOperation,
+  database: DatabaseRecord,
+): boolean {
+  const conflict =
+    type === OperationType.Delete
+      ? deletionConflict(database, removesData)
+      : conflictOf(type, database);
+  return conflict === null;
+}
+
+function conflictOf(type: OperationType, database: DatabaseRecord): string | null {
+  const { name, status, spec, health } = database;
   if (status === DatabaseStatus.Gone) return leaving;
   if (status !== DatabaseStatus.Present) {
-    return 'The database is deleted. Create it again to use its data.';
+    return `The database is deleted. ${adviseCreateAgain(database)}`;
   }
   switch (type) {
     case OperationType.Resume:
@@ -83,7 +98,9 @@ function conflictOf(type: OperationType, { status, spec, health }: DatabaseRecor
     case OperationType.Halt:
       return spec.halted ? 'The database is already halted.' : null;
     default:
-      return spec.halted ? 'The database is halted. Resume it first.' : null;
+      return spec.halted
+        ? `The database is halted. Resume it first: \`windlass db resume ${name}\``
+        : null;
   }
 }
 

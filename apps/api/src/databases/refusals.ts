@@ -29,13 +29,9 @@ export function refusalOf(outcome: Refusal, name: string): unknown {
         outcome.quota === 'databasesMax'
           ? ['name', `would exceed your limit of ${outcome.limit} databases`]
           : ['storage', `would exceed your limit of ${outcome.limit} bytes in total`];
-      return new WindlassError(
-        'quota-exceeded',
-        `The quota ${outcome.quota} is ${outcome.limit}.`,
-        {
-          fields: [{ field, message, limit: outcome.limit }],
-        },
-      );
+      return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
+        fields: [{ field, message, limit: outcome.limit }],
+      });
     }
     case 'name-taken':
       return new WindlassError('identifier-taken', nameTaken(outcome.own), {
@@ -66,20 +62,24 @@ export function refusalOf(outcome: Refusal, name: string): unknown {
   }
 }
 
-export const recreateHint = 'The operation `recreate` creates it again, with the remaining data.';
+export function adviseRecreate(name: string): string {
+  return `\`windlass db recreate ${name}\` creates it again, with the remaining data.`;
+}
+
+/** For a deleted database whose data is kept. */
+export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): string {
+  return `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\`.`;
+}
 
 function nameTaken(own: DatabaseRecord | null): string {
   if (own === null) return 'The name is taken.';
   if (own.status === DatabaseStatus.Present) {
     const present = `The database ${own.name} already exists.`;
     return own.health === 'missing'
-      ? `${present} Its resource is missing in the cluster. ${recreateHint}`
+      ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own.name)}`
       : present;
   }
-  return (
-    `The database ${own.name} is deleted, but its data is kept. To use the data, create it with engine ${own.engine}, in namespace ` +
-    `${own.namespace} and without a version. To remove the data, delete it again with ?data=delete.`
-  );
+  return `The database ${own.name} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
 }
 
 export function noDatabase(name: string): WindlassError {

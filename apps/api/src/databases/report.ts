@@ -2,7 +2,12 @@
 import { formatNumber } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope } from '@windlass/postgres';
-import { countsInWords, type JobReports, troubleLimits } from '../overview/diagnosis.ts';
+import {
+  countsInWords,
+  type JobReports,
+  namespaceDeletedState,
+  troubleLimits,
+} from '../overview/diagnosis.ts';
 import { describeOperation, diagnoseDatabase } from './diagnose.ts';
 
 export function databaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
@@ -29,6 +34,7 @@ export function databaseReports(store: DatabaseStore, nowMs: () => number): JobR
 const countedStates = [
   ['unhealthy', 'unhealthy', 'unhealthy'],
   ['missing', 'missing', 'missing'],
+  [namespaceDeletedState, 'namespaceDeleted', 'in a deleted namespace'],
   ['degraded', 'degraded', 'degraded'],
   ['unknown', 'unknown', 'unknown'],
   ['operation-stuck', 'operationStuck', 'with a stuck operation'],

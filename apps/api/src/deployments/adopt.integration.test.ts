@@ -69,7 +69,7 @@ it('names the request that holds the name of a Deployment, and the remedy', asyn
   const refused = await adoptAs('bill-prod', 'bill');
   expect(refused.status).toBe(409);
   expect(refused.body).toMatchObject({ code: 'conflict', request: id });
-  expect(refused.body.detail).toContain('POST /api/v1/deployments/bill/unadopt');
+  expect(refused.body.detail).toContain('windlass unadopt bill');
   await unadopt('root', 'bill');
   await endOldest(api, 'bill');
   expect((await adoptAs('bill-prod', 'bill')).status).toBe(202);

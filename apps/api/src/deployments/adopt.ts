@@ -104,7 +104,7 @@ function notLost({ id, identifier, status }: RequestRecord): WindlassError {
   const detail =
     status === RequestStatus.Created
       ? `Request ${id} for the identifier ${identifier} is still being applied. Wait until it has ended.`
-      : `Windlass already manages this Deployment as ${identifier} (request ${id}). Change it with PUT or PATCH.`;
+      : `Windlass already manages this Deployment as ${identifier} (request ${id}).`;
   return new WindlassError('conflict', detail, { extra: { request: id } });
 }
 

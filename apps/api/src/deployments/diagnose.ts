@@ -1,5 +1,5 @@
 /** Says what is wrong with a deployment. Pure. The store's `findTroubled` has the same rules. */
-import { formatAge, formatCount } from '@windlass/base';
+import { canonicalJson, formatAge, formatCount, namespaceDeletedReason } from '@windlass/base';
 import {
   describeRevision,
   isCrash,
@@ -17,6 +17,7 @@ import {
   diagnosisOf,
   type Finding,
   type NextStep,
+  namespaceDeletedFinding,
   runbook,
   troubleLimits,
 } from '../overview/diagnosis.ts';
@@ -40,6 +41,14 @@ export function diagnoseDeployment(
     userId: request.userId,
     stillWorks: deployment === null ? null : servingPods(deployment, pods),
   } as const;
+  if (deployment?.healthReason === namespaceDeletedReason && request.type !== 'DELETE') {
+    // No change can succeed, so this is all that matters.
+    const finding = namespaceDeletedFinding(request.namespace, deployment.healthSince, nowMs);
+    const causes = [
+      'to bring it back instead, create the namespace again, and restart or adopt it',
+    ];
+    return diagnosisOf(subject, { ...finding, causes });
+  }
   if (change === null) return diagnosisOf(subject, withOpenRevision(health, status));
   return health.severity === 'none'
     ? diagnosisOf(subject, change)
@@ -99,7 +108,7 @@ function healthFinding(
     const causes = [`it isn't applied yet: ${waitsFor(newest)}`];
     return { ...pending, causes, next: [runbook('changes-not-applied')] };
   }
-  const found = lastKnownHealth(deployment, status.revisions, pods, nowMs, age);
+  const found = lastKnownHealth(deployment, status, pods, nowMs, age);
   const { unreadSince } = deployment;
   if (unreadSince === null) return found;
   const unread = `the cluster has not been read for ${age(unreadSince)}`;
@@ -113,11 +122,12 @@ function healthFinding(
 
 function lastKnownHealth(
   deployment: DeploymentRecord,
-  revisions: readonly ListedRevision[],
+  status: DeploymentStatus,
   pods: readonly Pod[] | null,
   nowMs: number,
   age: Age,
 ): Finding {
+  const { revisions } = status;
   const { health, healthSince: since, healthMessage } = deployment;
   const state = health.toLowerCase();
   const summary = `${state} for ${age(since)}: ${healthMessage}`;
@@ -130,10 +140,7 @@ function lastKnownHealth(
         ...plain,
         severity: 'critical',
         summary: `missing for ${age(since)}: its Deployment was deleted or relabelled`,
-        causes: [
-          'If that was on purpose, or a restore of Windlass has brought back the record, delete or unadopt it.',
-        ],
-        next: [{ action: 'restart', label: 'restart, to create it again' }],
+        ...adviseOnMissing(status),
       };
     case 'Deleting':
       return {
@@ -147,11 +154,40 @@ function lastKnownHealth(
     case 'Healthy':
     case 'Progressing':
       return isStalled(deployment, nowMs)
-        ? { ...plain, severity: 'warning', ...explainProblem(deployment, revisions, age) }
+        ? {
+            ...plain,
+            severity: deployment.readyReplicas === 0 ? 'critical' : 'warning',
+            ...explainProblem(deployment, revisions, age),
+          }
         : { ...plain, causes: revisions.slice(0, 1).map((each) => describe(each, age)) };
     default:
       return health satisfies never;
   }
+}
+
+/** A restart creates the Deployment from the spec, but the spec of an adopted one is incomplete. */
+function adviseOnMissing({ request, adopted }: DeploymentStatus): Pick<Finding, 'causes' | 'next'> {
+  const { identifier, namespace, type, error } = request;
+  // It accepts no other change, and the finding about its deletion has the steps.
+  if (type === 'DELETE') return {};
+  const onPurpose =
+    'If that was on purpose, or a restore of Windlass has brought back the record, delete or unadopt it.';
+  if (adopted === null) {
+    // A relabelled Deployment is in the way, and the error says what to do.
+    if (error?.code === 'foreign-object') return { causes: [onPurpose] };
+    return {
+      causes: [onPurpose],
+      next: [{ action: 'restart', label: 'restart, to create it again' }],
+    };
+  }
+  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${identifier} --container ${adopted.container}`;
+  return {
+    causes: [
+      "Windlass can't create it again, because it was adopted.",
+      `To bring it back, apply its manifest with kubectl, then run \`${adopt}\`.`,
+      onPurpose,
+    ],
+  };
 }
 
 /** The problem may still go away, but somebody should know before the rollout's deadline. */
@@ -262,7 +298,7 @@ function blameOf(
     const fields = edit.fields.filter(isOfPods).map((field) => field.replace(podPath, ''));
     const when = age(new Date(edit.at ?? ''));
     const cause = `${edit.manager} changed ${[...new Set(fields)].join(', ')} ${when} ago, outside of Windlass`;
-    return { causes: [cause], next: worked === undefined ? [] : [rollbackTo(worked)] };
+    return { causes: [cause], next: worked === undefined ? [] : [rollbackTo(worked, current)] };
   }
   if (worked !== undefined) {
     const later = current === first ? [] : [describe(current, age)];
@@ -279,7 +315,7 @@ function blameOf(
     label: `what revision ${revision} changed`,
     revision,
   } as const;
-  return { causes: [cause], next: [compare, rollbackTo(target)] };
+  return { causes: [cause], next: [compare, rollbackTo(target, current)] };
 }
 
 /** Says nothing to the reader. Keys of labels have dots too, so the last part of a path isn't enough. */
@@ -289,8 +325,14 @@ function isOfPods(field: string): boolean {
   return field.startsWith('spec.template.');
 }
 
-function rollbackTo({ revision }: ListedRevision): NextStep {
-  return { action: 'rollback', label: `roll back to ${revision}`, revision };
+/** A rollback to a revision restores its whole spec. That must not undo a later scaling or address. */
+function rollbackTo({ revision, spec }: ListedRevision, current: ListedRevision): NextStep {
+  const [before, now] = [spec, current.spec].map(({ replicas, service = null, ingress = null }) =>
+    canonicalJson({ replicas, service, ingress }),
+  );
+  return before === now
+    ? { action: 'rollback', label: `roll back to ${revision}`, revision }
+    : { action: 'rollback', label: 'roll back the pods' };
 }
 
 function describe(each: ListedRevision, age: Age): string {

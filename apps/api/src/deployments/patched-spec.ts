@@ -49,7 +49,10 @@ function immutableProblems(
 }
 
 export function immutableProblem(field: string, present: string): FieldProblem {
-  const remedy = 'delete the deployment, then create it again';
+  const remedy =
+    field === 'namespace'
+      ? 'names are unique across namespaces, so choose another name for a second deployment'
+      : 'create a second deployment instead';
   return { field, message: `can't be changed from ${present}: ${remedy}` };
 }
 

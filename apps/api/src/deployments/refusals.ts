@@ -78,7 +78,7 @@ export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError 
     quota === 'deploymentsMax'
       ? `would exceed your limit of ${limit} deployments`
       : `would exceed your limit of ${limit} replicas in total`;
-  return new WindlassError('quota-exceeded', `The quota ${quota} is ${limit}.`, {
+  return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
     fields: [{ field, message, limit }],
   });
 }
@@ -92,7 +92,7 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
   }
   const detail =
     `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Use that identifier, or free the name with POST /api/v1/deployments/${identifier}/unadopt, which leaves the Deployment running.`;
+    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running.`;
   return new WindlassError('conflict', detail, { extra: { request } });
 }
 
@@ -108,7 +108,7 @@ export function identifierTaken(ownRequest: string | null): WindlassError {
   const detail =
     ownRequest === null
       ? 'The identifier is taken by another user or team. Choose another one.'
-      : `The identifier belongs to request ${ownRequest}. Change it with PUT or PATCH. To move the deployment to another namespace, delete it first.`;
+      : `The identifier belongs to request ${ownRequest}. Change that deployment, or choose another identifier: they are unique across namespaces.`;
   return new WindlassError('identifier-taken', detail, {
     fields: [{ field: 'identifier', message: 'is taken' }],
     extra: ownRequest === null ? {} : { request: ownRequest },

@@ -1,6 +1,13 @@
 /** Puts the answers of the parts together. Pure. */
 import { formatAge, formatCount } from '@windlass/base';
-import { type Change, type Diagnosis, type PartReport, problemsShownMax } from './diagnosis.ts';
+import { losingRecords } from '../streams/shards.ts';
+import {
+  type Change,
+  type Diagnosis,
+  namespaceDeletedState,
+  type PartReport,
+  problemsShownMax,
+} from './diagnosis.ts';
 import type { Freshness, Overview, Part } from './schemas.ts';
 import type { Failure, Reading } from './timed-reader.ts';
 import { clusterUnread, outage, type Server } from './windlass.ts';
@@ -26,18 +33,23 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
     ...[...parts.values()]
       .flatMap((reading) => problemsOf(reading, nowMs))
       // Without NATS, the outbox must grow. That isn't a second problem.
-      .filter(({ state }) => state !== 'outbox-lag' || readings.pings.nats === null),
+      .filter(({ state }) => state !== 'outbox-lag' || !readings.pings.nats?.isCertain),
   ]);
   const problemCount = reports.reduce(
     (sum, each) => sum + (each.problemsOmitted ?? 0),
     problems.length,
   );
+  const found =
+    problemCount === 0
+      ? 'No problems'
+      : `${formatCount(problemCount, 'thing needs', 'things need')} somebody`;
+  const late = [...parts].filter(([, reading]) => reading?.failure?.isCertain === false);
   return {
     at: new Date(nowMs).toISOString(),
     summary:
-      problemCount === 0
-        ? 'No problems'
-        : `${formatCount(problemCount, 'thing needs', 'things need')} somebody`,
+      late.length === 0
+        ? found
+        : `${found} so far; still waiting for ${late.map(([name]) => name).join(', ')}`,
     problemCount,
     problems: problems.slice(0, problemsShownMax),
     parts: [...parts].map(([name, reading]) => partOf(name, reading, nowMs)),
@@ -48,8 +60,8 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
 const severities = ['critical', 'warning', 'none'];
 
 /**
- * By severity. Then Windlass itself, because it may be the cause of the others. Then what doesn't
- * work at all. Then the newest, because an old problem is probably known.
+ * By severity, then by the harm that it does now. Then the newest, because an old problem is
+ * probably known.
  */
 export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
   return diagnoses.toSorted(
@@ -57,10 +69,26 @@ export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
   );
 }
 
-function rankOf({ severity, kind, stillWorks }: Diagnosis): number {
-  return (
-    severities.indexOf(severity) * 4 + (kind === 'windlass' ? 0 : 2) + (stillWorks === null ? 0 : 1)
-  );
+function rankOf(diagnosis: Diagnosis): number {
+  const { severity, kind, name, state, stillWorks } = diagnosis;
+  const tiers = [
+    // Without these, the other problems may be out of date.
+    kind === 'windlass' && (name === 'PostgreSQL' || name === 'Kubernetes'),
+    severity === 'critical' && isOutage(diagnosis),
+    // It may be the cause of the rest.
+    kind === 'windlass',
+    stillWorks === null && state !== namespaceDeletedState,
+    state !== namespaceDeletedState,
+    true,
+  ];
+  return severities.indexOf(severity) * tiers.length + tiers.indexOf(true);
+}
+
+/** Requests fail, or data is lost. Changes and records that only wait aren't an outage. */
+function isOutage({ kind, name, state, summary, stillWorks }: Diagnosis): boolean {
+  if (kind === 'stream') return state === 'records-lost' || summary.endsWith(losingRecords);
+  if (kind === 'windlass') return name === 'lock manager';
+  return kind === 'locks' || stillWorks === null;
 }
 
 function sinceOf({ since }: Diagnosis): number {
@@ -90,7 +118,8 @@ function problemsOf(reading: Reading<PartReport> | null, nowMs: number): readonl
 
 function outagesOf({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
   const jobs = [parts.get('deployments'), parts.get('databases')];
-  const [postgres = null] = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
+  const stored = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
+  const postgres = stored.find(({ isCertain }) => isCertain) ?? stored[0] ?? null;
   const failures: readonly (readonly [Server, Failure | null])[] = [
     ['PostgreSQL', postgres],
     ['NATS', pings.nats],
@@ -101,7 +130,8 @@ function outagesOf({ parts, pings }: Readings, nowMs: number): readonly Diagnosi
   const isExplained = postgres !== null || pings.kubernetes !== null;
   return [
     ...failures.flatMap(([name, failure]) =>
-      failure === null ? [] : outage(name, failure, nowMs),
+      // A late response may only mean that this machine is busy.
+      failure?.isCertain ? outage(name, failure, nowMs) : [],
     ),
     ...(isExplained || nowMs - readAtMs <= currentMsMax ? [] : [clusterUnread(readAtMs, nowMs)]),
   ];

@@ -3,7 +3,7 @@
  * console and the command line say the same. They name ages, such as `14 min`, and no time of day,
  * because the API doesn't know the reader's time zone.
  */
-import { formatNumber } from '@windlass/base';
+import { formatAge, formatNumber } from '@windlass/base';
 import type { Scope } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
 import { nullableText, nullableTimestamp, oneOf, timestamp } from '../http/schemas/primitives.ts';
@@ -26,13 +26,19 @@ const stepSchema = Type.Object(
         'dead-letters',
         'replay',
         'drop',
+        'delete',
+        'lock',
         'locks',
         'streams',
         'runbook',
       ],
     ),
     label: Type.String({ description: 'The step in a few words, such as `roll back to 40`.' }),
-    revision: Type.Optional(Type.Integer({ description: 'For `compare` and `rollback`.' })),
+    revision: Type.Optional(
+      Type.Integer({
+        description: 'For `compare` and `rollback`. A rollback without it only restores the pods.',
+      }),
+    ),
     previous: Type.Optional(Type.Boolean({ description: 'For `logs`: of the run that crashed.' })),
     id: Type.Optional(Type.String({ description: 'The operation or dead letter.' })),
     path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
@@ -149,8 +155,47 @@ export function diagnosisOf(
   };
 }
 
-/** How long a change may wait, and how long a failure stays a problem: over a weekend. */
-export const troubleLimits = { waitingMs: 120_000, failureMs: 3 * 86_400_000 } as const;
+/**
+ * How long a change may wait, and how long a failure stays a problem: over a weekend. A deleted
+ * namespace is usually intended, and its team can no longer clear the problem, so that one ends soon.
+ */
+export const troubleLimits = {
+  waitingMs: 120_000,
+  failureMs: 3 * 86_400_000,
+  namespaceDeletedMs: 3_600_000,
+} as const;
+
+export const namespaceDeletedState = 'namespace-deleted';
+
+/** For a deployment or database that is missing since this time, because its namespace was deleted. */
+export function namespaceDeletedFinding(namespace: string, since: Date, nowMs: number): Finding {
+  const ageMs = nowMs - since.getTime();
+  return {
+    severity: ageMs < troubleLimits.namespaceDeletedMs ? 'warning' : 'none',
+    state: namespaceDeletedState,
+    since,
+    summary: `missing for ${formatAge(ageMs)}: its namespace ${namespace} was deleted`,
+    next: [{ action: 'delete', label: 'delete the record, to free its name' }],
+  };
+}
+
+/** The steps that change nothing. Viewers can take them for everything that they see. */
+const readingActions: readonly NextStep['action'][] = [
+  'logs',
+  'events',
+  'compare',
+  'backups',
+  'runbook',
+];
+
+/** A cause that gives a command has it in backticks, and says nothing else. */
+export function withoutChanges(diagnosis: Diagnosis): Diagnosis {
+  return {
+    ...diagnosis,
+    causes: diagnosis.causes.filter((cause) => !cause.includes('`windlass ')),
+    next: diagnosis.next.filter(({ action }) => readingActions.includes(action)),
+  };
+}
 
 /** The overview explains this many problems, and counts the others. */
 export const problemsShownMax = 50;

@@ -50,10 +50,9 @@ async function failOperation(name: string): Promise<void> {
 /** On a busy machine, a part can miss its 500 ms. */
 function overviewOf(user: string, from = api): Promise<Overview> {
   return eventually(async () => {
-    const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview')).body;
-    expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain(
-      'no answer within 500 ms',
-    );
+    const headers = { prefer: 'wait=10' };
+    const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview', { headers })).body;
+    expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain('no answer in time');
     expect(overview.changes.state).toBe('current');
     return overview;
   });
@@ -74,11 +73,9 @@ it.each(['owner', 'member', 'viewer', 'root'])(
       'dead-letters dead letters',
     ]);
     expect(problems[0]).toMatchObject({ userId: 'owner', team: 'shop' });
-    expect(problems[0]?.next).toContainEqual({
-      action: 'rollback',
-      label: 'roll back to 1',
-      revision: 1,
-    });
+    expect(problems[0]?.next.filter(({ action }) => action === 'rollback')).toEqual(
+      user === 'viewer' ? [] : [{ action: 'rollback', label: 'roll back to 1', revision: 1 }],
+    );
     const others = user === 'viewer' || user === 'root' ? ['not connected', 'not connected'] : [];
     expect(parts.map(({ summary }) => summary)).toEqual([
       '2 in total, 1 degraded',

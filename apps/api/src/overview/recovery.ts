@@ -58,12 +58,12 @@ function unknownProblem(
   }
   const count = formatCount(objects.length, 'Deployment has', 'Deployments have');
   // Not a next step, so that nobody pastes it without reading the condition.
-  const command = `windlass takeover ${installation}`;
+  const command = `an admin can run \`windlass takeover ${installation}\``;
   const advice =
     installation === own
-      ? [`they are newer than the backup that was restored. To manage them again: ${command}`]
+      ? [`they are newer than the backup that was restored. To manage them again, ${command}`]
       : [
-          `they belong to another installation. Only if that one is lost: ${command}`,
+          `they belong to another installation. Only if that one is lost, ${command}`,
           'if it still runs, add its ID to the setting OTHER_INSTALLATIONS',
         ];
   return toProblem('unknown deployments', stillWorks, {

@@ -1,12 +1,25 @@
 /** GET /api/v1/overview and /api/v1/why/:name. Read next: sources.ts. */
+import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
 import { type Caller, scopeOf } from '../http/caller.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { text } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import { type Diagnosis, withoutChanges } from './diagnosis.ts';
 import type { OverviewReader } from './sources.ts';
+import { waitMsDefault } from './timed-reader.ts';
+
+/** Below the deadlines of clients and proxies. */
+const waitSecondsMax = 10;
+
+const waitHeaders = Type.Object({
+  Prefer: Type.Optional(
+    Type.String({
+      description: `With \`wait=6\`, each part has 6 seconds to respond. At most ${waitSecondsMax}.`,
+    }),
+  ),
+});
 
 export function overviewRoutes(server: ApiServer, reader: OverviewReader): void {
   server.route({
@@ -17,14 +30,15 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       operationId: 'getOverview',
       summary: 'See what is wrong',
       description:
-        'The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer, and says how old it is.',
+        'The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer by default, and says how old it is.',
       tags: ['overview'],
       querystring: noQuery,
+      headers: waitHeaders,
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },
     },
-    handler: async ({ caller }) => {
-      const overview = await reader.overview(scopeOf(caller));
-      return { ...overview, problems: withTeams(overview.problems, caller) };
+    handler: async ({ caller, headers }) => {
+      const overview = await reader.overview(scopeOf(caller), parseWaitMs(headers));
+      return { ...overview, problems: forCaller(overview.problems, caller) };
     },
   });
   server.route({
@@ -35,24 +49,36 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       operationId: 'explain',
       summary: 'See why something is in its state',
       description:
-        'For each deployment, database and stream application with this name: its state, since when, the cause, what still works, and the next steps.',
+        'For each deployment, database, stream application and held lock with this name: its state, since when, the cause, what still works, and the next steps.',
       tags: ['overview'],
-      params: Type.Object({ name: text('The name.', 255, 1) }),
+      params: Type.Object({ name: text('The name, or the key of a lock.', 512, 1) }),
       querystring: noQuery,
+      headers: waitHeaders,
       response: {
         200: jsonResponse('All things with this name.', 'DiagnosisList'),
         ...problemResponses('not-found'),
       },
     },
-    handler: async ({ caller, params }) => {
-      const { items, note } = await reader.why(scopeOf(caller), params.name);
-      return { items: withTeams(items, caller), note };
+    handler: async ({ caller, params, headers }) => {
+      const { items, note } = await reader.why(scopeOf(caller), params.name, parseWaitMs(headers));
+      return { items: forCaller(items, caller), note };
     },
   });
 }
 
-function withTeams(diagnoses: readonly Diagnosis[], { teams }: Caller): Diagnosis[] {
-  return diagnoses.map((each) =>
-    each.namespace === null ? each : { ...each, team: teams.teamOf(each.namespace) },
-  );
+/** RFC 7240. Unlike a query parameter, an older API ignores it. */
+function parseWaitMs({ prefer }: Readonly<Record<string, unknown>>): number {
+  const [, seconds = 0] = /\bwait=(\d+)/.exec(String(prefer)) ?? [];
+  return Math.max(waitMsDefault, 1_000 * Math.min(Number(seconds), waitSecondsMax));
+}
+
+/** Adds the teams, and removes the advice that a viewer isn't allowed to follow. */
+function forCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagnosis[] {
+  const writable = scopeOf({ ...caller, role: caller.role === 'admin' ? 'admin' : 'user' });
+  return diagnoses.map((each) => {
+    const { namespace, userId = null } = each;
+    if (namespace === null) return each;
+    const shown = isInScope(writable, { namespace, userId }) ? each : withoutChanges(each);
+    return { ...shown, team: caller.teams.teamOf(namespace) };
+  });
 }

@@ -12,7 +12,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Pod } from '../cluster/schemas.ts';
 import { diagnoseDatabase } from '../databases/diagnose.ts';
 import { diagnoseDeployment } from '../deployments/diagnose.ts';
-import { assembleOverview, chooseChanges } from './assemble.ts';
+import { describeLoss } from '../streams/shards.ts';
+import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Change, Diagnosis, PartReport } from './diagnosis.ts';
 import { timedReader } from './timed-reader.ts';
 import { reportWindlass } from './windlass.ts';
@@ -66,6 +67,7 @@ describe('a deployment', () => {
       }),
       revisions,
       deadLetter: null,
+      adopted: null,
     };
     return lines(diagnoseDeployment(status, pods, nowMs));
   };
@@ -76,7 +78,7 @@ describe('a deployment', () => {
       'critical: degraded for 14 min: CrashLoopBackOff, container app keeps exiting',
       'since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3',
       '3 pods serve',
-      'log before the crash; what revision 41 changed; roll back to 40; /runbooks/crash-loop',
+      'log before the crash; what revision 41 changed; roll back the pods; /runbooks/crash-loop',
     ]);
   });
 
@@ -95,6 +97,8 @@ describe('a deployment', () => {
       "none: progressing for 60 s: container app runs but isn't ready",
       "none: progressing for 9 min: container app runs but isn't ready",
     ]);
+    const down = { health: 'Progressing', healthReason: 'NotReady', readyReplicas: 0 } as const;
+    expect(diagnose([broke], down)[0]).toMatch(/^critical: .*no pod serves/);
   });
 
   it('offers no rollback if the same pods have worked before', () => {
@@ -319,11 +323,46 @@ describe('the overview', () => {
     );
     expect([summary, ...problems.map((each) => `${each.name}: ${each.summary}`)]).toEqual([
       '4 things need somebody',
-      'NATS: unavailable for at least 40 s',
       'Kubernetes: not read for 4 min, so the health shown here is out of date',
+      'NATS: unavailable for at least 40 s',
       "reconciler: no leader for 3 min: direct edits of databases aren't repaired, and backups aren't checked",
       'dead letters: 1 change was given up 7 min ago',
     ]);
+  });
+
+  it('ranks what is down now before what is late, or may be lost later', () => {
+    const critical = (kind: Diagnosis['kind'], name: string, summary = '', works = false) =>
+      row<Diagnosis>({
+        kind,
+        name,
+        summary,
+        severity: 'critical',
+        since: null,
+        stillWorks: works ? 'x' : null,
+      });
+    const ranked = [
+      critical('windlass', 'PostgreSQL', '', true),
+      critical('deployment', 'no-pod-serves'),
+      critical('stream', 'losing', describeLoss(0)),
+      critical('windlass', 'NATS', '', true),
+      { ...critical('stream', 'late', describeLoss(80_000)), since: ago(1).toISOString() },
+      critical('deployment', 'old-pods-serve', '', true),
+    ];
+    const [first, second, third, ...rest] = ranked;
+    expect(
+      worstFirst([...rest.toReversed(), second, third, first].flatMap((each) => each ?? [])),
+    ).toEqual(ranked);
+  });
+
+  it('does not call a late part an outage, and does not hide that it is late', () => {
+    const late = { value: null, failure: { ...failure, isCertain: false } };
+    const pings = { nats: late.failure, kubernetes: late.failure };
+    expect(
+      assembleOverview({ parts: new Map([['deployments', late]]), changes, pings }, nowMs),
+    ).toMatchObject({
+      summary: 'No problems so far; still waiting for deployments',
+      problems: [],
+    });
   });
 
   it('shows a change that many newer ones of another deployment follow', () => {
@@ -362,6 +401,21 @@ describe('the overview', () => {
 
 describe('a part that hangs', () => {
   afterEach(() => vi.useRealTimers());
+
+  it('is not one that is only slow, and a caller can wait for that', async () => {
+    vi.useFakeTimers();
+    const log = createLog({ app: 'api', level: 'error', format: 'json' });
+    const slow = () => new Promise((resolve) => setTimeout(resolve, 2_000, 'late'));
+    const reader = timedReader(slow, { nowMs: Date.now, log });
+    const ask = async (waitMs?: number) => {
+      const reading = reader({ userId: 'alice' }, waitMs);
+      await vi.advanceTimersByTimeAsync(6_000);
+      return reading;
+    };
+    await ask();
+    expect(await ask()).toMatchObject({ failure: { isCertain: false } });
+    expect(await ask(6_000)).toEqual({ value: 'late', failure: null });
+  });
 
   it('gets 500 ms and one call, and only those who see everything get its last answer', async () => {
     vi.useFakeTimers();

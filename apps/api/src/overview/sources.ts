@@ -10,13 +10,17 @@ import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
 import { type RecoverySource, readRecoveryProblems } from './recovery.ts';
 import type { Overview, Part } from './schemas.ts';
-import { type Reading, timedReader } from './timed-reader.ts';
+import { type Reading, timedReader, waitMsDefault } from './timed-reader.ts';
 import { replicationProblems, reportWindlass } from './windlass.ts';
 
 export type OverviewSources = {
   readonly deployments: JobReports;
   readonly databases: JobReports;
-  readonly locks: { readonly isConnected: boolean; readonly report: () => Promise<PartReport> };
+  readonly locks: {
+    readonly isConnected: boolean;
+    readonly report: () => Promise<PartReport>;
+    readonly diagnose: (key: string) => Promise<readonly Diagnosis[]>;
+  };
   readonly streams: {
     readonly isConnected: () => boolean;
     readonly report: () => PartReport;
@@ -34,11 +38,13 @@ export type OverviewSources = {
 };
 
 export type OverviewReader = {
-  readonly overview: (scope: Scope) => Promise<Overview>;
+  /** @param waitMs how long each part may take */
+  readonly overview: (scope: Scope, waitMs: number) => Promise<Overview>;
   /** @throws WindlassError `not-found`; `unavailable` if a part that may know the name doesn't answer */
   readonly why: (
     scope: Scope,
     name: string,
+    waitMs: number,
   ) => Promise<{ items: Diagnosis[]; note: string | null }>;
   readonly connectedJobs: () => Exclude<Part['name'], 'windlass'>[];
 };
@@ -69,7 +75,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     ...(streams.isConnected() ? (['streams'] as const) : []),
   ];
 
-  const overview = async (scope: Scope) => {
+  const overview = async (scope: Scope, waitMs: number) => {
     const names: readonly Part['name'][] =
       scope.userId === null
         ? ['deployments', 'databases', 'locks', 'streams', 'windlass']
@@ -79,20 +85,20 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
       name: Part['name'],
     ): Promise<[Part['name'], Reading<PartReport> | null]> => [
       name,
-      connected.includes(name) ? await readers[name](scope) : null,
+      connected.includes(name) ? await readers[name](scope, waitMs) : null,
     ];
     const [parts, changes, nats, kubernetes] = await Promise.all([
       Promise.all(names.map(readPart)),
-      readChanges(scope),
-      inspectNats(everything),
-      pingKubernetes(everything),
+      readChanges(scope, waitMs),
+      inspectNats(everything, waitMs),
+      pingKubernetes(everything, waitMs),
     ]);
     const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
     const replication = nats.failure === null ? nats.value : null;
     const warnings = replication === null ? [] : replicationProblems(replication);
     return assembleOverview({ parts: new Map(parts), changes, pings, warnings }, nowMs());
   };
-  return { overview, why: (scope, name) => why(sources, overview, scope, name), connectedJobs };
+  return { overview, why: (...call) => why(sources, overview, ...call), connectedJobs };
 }
 
 async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
@@ -133,28 +139,39 @@ function asWord(name: string): string {
 
 /** Other names of the overview, such as a lock node, have the answer that the overview has. */
 async function why(
-  { deployments, databases, streams }: OverviewSources,
+  { deployments, databases, locks, streams }: OverviewSources,
   overview: OverviewReader['overview'],
   scope: Scope,
   name: string,
+  waitMs: number,
 ) {
   const asked = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
-  const stored = await withDeadline(asked, diagnoseDeadlineMs, 'reading from PostgreSQL').catch(
-    (error: unknown) => {
-      if (error instanceof WindlassError) return null;
-      throw error;
-    },
-  );
-  const found = [
-    ...(stored ?? []).flat(),
-    ...(scope.userId === null ? streams.diagnose(name) : []),
-  ];
+  const stored = await readWithin(asked, Math.max(waitMs, diagnoseDeadlineMs));
+  const seesAll = scope.userId === null;
+  const named = [...(stored ?? []).flat(), ...(seesAll ? streams.diagnose(name) : [])];
+  // An outage of the lock manager must not delay the answer about something else.
+  const lockWaitMs = named.length > 0 ? waitMsDefault : Math.max(waitMs, diagnoseDeadlineMs);
+  const held = seesAll ? await readWithin(locks.diagnose(name), lockWaitMs) : [];
+  const found = [...named, ...(held ?? [])];
   const isNamed = (each: Diagnosis) => asWord(each.name) === asWord(name);
-  const items = found.length > 0 ? found : (await overview(scope)).problems.filter(isNamed);
+  const items = found.length > 0 ? found : (await overview(scope, waitMs)).problems.filter(isNamed);
   const outage = 'PostgreSQL does not answer, so deployments and databases cannot be looked up.';
   if (items.length > 0) return { items: worstFirst(items), note: stored === null ? outage : null };
   if (stored === null) throw new WindlassError('unavailable', outage);
-  const kinds =
-    scope.userId === null ? 'deployment, database or stream application' : 'deployment or database';
+  if (held === null) {
+    const detail = "Nothing else has this name, and the lock manager doesn't respond.";
+    throw new WindlassError('unavailable', detail);
+  }
+  const kinds = seesAll
+    ? 'deployment, database, stream application or held lock'
+    : 'deployment or database';
   throw new WindlassError('not-found', `There is no ${kinds} with this name.`);
+}
+
+/** Null if the source is unavailable, or too slow. */
+function readWithin<Value>(read: Promise<Value>, waitMs: number): Promise<Value | null> {
+  return withDeadline(read, waitMs, 'a diagnosis').catch((error: unknown) => {
+    if (error instanceof WindlassError) return null;
+    throw error;
+  });
 }

@@ -1,17 +1,19 @@
 /** Gives each part of the overview its own time, and keeps its last answer for when it has none. */
+import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
-const partDeadlineMs = 500;
+/** For a page that polls. A caller who only asks once can wait longer. */
+export const waitMsDefault = 500;
 /** A part that has been silent for this long isn't just slow. */
 const silenceMs = 5_000;
 /** If nobody has asked for longer, the part may have worked between two failures. */
 const sameOutageMs = 300_000;
 
 export type Failure = {
-  /** Such as `no answer within 500 ms`. */
+  /** Such as `no answer in time`. */
   readonly reason: string;
   /** False if it may only be slow at the moment. */
   readonly isCertain: boolean;
@@ -31,13 +33,18 @@ export type Reading<Value> = { readonly value: Value | null; readonly failure: F
 export function timedReader<Value>(
   read: (scope: Scope) => Value | Promise<Value>,
   { nowMs, log }: { readonly nowMs: () => number; readonly log: Log },
-): (scope: Scope) => Promise<Reading<Value>> {
+): (scope: Scope, waitMs?: number) => Promise<Reading<Value>> {
   let last: Value | null = null;
   let shared: { readonly value: Promise<Value>; readonly startedAtMs: number } | null = null;
   let failing: { readonly sinceMs: number; readonly lastMs: number } | null = null;
 
   const start = (scope: Scope) => ({
-    value: Promise.resolve(scope).then(read),
+    value: Promise.resolve(scope).then(async () => {
+      const answer = await read(scope);
+      // Also if it comes too late for its caller: a part that responds is slow, not down.
+      failing = null;
+      return answer;
+    }),
     startedAtMs: nowMs(),
   });
   const startShared = (scope: Scope) => {
@@ -54,27 +61,32 @@ export function timedReader<Value>(
     return shared;
   };
 
-  return async (scope) => {
+  const readUntil = async (scope: Scope, endMs: number): Promise<Reading<Value>> => {
     const seesAll = scope.userId === null;
     const call = seesAll ? (shared ?? startShared(scope)) : start(scope);
     try {
-      const value = await withDeadline(call.value, partDeadlineMs, 'a part of the overview');
-      failing = null;
-      return { value, failure: null };
+      const leftMs = Math.max(1, endMs - nowMs());
+      return { value: await withDeadline(call.value, leftMs, 'the overview'), failure: null };
     } catch (error) {
       if (!(error instanceof WindlassError)) log.error('overview_part_failed', { error });
       const isLate = error instanceof WindlassError && error.code === 'deadline';
       const before = failing !== null && nowMs() - failing.lastMs < sameOutageMs ? failing : null;
       failing = { sinceMs: before?.sinceMs ?? call.startedAtMs, lastMs: nowMs() };
       const isCertain = !isLate || nowMs() - failing.sinceMs >= silenceMs;
+      // The part has a shorter deadline of its own.
+      if (!isCertain && endMs - nowMs() > waitMsDefault) {
+        await pause(waitMsDefault);
+        return readUntil(scope, endMs);
+      }
       const failure = { reason: reasonOf(error, isLate), isCertain, sinceMs: failing.sinceMs };
       return { value: seesAll ? last : null, failure };
     }
   };
+  return (scope, waitMs = waitMsDefault) => readUntil(scope, nowMs() + waitMs);
 }
 
 function reasonOf(error: unknown, isLate: boolean): string {
-  if (isLate) return `no answer within ${partDeadlineMs} ms`;
+  if (isLate) return 'no answer in time';
   return error instanceof WindlassError
     ? error.detail
     : 'an internal error; see the log of the API';

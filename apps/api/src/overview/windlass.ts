@@ -163,14 +163,14 @@ const outages = {
 export type Server = keyof typeof outages;
 
 export function outage(name: Server, failure: Failure, nowMs: number): Diagnosis {
-  const { reason, isCertain, sinceMs } = failure;
+  const { reason, sinceMs } = failure;
   const { stillWorks, page } = outages[name];
   const time = nowMs - sinceMs < 1_000 ? '' : ` for at least ${formatAge(nowMs - sinceMs)}`;
   return windlassProblem(name, stillWorks, {
-    severity: isCertain ? 'critical' : 'warning',
-    state: isCertain ? 'unavailable' : 'slow',
+    severity: 'critical',
+    state: 'unavailable',
     since: new Date(sinceMs),
-    summary: isCertain ? `unavailable${time}` : 'slow or unavailable',
+    summary: `unavailable${time}`,
     causes: [reason],
     next: [runbook(page)],
   });

@@ -44,9 +44,12 @@ export async function checkWrite(
 }
 
 /** When the API accepted the operation, the operator may not have been known yet. */
-function checkOperator({ operation, driver, spec }: OperationContext, write: Write): string | null {
+function checkOperator(
+  { database, operation, driver, spec }: OperationContext,
+  write: Write,
+): string | null {
   if (write === 'delete-resource' && !operation.removesData && driver.keepData === null) {
-    return `${driver.operator} can't keep the data. Delete it with ?data=delete.`;
+    return `${driver.operator} can't keep the data. To remove it permanently, run \`windlass db delete ${database.name} --delete-data\`.`;
   }
   const needsBackups = spec.backupSchedule !== null || spec.restoredFrom !== null;
   return isCreation(operation.type) && needsBackups && driver.backups === null
@@ -120,7 +123,7 @@ async function checkRestore(cluster: Cluster, context: OperationContext): Promis
       : restore.reading === null && driver.read(resource).health !== DatabaseHealth.Provisioning;
   return hasData
     ? "The database already has data, so the backup isn't restored again. If its resource is " +
-        'missing, use the operation `recreate`.'
+        `missing, run \`windlass db recreate ${context.database.name}\`.`
     : null;
 }
 
@@ -138,7 +141,7 @@ async function checkVolumes(
     (operation.type === OperationType.Recreate && resource === null && hadData);
   return needsData && !(await hasVolumes(cluster, context))
     ? 'The volumes of this database are gone, and its data is lost. Restore a backup under another name, ' +
-        'or delete the database with ?data=delete and create it again.'
+        `or run \`windlass db delete ${context.database.name} --delete-data\` and create it again.`
     : null;
 }
 

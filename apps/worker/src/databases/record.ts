@@ -166,10 +166,7 @@ function readingOf(
   if (operation?.type === OperationType.Delete) return missing('Deleted', '');
   if (database.healthReason === notCreated) return missing(notCreated, database.healthMessage);
   if (database.status !== 'present') return missing('Deleted', '');
-  return missing(
-    'NotFound',
-    'The cluster does not have this resource. The operation `recreate` creates it again.',
-  );
+  return missing('NotFound', 'The cluster does not have this resource.');
 }
 
 export function logProgress(log: Log, lease: DatabaseLease, update: DatabaseUpdate): void {

@@ -49,7 +49,7 @@ export async function checkRecords(
   if (isEnd) return nothingToDo;
   return failure(
     FailureCode.ForeignObject,
-    `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run: windlass takeover ${installation}`,
+    `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
   );
 }
 

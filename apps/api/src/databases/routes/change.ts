@@ -62,7 +62,7 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void
       if (outcome.kind === 'not-found') throw noDatabase(params.id);
       if (outcome.kind === 'version-mismatch') throw versionMismatch(outcome.version);
       if (outcome.kind === 'deleting') {
-        const detail = `The database is being deleted. To keep it, cancel the operation ${outcome.operation} first.`;
+        const detail = `The database is being deleted. To keep it, run \`windlass db cancel ${outcome.operation}\` first.`;
         throw new WindlassError('conflict', detail);
       }
       const { database } = outcome;

@@ -20,7 +20,7 @@ import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts'
 import { databasesPath } from '../answer.ts';
 import type { DatabaseDependencies } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
-import { recreateHint } from '../refusals.ts';
+import { adviseRecreate } from '../refusals.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
 export const driftRoutes = [driftRoute];
@@ -49,7 +49,7 @@ function driftRoute(server: ApiServer, deps: DatabaseDependencies): void {
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };
       const resource = await orNull(kube.get(driver.resource, key));
       if (resource === null) {
-        const detail = `The cluster has no resource for this database. ${recreateHint}`;
+        const detail = `The cluster has no resource for this database. ${adviseRecreate(database.name)}`;
         throw new WindlassError('conflict', detail);
       }
       const finished = await finishedOf(kube, driver, namespace, name);

@@ -99,7 +99,7 @@ function conflictOf(
     return `isn't managed by the installation ${takeover.installation}.`;
   }
   if (maker === null ? isManaged(metadata) : maker !== installation) {
-    const ifLost = ` If that installation is lost, an admin can run: windlass takeover ${maker}`;
+    const ifLost = ` If that installation is lost, an admin can run \`windlass takeover ${maker}\`.`;
     return `is managed by another installation of Windlass. Unadopt it there first.${maker === null ? '' : ifLost}`;
   }
   const tool = managingTool(live);

@@ -254,8 +254,8 @@ function obstacleIn(kind: PlannedKind, live: KubeObject | null, change: WantedCh
     : "Windlass didn't create it";
   const remedy =
     kind === 'Deployment'
-      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it'}, or choose another identifier.`
-      : `Delete it, or remove the ${kind.toLowerCase()} from the spec.`;
+      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it (outside a team, that needs an admin)'}, or choose another identifier.`
+      : `Choose another identifier, or remove the ${kind.toLowerCase()} from the spec.`;
   const message =
     `The ${kind} ${identity.namespace}/${identity.identifier} already exists, but ${maker}. ` +
     remedy;
@@ -293,6 +293,6 @@ function autoscaled(
   if (autoscaler === null || !changesReplicas) return null;
   const message =
     `The HorizontalPodAutoscaler ${autoscaler} sets the number of replicas, and would undo this change. ` +
-    'Change its limits, or delete it.';
+    "Change the autoscaler's limits instead.";
   return { kind: 'obstacle', obstacle: Obstacle.Autoscaled, message };
 }

@@ -1,6 +1,7 @@
-/** Counts the dead letters of all users that are neither replayed nor dropped. */
+/** Counts the dead letters of all users that are neither replayed, dropped nor obsolete. */
 import type { Postgres } from '@windlass/postgres';
+import { countDeadLetters } from '../status/count.ts';
 
-export function countOpen({ prisma }: Postgres): Promise<number> {
-  return prisma.deadLetter.count({ where: { replayedRevision: null, droppedAt: null } });
+export async function countOpen(postgres: Postgres): Promise<number> {
+  return (await countDeadLetters(postgres, { userId: null })).open;
 }

@@ -16,6 +16,16 @@ export const canBeReplayed = `coalesce((
   SELECT q.revision = l.revision AND q.dead_lettered
     FROM deployment_requests q WHERE q.id = l.request_id), false)`;
 
+/**
+ * For SQL on dead_letters as l. Nobody needs to act any more: the deployment is gone, or was changed
+ * successfully after the failure. A change that was already waiting doesn't count, because its
+ * author didn't know of the failure.
+ */
+export const isObsolete = `EXISTS (
+  SELECT FROM revisions r
+   WHERE r.identifier = l.identifier AND r.revision > l.revision AND r.status = 'SUCCESS'
+     AND (r.created_at > l.created_at OR r.operation IN ('DELETE', 'UNADOPT')))`;
+
 /** The columns of DeadLetterRow, for SQL on dead_letters as l. */
 export const deadLetterColumns = `
   id, user_id AS "userId", identifier, request_id AS request, revision, subject, reason, attempts,

@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { deploymentsUnreadSince, inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
-import { waitingLetters } from '../dead-letters/dead-letter-record.ts';
+import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
 export async function countDeployments({ prisma }: Postgres, scope: Scope) {
@@ -25,7 +25,7 @@ export async function countDeadLetters({ prisma }: Postgres, scope: Scope) {
 const lettersStatement = `
 WITH open AS (
   SELECT l.id, l.identifier, l.reason, l.created_at FROM ${waitingLetters.table} l
-   WHERE ${waitingLetters.where} AND ${inScope('l')}
+   WHERE ${waitingLetters.where} AND NOT ${isObsolete} AND ${inScope('l')}
 )
 SELECT count(*)::int AS open, min(created_at) AS "oldestAt",
        (SELECT jsonb_build_object('identifier', identifier, 'reason', reason)

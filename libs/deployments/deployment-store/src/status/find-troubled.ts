@@ -1,4 +1,5 @@
 /** Finds the deployments that the overview explains. The API's `diagnoseDeployment` has the same rules. */
+import { namespaceDeletedReason } from '@windlass/base';
 import { progressReasons } from '@windlass/deployment-model';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, scopeValues } from '@windlass/postgres/sql';
@@ -7,10 +8,10 @@ import type { TroubleLimits } from './status.ts';
 export async function findTroubled(
   { prisma }: Postgres,
   scope: Scope,
-  { waitingMs, failureMs }: TroubleLimits,
+  { waitingMs, failureMs, namespaceDeletedMs }: TroubleLimits,
   limit: number,
 ) {
-  const values = [...scopeValues(scope), waitingMs, failureMs, limit];
+  const values = [...scopeValues(scope), waitingMs, failureMs, limit, namespaceDeletedMs];
   const rows = await prisma.$queryRawUnsafe<{ identifier: string; total: number }[]>(
     statement,
     ...values,
@@ -25,11 +26,13 @@ const statement = `
 SELECT identifier, count(*) OVER ()::int AS total
   FROM (
     SELECT d.identifier, d.health_since AS since,
-           CASE WHEN d.health NOT IN ('Deleting', 'Progressing') AND d.ready_replicas = 0 THEN 0
+           CASE WHEN d.health_reason = '${namespaceDeletedReason}' THEN 3
+                WHEN d.health <> 'Deleting' AND d.ready_replicas = 0 THEN 0
                 WHEN d.health IN ('Degraded', 'Missing') THEN 1
                 ELSE 2 END AS rank
       FROM deployments d
      WHERE NOT d.tombstone AND ${inScope('d')}
+       AND (d.health_reason <> '${namespaceDeletedReason}' OR d.health_since > ${ago('$7')})
        AND (d.health IN ('Degraded', 'Missing')
             OR (d.health = 'Suspended' AND d.ready_replicas < d.replicas)
             OR (d.health = 'Progressing' AND d.health_since <= ${ago('$4')}
@@ -42,6 +45,10 @@ SELECT identifier, count(*) OVER ()::int AS total
      WHERE q.status = 'FAILURE' AND q.updated_at > ${ago('$5')}
        AND NOT EXISTS (
          SELECT FROM dead_letters l WHERE l.identifier = q.identifier AND l.revision = q.revision)
+       AND NOT EXISTS (
+         SELECT FROM deployments d
+          WHERE d.identifier = q.identifier AND d.health_reason = '${namespaceDeletedReason}'
+            AND NOT d.tombstone AND q.type <> 'DELETE')
        AND x.released_at IS NULL AND ${inScope('q')}
     UNION ALL
     SELECT r.identifier, r.created_at, 2

@@ -24,7 +24,7 @@ export async function readStatuses(
   identifiers: readonly string[],
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
-  type Row = Model.RequestRow & { readonly deadLetter: string | null };
+  type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted'>;
   const requests = await prisma.$queryRawUnsafe<Row[]>(
     requestsStatement,
     ...scopeValues(scope),
@@ -40,6 +40,7 @@ export async function readStatuses(
       deployment: deployments.filter(isOwn).map(deploymentRecord)[0] ?? null,
       revisions: revisions.filter(isOwn).map(listedRevision),
       deadLetter: request.deadLetter,
+      adopted: request.adopted,
     };
   });
 }
@@ -48,7 +49,8 @@ const requestsStatement = `
 SELECT ${requestColumns},
        (SELECT l.id FROM dead_letters l
          WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
-         LIMIT 1) AS "deadLetter"
+         LIMIT 1) AS "deadLetter",
+       (SELECT x.adopted FROM identifiers x WHERE x.identifier = q.identifier) AS adopted
   FROM request_records q
  WHERE q.id = ANY(ARRAY(
          SELECT x.request_id FROM identifiers x

@@ -1,5 +1,5 @@
 /** What the API reads to say what is wrong with deployments. Nothing here writes. */
-import type { Health } from '@windlass/deployment-model';
+import type { Adopted, Health } from '@windlass/deployment-model';
 import type { Scope } from '@windlass/postgres';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
 
@@ -39,6 +39,8 @@ export type TroubleLimits = {
   readonly waitingMs: number;
   /** A failed change is a problem for this time, unless another change follows. */
   readonly failureMs: number;
+  /** A deployment whose namespace was deleted is a problem for this time. */
+  readonly namespaceDeletedMs: number;
 };
 
 export type DeploymentStatus = {
@@ -49,9 +51,11 @@ export type DeploymentStatus = {
   readonly revisions: readonly ListedRevision[];
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
   readonly deadLetter: string | null;
+  /** Null if Windlass has created the Deployment. */
+  readonly adopted: Adopted | null;
 };
 
-/** Of the dead letters that are neither replayed nor dropped. */
+/** Of the dead letters that are neither replayed, dropped nor obsolete. */
 export type DeadLetterCounts = {
   readonly open: number;
   readonly oldestAt: Date | null;
