@@ -6,6 +6,7 @@ import { type Advice, Failure, failureOf } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output } from './output.ts';
 import type { Place } from './text/next-steps.ts';
+import { inTermsOfCommand, type Terms } from './text/terms.ts';
 
 export type Session = {
   readonly api: ApiClient;
@@ -18,7 +19,12 @@ export type Session = {
 /** Returns the exit code, or nothing for 0. */
 export type Task = (session: Session) => Promise<number | void>;
 
-export async function runTask(io: Io, options: CommonOptions, task: Task): Promise<number> {
+export async function runTask(
+  io: Io,
+  options: CommonOptions,
+  task: Task,
+  terms: Terms,
+): Promise<number> {
   const out = createOutput(io, options.output);
   let advice: Advice | null = null;
   try {
@@ -28,7 +34,7 @@ export async function runTask(io: Io, options: CommonOptions, task: Task): Promi
     const place = { url: target.url, context: options.context ?? null };
     return (await task({ api, io, out, place, advice })) ?? 0;
   } catch (error) {
-    const failure = failureOf(error, advice);
+    const failure = inTermsOfCommand(failureOf(error, advice), terms, options.context ?? null);
     out.fail(failure);
     return failure.exitCode;
   }

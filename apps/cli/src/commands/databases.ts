@@ -2,9 +2,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { commandLine } from '../text/next-steps.ts';
 import { at, nameOf } from './names.ts';
-import { confirm, timedOut, type WaitOptions, waiting } from './wait.ts';
+import { confirm, readAdvice, timedOut, type WaitOptions, waiting } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -16,7 +15,7 @@ export async function finishOperation(
   operation: Operation,
   options: WaitOptions,
 ): Promise<Operation> {
-  const { api, out, place } = session;
+  const { api, out } = session;
   const { id, type, database: name } = operation;
   if (!options.wait) return operation;
   const owner = { kind: 'database', name } as const;
@@ -36,11 +35,7 @@ export async function finishOperation(
   if (last.endedAt === null) throw timedOut(session, owner, options);
   const text = `The ${type} of database ${name} ended as ${last.status}: ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
-  const notes = [
-    `next: ${commandLine(place, 'get', 'events', `database/${name}`)}`,
-    `      ${commandLine(place, 'db', 'retry', id)}`,
-  ];
-  throw new Failure('change-failed', text, { notes });
+  throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
 }
 
 function print({ out }: Session, operation: Operation): void {

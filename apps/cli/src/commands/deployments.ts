@@ -126,7 +126,11 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const { container, from, as: id = name } = options;
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
-  const answer = await bodyOf(session.api.POST('/api/v1/deployments/{id}/adopt', { params, body }));
+  const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
+  const answer = await bodyOf(call).catch((error: unknown) => {
+    if (!isProblem(error, 'identifier-taken')) throw error;
+    throw new Failure(error.code, error.detail, { notes: ['To choose its name, use --as.'] });
+  });
   if ('valid' in answer) session.out.print(dryRunView(id, 'adopted', answer));
   else await report(session, answer, options);
 }

@@ -25,6 +25,12 @@ export function nameOf(wanted: Owner['kind'] | 'stream', text: string): string {
   throw new Failure('usage', `This command needs a ${wanted}, not a ${kind}.`, { notes });
 }
 
+/**
+ * For /overview and /why. Unlike the console, a command only asks once. So it waits until the API
+ * can tell a busy machine from an outage, which takes 5 s.
+ */
+export const patience = { header: { Prefer: 'wait=6' } };
+
 /** The parameters of a call whose path has this name or ID. */
 export function at(id: string) {
   return { params: { path: { id } } };

@@ -3,11 +3,10 @@ import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { explanation } from '../text/diagnosis.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { at } from './names.ts';
-import { timedOut, type WaitOptions, waiting } from './wait.ts';
+import { readAdvice, timedOut, type WaitOptions, waiting } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
 export type Change = { readonly request: Request; readonly changed: boolean };
@@ -104,12 +103,9 @@ async function explain(session: Session, request: WaitedRequest): Promise<Failur
   // The failure is the news. It is reported even if these can't be read.
   const [words, steps] = await Promise.all([
     waited.outcome === 'degraded' ? lastWords(session, name).catch(() => []) : [],
-    bodyOf(session.api.GET('/api/v1/why/{name}', { params: { path: { name } } })).then(
-      ({ items }) => items.filter(({ kind }) => kind === 'deployment'),
-      () => [],
-    ),
+    readAdvice(session, { kind: 'deployment', name }),
   ]);
-  const notes = [...words, ...steps.flatMap((each) => explanation(each, session.place))];
+  const notes = [...words, ...steps];
   return new Failure('change-failed', `Revision ${revision} of ${name} failed: ${reason}`, {
     notes,
   });

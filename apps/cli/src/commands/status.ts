@@ -1,10 +1,11 @@
 /** `status`, `why` and `whoami`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { ExitCode } from '@windlass/errors';
+import { isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
-import { notFound, splitName } from './names.ts';
+import { notFound, patience, splitName } from './names.ts';
 import { watch } from './watch.ts';
 
 /** One word, for shells. The API reads `lock-manager` as `lock manager`. */
@@ -14,7 +15,7 @@ function fullName({ kind, name }: Schemas['Diagnosis']): string {
 
 export async function status(session: Session, options: { readonly watch?: true }) {
   const read = async () => {
-    const data = await bodyOf(session.api.GET('/api/v1/overview'));
+    const data = await bodyOf(session.api.GET('/api/v1/overview', { params: patience }));
     const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.place) };
   };
@@ -27,14 +28,33 @@ export async function status(session: Session, options: { readonly watch?: true 
 export async function why({ api, out, place }: Session, text: string): Promise<void> {
   // The other kinds that `status -o name` prints.
   const { kind, name } = splitName(text.replace(/^(?:dead-letters|locks|windlass)\//, ''));
-  const all = await bodyOf(api.GET('/api/v1/why/{name}', { params: { path: { name } } }));
-  const items = all.items.filter((item) => item.kind === (kind ?? item.kind));
+  const read = async (wanted: string | null, key: string) => {
+    const params = { ...patience, path: { name: key } };
+    const all = await bodyOf(api.GET('/api/v1/why/{name}', { params }));
+    return { ...all, items: all.items.filter((item) => item.kind === (wanted ?? item.kind)) };
+  };
+  let all = await orError(read(kind, name));
+  // The key of a lock can look like a kind and a name, such as db/migration.
+  if (name !== text && (all instanceof Error || all.items.length === 0)) {
+    const lock = await orError(read('locks', text));
+    if (!(lock instanceof Error) && lock.items.length > 0) all = lock;
+  }
+  if (all instanceof Error) throw all;
+  const { items } = all;
   if (items.length === 0 && all.note === null) throw notFound(kind ?? 'thing named', name);
   out.print({
-    data: { ...all, items },
+    data: all,
     names: items.map(fullName),
     lines: items.flatMap((item) => ['', ...diagnosisLines(item, place)]).slice(1),
     note: all.note,
+  });
+}
+
+/** Returns the error if the API doesn't find the name. */
+function orError<Value>(call: Promise<Value>): Promise<Value | Error> {
+  return call.catch((error: unknown) => {
+    if (isProblem(error, 'not-found')) return error;
+    throw error;
   });
 }
 

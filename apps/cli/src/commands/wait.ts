@@ -1,10 +1,11 @@
 /** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
-import { ApiUnreachable } from '@windlass/api-client';
+import { ApiUnreachable, bodyOf } from '@windlass/api-client';
 import { formatAge, pause } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { explanation } from '../text/diagnosis.ts';
 import { commandLine } from '../text/next-steps.ts';
-import type { Owner } from './names.ts';
+import { type Owner, patience } from './names.ts';
 
 /** `timeout` is in milliseconds, for each change. */
 export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
@@ -14,6 +15,14 @@ const PROGRESS_INTERVAL_MS = 2_000;
 
 function goesOn({ place }: Session, { kind, name }: Owner): string {
   return `The change goes on. To check it: ${commandLine(place, 'why', `${kind}/${name}`)}`;
+}
+
+/** The causes and next steps after a failed change. Empty if they can't be read: the failure is the news. */
+export function readAdvice({ api, place }: Session, { kind, name }: Owner): Promise<string[]> {
+  return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...patience, path: { name } } })).then(
+    ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, place) : [])),
+    () => [],
+  );
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {

@@ -79,12 +79,15 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
 export async function runProgram(args: readonly string[], io: Io): Promise<number> {
   let exitCode = 0;
   let options: CommonOptions = {};
+  const terms = new Map<string, string>();
   const program = createProgram(io, async (load, task) => {
     const [{ runTask }, module] = await Promise.all([import('../session.ts'), load()]);
-    exitCode = await runTask(io, options, (session) => task(module, session));
+    exitCode = await runTask(io, options, (session) => task(module, session), terms);
   });
   program.hook('preAction', (root, command) => {
     options = { ...root.opts(), ...command.opts() };
+    for (const each of command.registeredArguments) terms.set(each.name(), `<${each.name()}>`);
+    for (const each of command.options) terms.set(each.attributeName(), `--${each.name()}`);
   });
   try {
     await program.parseAsync(args.length === 0 ? ['--help'] : args, { from: 'user' });

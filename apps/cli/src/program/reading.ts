@@ -24,7 +24,7 @@ export function addReading(program: Command, run: Run): void {
   define(
     program,
     'why <name>',
-    'Explain the state of one thing, and what to do next\nIt takes a deployment, a database, a stream application, or a name from `status`.',
+    'Explain the state of one thing, and what to do next\nIt takes a deployment, a database, a stream application, the key of a lock, or a name from `status`.',
     'why checkout',
     'why database/orders',
   ).action((name: string) => run(status, (it, to) => it.why(to, name)));

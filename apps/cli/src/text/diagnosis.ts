@@ -1,7 +1,7 @@
 /** The overview and diagnoses as text. The API writes the sentences; this only arranges them. */
 import type { Schemas } from '@windlass/api-client';
 import { ago, aligned, type Line, toned } from './lines.ts';
-import { nextSteps, type Place } from './next-steps.ts';
+import { addContext, nextSteps, type Place } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
 
@@ -12,7 +12,7 @@ export function explanation(diagnosis: Diagnosis, place: Place): string[] {
   const { causes, stillWorks } = diagnosis;
   const steps = nextSteps(diagnosis, place);
   return [
-    ...causes,
+    ...causes.map((cause) => addContext(cause, place)),
     ...(stillWorks === null ? [] : [stillWorks]),
     ...steps.map((step, index) => `${index === 0 ? 'next:' : '     '} ${step}`),
   ];
@@ -25,7 +25,7 @@ function headline({ kind, name, summary }: Diagnosis): string {
 
 export function diagnosisLines(diagnosis: Diagnosis, place: Place): Line[] {
   const lines = explanation(diagnosis, place).map((line) => `  ${line}`);
-  return [toned(headline(diagnosis), diagnosis.severity), ...lines];
+  return [toned(addContext(headline(diagnosis), place), diagnosis.severity), ...lines];
 }
 
 export function overviewLines(overview: Schemas['Overview'], place: Place): Line[] {
@@ -41,7 +41,7 @@ export function overviewLines(overview: Schemas['Overview'], place: Place): Line
   return [
     toned(summary, 'heading'),
     ...problems.flatMap((problem) => [
-      toned(`${marks[problem.severity]} ${headline(problem)}`, problem.severity),
+      toned(`${marks[problem.severity]} ${addContext(headline(problem), place)}`, problem.severity),
       ...explanation(problem, place).map((line) => `     ${line}`),
     ]),
     ...(hidden > 0 ? [`   and ${hidden} more`] : []),

@@ -11,9 +11,20 @@ export function commandLine({ context }: Place, ...words: readonly Word[]): stri
   const all = ['windlass', ...words, ...(context === null ? [] : ['--context', context])];
   return all
     .filter((word) => word !== undefined)
-    .map(String)
-    .map((word) => (/^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
+    .map((word) => quote(String(word)))
     .join(' ');
+}
+
+function quote(word: string): string {
+  return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+/** Sentences of the API have commands in backticks. Without the context, those would run in another region. */
+export function addContext(text: string, { context }: Pick<Place, 'context'>): string {
+  if (context === null) return text;
+  return text.replaceAll(/`(windlass [^`]+)`/g, (all, command: string) =>
+    command.includes(' --context ') ? all : `\`${command} --context ${quote(context)}\``,
+  );
 }
 
 export function nextSteps(subject: Subject, place: Place): string[] {
@@ -32,6 +43,7 @@ function wordsOf(
   const isDatabase = kind === 'database';
   // A name alone means the deployment, if there are both.
   const owner = isDatabase ? `database/${name}` : name;
+  const inScope = scope === 'GLOBAL' ? ['--scope', scope] : [];
   switch (step.action) {
     case 'logs':
       return ['logs', owner, step.previous ? '--previous' : undefined];
@@ -56,8 +68,13 @@ function wordsOf(
     case 'replay':
     case 'drop':
       return [step.action, step.id];
+    case 'delete':
+      return isDatabase ? ['db', 'delete', name, '--delete-data'] : ['delete', name];
+    case 'lock':
+      // As an argument, such a key would be read as an option.
+      return ['get', 'locks', name.startsWith('-') ? `--prefix=${name}` : name, ...inScope];
     case 'locks':
-      return ['get', 'lock-nodes', ...(scope === 'GLOBAL' ? ['--scope', scope] : [])];
+      return ['get', 'lock-nodes', ...inScope];
     case 'streams':
       return ['get', 'streams', kind === 'stream' ? name : undefined];
     default:

@@ -1,0 +1,442 @@
+/**
+ * Runs each command that Windlass suggests, in the state that suggests it, as the user who sees it.
+ * The last test fails if the product has a suggestion that no case has run.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createLockClient } from '@windlass/lock-client';
+import {
+  eventually,
+  locateServers,
+  ownServer,
+  plainEnv,
+  queryOnce,
+  runExample,
+  startDynamodb,
+  startKinesis,
+  startLockmgr,
+  temporaryFolder,
+  testKubernetes,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
+import { standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { runWindlass } from './testing/run.ts';
+import { listSuggestions } from './testing/suggestions.ts';
+
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
+
+const root = new URL('../../..', import.meta.url).pathname;
+const patiently = { deadlineMs: 120_000 };
+const folder = temporaryFolder();
+const lostInstallation = randomUUID();
+const startServers = () =>
+  Promise.all([
+    testPostgres(),
+    testNats(),
+    testKubernetes({ kubedb: true }),
+    startLockmgr({ nodes: 3 }),
+  ]);
+let servers: Awaited<ReturnType<typeof startServers>>;
+let pod: ChildProcess | undefined;
+let url = '';
+/** Two namespaces of ada's team. Neither is the default one. */
+let [shop, doomed] = ['', ''];
+const followed: string[] = [];
+
+function kubectl(...commands: readonly string[]): Promise<string> {
+  const program = `${locateServers().path('kubectl')} --cache-dir=. -n ${shop}`;
+  const script = commands.map((command) => `${program} ${command}`).join('\n');
+  return runExample(script, { cwd: folder.path, env: { KUBECONFIG: servers[2].kubeconfigPath } });
+}
+
+/** As with the charts, Windlass can list in all namespaces, but needs a RoleBinding for the rest. */
+async function setUpCluster(): Promise<string> {
+  shop = servers[2].namespace;
+  doomed = `${shop}-doomed`;
+  const kubeconfig = join(folder.path, 'kubeconfig');
+  const verbs = ['list', 'watch'];
+  const operators = [
+    'kubedb.com',
+    'ops.kubedb.com',
+    'catalog.kubedb.com',
+    'postgresql.cnpg.io',
+    'core.kubestash.com',
+    'storage.kubestash.com',
+  ];
+  const rules = [
+    { apiGroups: ['', 'apps'], resources: ['namespaces', 'deployments'], verbs },
+    { apiGroups: operators, resources: ['*'], verbs },
+  ];
+  const subjects = [{ kind: 'ServiceAccount', name: 'default', namespace: shop }];
+  const rbac = (kind: string, metadata: object, rest: object) => ({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind,
+    metadata: { name: shop, ...metadata },
+    ...rest,
+  });
+  const roleRef = (name: string) => ({
+    subjects,
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
+  });
+  const team = {
+    labels: { 'windlass.dev/team': shop },
+    annotations: { 'windlass.dev/users': 'ada' },
+  };
+  const items = [
+    rbac('ClusterRole', {}, { rules }),
+    rbac('ClusterRoleBinding', {}, roleRef(shop)),
+    ...[shop, doomed].flatMap((name) => [
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name, ...team } },
+      rbac('RoleBinding', { namespace: name }, roleRef('cluster-admin')),
+    ]),
+  ];
+  await kubectl(
+    `apply -n '' -f - <<'END'\n${JSON.stringify({ apiVersion: 'v1', kind: 'List', items })}\nEND`,
+    'create deployment orphan --image a:1',
+    'label deployment orphan app.kubernetes.io/managed-by=windlass',
+    `annotate deployment orphan windlass.dev/installation=${lostInstallation} windlass.dev/request=${randomUUID()}`,
+  );
+  const tokenPath = `/api/v1/namespaces/${shop}/serviceaccounts/default/token`;
+  const request = '{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest"}';
+  const { token } = JSON.parse(
+    await kubectl(`create --raw ${tokenPath} -f - <<'END'\n${request}\nEND`),
+  ).status;
+  const config = JSON.parse(await kubectl('config view --flatten -o json'));
+  config.users[0].user = { token };
+  writeFileSync(kubeconfig, JSON.stringify(config));
+  return kubeconfig;
+}
+
+beforeAll(async () => {
+  servers = await startServers();
+  const [database, nats, , lockmgr] = servers;
+  const env = {
+    ...plainEnv(),
+    LOG_FORMAT: 'text',
+    HTTP_PORT: '0',
+    DATABASE_URL: database.url,
+    NATS_URL: nats.url,
+    NATS_SUBJECT_PREFIX: nats.prefix,
+    KUBECONFIG: await setUpCluster(),
+    BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
+    LOCKS_ADDRESS: lockmgr.addresses.join(','),
+    ADMIN_USERS: 'admin',
+    VIEWER_USERS: 'viewer',
+    RATE_LIMIT_MAX: '0',
+  };
+  pod = spawn(process.execPath, [join(root, 'apps/single-pod/src/main.ts')], { env });
+  let log = '';
+  for (const stream of [pod.stdout, pod.stderr]) {
+    stream?.on('data', (text: Buffer) => {
+      log += text.toString();
+    });
+  }
+  await eventually(async () => {
+    url = /api_listening url=(\S+)\s/.exec(log)?.[1] ?? '';
+    if (!(await run('ada', 'whoami')).includes(doomed)) throw new Error(`no teams yet: ${log}`);
+  }, patiently);
+});
+
+afterAll(async () => {
+  if (pod?.kill()) await once(pod, 'exit');
+  const [database, nats, cluster, lockmgr] = servers;
+  await kubectl(
+    `delete --ignore-not-found --wait=false clusterrole/${shop} clusterrolebinding/${shop} namespace/${doomed}`,
+  );
+  await Promise.all([database.drop(), nats.drop(), cluster.drop(), lockmgr.stop()]);
+  folder.remove();
+});
+
+function start(user: string, line: string, stdin?: string) {
+  return runWindlass(line, { WINDLASS_URL: url, WINDLASS_USER: user }, stdin);
+}
+
+/** Returns all output. An error must be in the terms of the command line. */
+async function run(user: string, line: string, stdin?: string): Promise<string> {
+  const { stdout, stderr } = await start(user, line, stdin);
+  expect(stderr).not.toMatch(
+    /\b(GET|PUT|POST|PATCH|DELETE)\b|\/api\/|\?\w+=|\b(query|path|header)\.|X-[A-Z]|"\w+":/,
+  );
+  return stdout + stderr;
+}
+
+async function succeed(user: string, line: string, stdin?: string): Promise<void> {
+  const { code, stderr } = await start(user, line, stdin);
+  if (code !== 0) throw new Error(`"${line}" as ${user} ended with ${code}: ${stderr}`);
+}
+
+/** Runs the commands in this output in order, and opens its runbooks. Returns the commands. */
+async function follow(user: string, output: string, only = /./): Promise<string[]> {
+  const found = output.matchAll(/`windlass ([^`]+)`|(?:^ +|: )windlass (.+)$/gm);
+  const commands = [...new Set([...found].map(([, quoted, step]) => quoted ?? step ?? ''))];
+  for (const command of commands.filter((each) => only.test(each))) {
+    // On a terminal, the first ones ask. The cases make the others slow on purpose.
+    const yes = /^(db delete|delete|takeover) /.test(command) ? ' --yes' : '';
+    const noWait = /^(rollback|db cancel) /.test(command) ? ' --no-wait' : '';
+    await succeed(user, command + yes + noWait);
+    followed.push(command);
+  }
+  for (const [page] of output.matchAll(/http:\S+\/runbooks\/\S+/g)) {
+    expect([page, (await fetch(page, { method: 'HEAD' })).status]).toEqual([page, 200]);
+  }
+  return commands;
+}
+
+function why(user: string, name: string, expected: RegExp): Promise<string> {
+  return eventually(async () => {
+    const output = await run(user, `why ${name}`);
+    expect(output).toMatch(expected);
+    return output;
+  }, patiently);
+}
+
+/** A viewer follows the advice first, because the owner's advice ends the problem. */
+async function followWhy(name: string, expected: RegExp, only?: RegExp): Promise<string[]> {
+  const output = await why('ada', name, expected);
+  await follow('viewer', await run('viewer', `why ${name}`));
+  return follow('ada', output, only);
+}
+
+const sql = (statement: string) => queryOnce(servers[0].url, statement);
+const deploy = (name: string, namespace = shop) =>
+  succeed('ada', 'apply -f -', `deployment: ${name}\nnamespace: ${namespace}\nimage: a:1`);
+
+async function createDatabase(name: string, namespace = shop): Promise<string> {
+  await succeed('ada', `db create ${name} --engine postgres -n ${namespace}`);
+  return JSON.parse(await run('ada', `get db ${name} -o json`)).resourceName;
+}
+
+describe.concurrent('advice about deployments', () => {
+  it('never deletes the one in another namespace', async () => {
+    await deploy('web');
+    await kubectl('create deployment other --image a:1');
+    const moved = await run('ada', `deploy web --image a:1 -n ${doomed}`);
+    expect(moved).toMatch(/--namespace can't be changed.*another name/);
+    const adopted = await run('ada', `adopt ${shop}/other --as web`);
+    expect(adopted).toContain('use --as');
+    expect(moved + adopted).not.toContain('delete');
+    await follow('ada', await run('ada', `adopt ${shop}/web --as second`));
+  });
+
+  it.each([1, 2])('ends a crash loop, and keeps its %d replicas', async (replicas) => {
+    const name = `crash-${replicas}`;
+    await deploy(name);
+    const labels = 'labels: {pod-crash-loop.stage.kwok.x-k8s.io: "true"}';
+    const file = `deployment: ${name}\nimage: a:2\nreplicas: ${replicas}\nminReadySeconds: 300\n${labels}`;
+    await succeed('ada', 'apply -f - --no-wait', file);
+    await eventually(async () => {
+      await sql(
+        `UPDATE deployments SET health_since = now() - interval '5 min' WHERE identifier = '${name}'`,
+      );
+      expect(await run('ada', `why ${name}`)).toContain('--previous');
+    }, patiently);
+    await followWhy(name, /--previous.*windlass rollback/s);
+    const spec = await run('ada', `export ${name} -o json`);
+    expect(JSON.parse(spec).items).toMatchObject([{ image: 'a:1', replicas }]);
+  });
+
+  it('resumes one, and creates one again', async () => {
+    await deploy('paused');
+    await succeed('ada', 'pause paused');
+    await followWhy('paused', /windlass resume/);
+    await kubectl('delete deployment paused');
+    expect(await followWhy('paused', /missing/)).toEqual(['restart paused']);
+  });
+
+  it('does not restart an adopted one that was deleted', async () => {
+    const create = 'create deployment cart --image a:1';
+    await kubectl(create);
+    await succeed('ada', `adopt ${shop}/cart --as basket`);
+    await kubectl('delete deployment cart');
+    expect(await why('ada', 'basket', /missing/)).not.toContain('windlass restart');
+    await kubectl(create);
+    await followWhy('basket', /windlass adopt/);
+  });
+
+  it('replays and drops dead letters, and forgets obsolete ones', async () => {
+    const names = ['replayed', 'dropped', 'obsolete'];
+    await kubectl(...names.map((name) => `create deployment ${name} --image a:1`));
+    for (const name of names) await expect(deploy(name)).rejects.toThrow('already exists');
+    await kubectl(`delete deployment ${names.join(' ')}`);
+    await sql(`
+      WITH failed AS (UPDATE deployment_requests SET dead_lettered = true WHERE identifier IN ('${names.join("', '")}') RETURNING *)
+      INSERT INTO dead_letters (id, deduplication_id, user_id, identifier, request_id, revision, stream, subject, payload, reason, attempts)
+      SELECT id, id, user_id, identifier, id, revision, '', '', '', 'timeout', 5 FROM failed`);
+    await followWhy('dead-letters', /3 changes were given up/);
+    await followWhy('replayed', /windlass replay/, /^(?!drop)/);
+    await followWhy('dropped', /windlass drop/, /^(?!replay)/);
+    await succeed('ada', 'delete obsolete --yes');
+    expect(await run('ada', 'status')).not.toContain('given up');
+  });
+
+  it('lets an admin take over those of a lost installation', async () => {
+    const output = await why('admin', 'unknown-deployments', new RegExp(lostInstallation));
+    expect(await run('ada', `adopt ${shop}/orphan`)).toContain(
+      `an admin can run \`windlass takeover ${lostInstallation}\``,
+    );
+    await follow('admin', output, new RegExp(lostInstallation));
+  });
+
+  it('names options, and no fields of the API', async () => {
+    await deploy('logged');
+    for (const [line, expected] of [
+      ['logs logged --tail 99999', '--tail must be at most'],
+      ['logs logged --pod a --all-pods', '--all-pods must not be set together with --pod'],
+      ['scale logged 99999', '<replicas> must be at most'],
+      ['restart Not_Valid', '<name> must'],
+      [
+        'db create x --engine postgres --backup-schedule often --storage-class A_B',
+        '--storage-class must',
+      ],
+      ['db create x --engine postgres --config a/b=1', '--config'],
+    ] as const) {
+      expect(await run('ada', line)).toContain(expected);
+    }
+  });
+});
+
+describe.concurrent('advice about databases', () => {
+  it('retries an operation, but not while that is rejected', async () => {
+    const annotate = `annotate --overwrite postgres ${await createDatabase('failing')} stand-in.windlass.dev/operations`;
+    await kubectl(`${annotate}=failed`);
+    const failure = await run('ada', 'db restart failing');
+    await kubectl(`${annotate}-`);
+    await succeed('ada', 'db halt failing');
+    expect(await followWhy('failing', /restart failed/)).toEqual(['get events database/failing']);
+    await follow('ada', await run('ada', 'db restart failing'));
+    await follow('ada', failure);
+  });
+
+  it('recreates one, and makes a missing backup', async () => {
+    const resource = await createDatabase('lost');
+    await kubectl(`delete postgres ${resource}`);
+    await why('ada', 'lost', /missing/);
+    expect(await run('ada', 'get drift lost')).toContain('`windlass db recreate lost`');
+    await followWhy('lost', /windlass db recreate/);
+    await eventually(async () => {
+      await sql(`UPDATE databases SET spec = spec || '{"backupSchedule": "0 3 * * *"}', backups_read_at = now(),
+                   backup_schedule_since = now() - interval '5 days' WHERE name = 'lost'`);
+      expect(await run('ada', 'why lost')).toContain('windlass db backup');
+    }, patiently);
+    await followWhy('lost', /no good backup/);
+  });
+
+  it('keeps the data of one that is deleted', async () => {
+    await createDatabase('kept');
+    await succeed('ada', 'db protect kept');
+    await follow('ada', await run('ada', 'db delete kept --yes'));
+    await succeed('ada', 'db delete kept --yes');
+    const taken = await run('ada', `db create kept --engine mysql -n ${doomed}`);
+    expect(taken).not.toContain('--delete-data');
+    expect(await follow('ada', taken, /^$/)).toEqual(await followWhy('kept', /deleted/));
+  });
+
+  it('offers to halt one whose operator removes the data', async () => {
+    await createDatabase('volatile');
+    const setOperator = (name: string) =>
+      sql(`UPDATE databases SET operator = '${name}' WHERE name = 'volatile'`);
+    // The cluster only has a stand-in for KubeDB.
+    await setOperator('cloudnative-pg');
+    const rejection = await run('ada', 'db delete volatile --yes');
+    await setOperator('kubedb');
+    expect(await follow('ada', rejection)).toHaveLength(2);
+  });
+
+  it('cancels a deletion that waits', async () => {
+    const resource = await createDatabase('leaving');
+    await kubectl(`annotate postgres ${resource} stand-in.windlass.dev/operations=stuck`);
+    await follow('ada', await run('ada', 'db restart leaving --timeout 1s'));
+    // No worker can begin the deletion while it seems to be leased.
+    await sql(
+      `UPDATE databases SET leases = leases + 1, leased_until = now() + interval '1 h' WHERE name = 'leaving'`,
+    );
+    await succeed('ada', 'db delete leaving --yes --no-wait');
+    expect(await follow('ada', await run('ada', 'db protect leaving'))).toHaveLength(1);
+  });
+});
+
+describe.concurrent('other advice', () => {
+  it('clears what a deleted namespace leaves, also without its RoleBinding', async () => {
+    await Promise.all([deploy('gone', doomed), createDatabase('gone', doomed)]);
+    await kubectl(
+      `delete -n ${doomed} rolebinding ${shop}`,
+      `delete namespace ${doomed} --wait=false`,
+    );
+    const output = await why(
+      'admin',
+      'gone',
+      /namespace \S+ was deleted.*namespace \S+ was deleted/s,
+    );
+    expect(await run('viewer', 'status')).toMatch(/^! {2}deployment gone: /m);
+    await sql(`UPDATE deployments SET health_since = now() - interval '1 h' WHERE identifier = 'gone';
+               UPDATE databases SET health_since = now() - interval '1 h' WHERE name = 'gone'`);
+    expect(await run('viewer', 'status')).not.toMatch(/ gone: /);
+    expect(await follow('viewer', await run('viewer', 'why gone'))).toEqual([]);
+    await follow('admin', output);
+  });
+
+  it('shows a contended lock, no election, and a lost node', async () => {
+    const { addresses, nodes } = servers[3];
+    const clients = ['holder', 'waiter'].map((clientName) =>
+      createLockClient({ addresses, clientName }),
+    );
+    try {
+      for (const client of clients) {
+        const tasks = [
+          () => client.elect('leader'),
+          () => client.acquire('db/migration', { waitMs: 240_000 }),
+        ];
+        for (const task of tasks)
+          await (client === clients[0] ? task() : void task().catch(() => null));
+      }
+      await why('viewer', 'leader', /1 client waits/);
+      await follow('viewer', await why('viewer', 'db/migration', /held by holder.*1 client waits/));
+      await eventually(async () => {
+        expect(await run('viewer', 'status')).toMatch(
+          /longest contended: db\/migration \(holder #/,
+        );
+      }, patiently);
+      expect(await run('ada', 'why db/migration')).not.toContain('holder');
+    } finally {
+      await Promise.all(clients.map((client) => client.close()));
+    }
+    await nodes[2]?.kill();
+    await follow('viewer', await why('viewer', nodes[2]?.name ?? '', /has not answered/));
+  });
+
+  it('shows the workers of a stream that is missing', async () => {
+    const [kinesis, dynamodb] = await Promise.all([
+      ownServer(startKinesis, {}),
+      ownServer(startDynamodb, {}),
+    ]);
+    const { url: natsUrl, prefix } = servers[1];
+    const env = {
+      ...standInEnv({
+        kinesisUrl: kinesis.current().url,
+        dynamodbUrl: dynamodb.current().url,
+        natsUrl,
+      }),
+      NATS_SUBJECT_PREFIX: prefix,
+      APPLICATION_NAME: 'clicks',
+      STREAM_NAME: 'missing',
+    };
+    const consumer = await startLeaseConsumer({ worker: 'clicks-0', folder: folder.path, env });
+    try {
+      const output = await why('viewer', 'clicks', /ResourceNotFoundException: Stream /);
+      expect(await follow('viewer', output)).toEqual(['get streams clicks']);
+    } finally {
+      await Promise.all([consumer.kill(), kinesis.drop(), dynamodb.drop()]);
+    }
+  });
+});
+
+it('has run every suggestion', () => {
+  const patterns = listSuggestions();
+  expect(patterns.length).toBeGreaterThan(25);
+  expect(patterns.filter((each) => !followed.some((command) => each.test(command)))).toEqual([]);
+});

@@ -1,0 +1,45 @@
+/** Finds the commands that Windlass can suggest: as next steps, and in backticks in its sentences. */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { nextSteps } from '../text/next-steps.ts';
+
+const root = new URL('../../../..', import.meta.url).pathname;
+/** Stands for any name, ID or number. */
+const anyWord = '000';
+
+function listStepCommands(): string[] {
+  const { components } = JSON.parse(readFileSync(join(root, 'apps/api/openapi.json'), 'utf8'));
+  const actions: 'logs'[] = components.schemas.NextStep.properties.action.enum;
+  return actions
+    .flatMap((action) => {
+      const next = [{ action, label: '', id: anyWord }];
+      const commands = (['deployment', 'database'] as const).flatMap((kind) =>
+        nextSteps({ kind, name: anyWord, next }, { url: '', context: null }),
+      );
+      // An action of the API that the CLI doesn't know is reported by its name.
+      return commands.map((command) => command.replace('windlass ', '')).join('|') || action;
+    })
+    .filter((alternatives) => alternatives !== '|');
+}
+
+function listSentenceCommands(): string[] {
+  const exclude = (file: string) => /node_modules|\.test\.ts$|\/(gen|testing|testkit)$/.test(file);
+  const files = globSync(
+    ['apps/{api,worker,reconciler}/src/**/*.ts', 'libs/{deployments,databases}/**/*.ts'],
+    { cwd: root, exclude },
+  );
+  return files
+    .flatMap((file) => [
+      ...readFileSync(join(root, file), 'utf8').matchAll(
+        /^(?! *(?:\/?\*|\/\/)).*?`windlass ([a-z].*?)\\?`/gm,
+      ),
+    ])
+    .map(([, command = '']) => command.replaceAll(/\$\{[^}]+\}/g, anyWord));
+}
+
+/** One pattern for each suggestion. It matches the command without `windlass`. */
+export function listSuggestions(): RegExp[] {
+  return [...listStepCommands(), ...listSentenceCommands()].map(
+    (text) => new RegExp(`^(${text.replaceAll(anyWord, '\\S+')})`),
+  );
+}
