@@ -83,6 +83,7 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
     const finding = namespaceDeletedFinding(database.namespace, since, nowMs);
     const causes = [
       'its volumes were in that namespace; backups that are stored elsewhere are kept',
+      'if you have restored the namespace with its volumes, recreate the database instead of deleting it',
     ];
     return { ...finding, causes, ...(database.deletionProtection && { next: [] }) };
   }
