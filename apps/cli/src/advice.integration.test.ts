@@ -338,12 +338,13 @@ describe.concurrent('advice about databases', () => {
 
   it('offers to halt one whose operator removes the data', async () => {
     await createDatabase('volatile');
-    const setOperator = (name: string) =>
-      sql(`UPDATE databases SET operator = '${name}' WHERE name = 'volatile'`);
-    // The cluster only has a stand-in for KubeDB.
-    await setOperator('cloudnative-pg');
+    const setOperator = (name: string, leaseHours: number) =>
+      sql(`UPDATE databases SET operator = '${name}', leases = leases + 1,
+             leased_until = now() + ${leaseHours} * interval '1 h' WHERE name = 'volatile'`);
+    // The cluster only has a stand-in for KubeDB. The lease keeps workers from writing that back.
+    await setOperator('cloudnative-pg', 1);
     const rejection = await run('ada', 'db delete volatile --yes');
-    await setOperator('kubedb');
+    await setOperator('kubedb', 0);
     expect(await follow('ada', rejection)).toHaveLength(2);
   });
 

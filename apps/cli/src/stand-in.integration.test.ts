@@ -46,8 +46,11 @@ it('reports each error of the API with its exit code', async () => {
     const api = await standIn([[status, { code, detail: 'No\u001b.', errors }]]);
     const result = await api.run('scale web 3 -o json');
     expect([code, result.code]).toEqual([code, ExitCode[exitCode]]);
-    expect(result.stderr).toContain('error: No.\n  replicas is wrong\n');
-    expect(JSON.parse(result.stdout).error).toMatchObject({ code, errors });
+    expect(result.stderr).toContain('error: No.\n  <replicas> is wrong\n');
+    expect(JSON.parse(result.stdout).error).toMatchObject({
+      code,
+      errors: [{ field: '<replicas>', message: 'is wrong' }],
+    });
   }
 });
 
