@@ -162,7 +162,10 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
-  const answer = await bodyOf(call);
+  const answer = await bodyOf(call).catch((error: unknown) => {
+    if (!isProblem(error, 'identifier-taken')) throw error;
+    throw new Failure(error.code, error.detail, { notes: ['To choose its name, use --as.'] });
+  });
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
   if (warning !== undefined) session.out.note(`warning: ${warning}`);

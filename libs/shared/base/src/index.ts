@@ -8,7 +8,13 @@ export { type Clock, systemClock } from './clock.ts';
 export { decodeText } from './decode-text.ts';
 export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
-export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
+export {
+  isManaged,
+  labelNames,
+  managerName,
+  namespaceDeletedReason,
+  userLabelValue,
+} from './labels.ts';
 export { MinHeap } from './min-heap.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';

@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -338,7 +338,7 @@ export interface paths {
         put?: never;
         /**
          * Stop managing a deployment, and leave it running
-         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Only admins can do this for a deployment that Windlass has created, or in a namespace without a team.
+         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Also for deployments that Windlass has created. In a namespace without a team, only admins can do this.
          */
         post: operations["unadoptDeployment"];
         delete?: never;
@@ -439,7 +439,7 @@ export interface paths {
         put?: never;
         /**
          * Retry a dead letter
-         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.
+         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision.
          */
         post: operations["replayDeadLetter"];
         delete?: never;
@@ -888,7 +888,7 @@ export interface paths {
         };
         /**
          * See what is wrong
-         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer, and says how old it is.
+         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer by default, and says how old it is.
          */
         get: operations["getOverview"];
         put?: never;
@@ -908,7 +908,7 @@ export interface paths {
         };
         /**
          * See why something is in its state
-         * @description For each deployment, database and stream application with this name: its state, since when, the cause, what still works, and the next steps.
+         * @description For each deployment, database, stream application and held lock with this name: its state, since when, the cause, what still works, and the next steps.
          */
         get: operations["explain"];
         put?: never;
@@ -2905,7 +2905,7 @@ export interface components {
                  * @description Why the wait ended.
                  * @enum {string}
                  */
-                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
+                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "deleted" | "superseded" | "timeout" | "interrupted";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -2997,7 +2997,7 @@ export interface components {
              * @description The state of the rollout.
              * @enum {string}
              */
-            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown";
+            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown";
             /** @description The reason for the health, for programs, such as CrashLoopBackOff. */
             healthReason: string;
             /** @description The reason for the health, as text. */
@@ -3282,8 +3282,6 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
-            /** @description Not replayed, because they are no longer allowed. Replay one alone to see why. */
-            rejected: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
             /** @description IDs for which the caller has no dead letter. */
@@ -3950,10 +3948,10 @@ export interface components {
              * @description What to do with the thing that the diagnosis is about. Skip actions that you do not know.
              * @enum {string}
              */
-            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "locks" | "streams" | "runbook";
+            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description The step in a few words, such as `roll back to 40`. */
             label: string;
-            /** @description For `compare` and `rollback`. */
+            /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: of the run that crashed. */
             previous?: boolean;
@@ -4230,7 +4228,107 @@ export interface components {
             note: string | null;
         };
     };
-    responses: never;
+    responses: {
+        /** @description malformed-request: The request is malformed. */
+        "malformed-request": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description forbidden: Not allowed. */
+        forbidden: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description method-not-allowed: The method is not allowed. */
+        "method-not-allowed": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description request-timeout: The request took too long to arrive. */
+        "request-timeout": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description body-too-large: The body is too large. */
+        "body-too-large": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description uri-too-long: The URL is too long. */
+        "uri-too-long": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description unsupported-media-type: The media type is not supported. */
+        "unsupported-media-type": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description expectation-failed: The expectation is not supported. */
+        "expectation-failed": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description headers-too-large: The headers are too large. */
+        "headers-too-large": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description internal: Internal error. */
+        internal: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description deadline: Timed out. */
+        deadline: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+    };
     parameters: never;
     requestBodies: never;
     headers: never;
@@ -4261,12 +4359,23 @@ export interface operations {
                     };
                 };
             };
+            400: components["responses"]["malformed-request"];
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            504: components["responses"]["deadline"];
         };
     };
     createDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4345,6 +4454,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4363,6 +4474,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4372,6 +4484,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4390,6 +4503,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4399,6 +4514,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeployment: {
@@ -4452,6 +4568,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -4461,6 +4578,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4470,6 +4593,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4479,12 +4604,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     putDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4570,6 +4696,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4597,6 +4725,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4606,6 +4735,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4624,6 +4754,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4633,12 +4765,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4727,6 +4860,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -4754,6 +4889,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -4763,6 +4899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -4781,6 +4918,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4790,6 +4929,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentRequests: {
@@ -4854,6 +4994,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4863,6 +5009,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4872,17 +5020,16 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description With wait: the revision that your change has returned. Default: the newest one. */
-                revision?: number;
             };
             header?: {
                 /** @description ETag that you already have. If nothing has changed, the response is 304. */
@@ -4934,6 +5081,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -4943,6 +5091,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -4952,6 +5106,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -4961,12 +5117,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5055,6 +5212,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5082,6 +5241,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5091,6 +5251,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5109,6 +5270,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5118,12 +5281,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     updateDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5217,6 +5381,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5244,6 +5410,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5253,6 +5420,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5271,6 +5439,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5280,6 +5450,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeployments: {
@@ -5288,7 +5459,7 @@ export interface operations {
                 /** @description Kubernetes namespace. */
                 namespace?: string;
                 /** @description Only resources with this health. Repeat the parameter for several values. */
-                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown")[];
+                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown")[];
                 /** @description Only names that contain this text, in any case. */
                 search?: string;
                 /** @description Only resources in the namespaces of this team. */
@@ -5342,6 +5513,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5351,6 +5528,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5360,6 +5539,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentRevisions: {
@@ -5406,6 +5586,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5415,6 +5596,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5424,6 +5611,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5433,6 +5622,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentPods: {
@@ -5474,6 +5664,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5483,6 +5674,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5492,6 +5685,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5501,6 +5698,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5510,6 +5709,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeploymentLogs: {
@@ -5554,7 +5754,16 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `warning` or `end`. A line of the log has no name. */
+                        event?: string;
+                        /** @description A line of the log, or JSON for a named event. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -5575,6 +5784,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5584,6 +5794,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5593,6 +5805,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5602,6 +5818,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5611,6 +5829,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDeploymentEvents: {
@@ -5652,6 +5871,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -5661,6 +5881,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5670,6 +5892,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -5679,6 +5905,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5688,12 +5916,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     scaleDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5794,6 +6023,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5821,6 +6052,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5830,6 +6062,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -5848,6 +6081,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -5857,12 +6092,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     restartDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5955,6 +6191,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -5982,6 +6220,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -5991,6 +6230,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6009,6 +6249,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6018,12 +6260,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     pauseDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6116,6 +6359,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6143,6 +6388,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6152,6 +6398,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6170,6 +6417,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6179,12 +6428,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     resumeDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6277,6 +6527,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6304,6 +6556,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6313,6 +6566,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6331,6 +6585,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6340,12 +6596,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     rollbackDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6446,6 +6703,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6473,6 +6732,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6482,6 +6742,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6500,6 +6761,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6509,12 +6772,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     adoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6605,6 +6869,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
             409: {
                 headers: {
@@ -6623,6 +6889,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6632,6 +6899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6650,6 +6918,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6659,12 +6929,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     unadoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6721,7 +6992,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentRequest"];
                 };
             };
-            /** @description validation-failed: The request is not valid. */
+            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6739,7 +7010,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
+            /** @description quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6757,6 +7028,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -6784,6 +7057,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -6793,6 +7067,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -6811,6 +7086,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6820,6 +7097,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listUnknownObjects: {
@@ -6867,6 +7145,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -6876,6 +7160,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -6885,6 +7171,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     streamEvents: {
@@ -6914,7 +7201,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `ready`, `gap`, or the type of a change, such as `deployment.changed`. */
+                        event?: string;
+                        /** @description JSON. For a change: `type`, `identifier`, `requestId`, `at` and `data`. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -6935,6 +7231,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -6944,6 +7241,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -6953,6 +7256,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7018,6 +7323,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7027,6 +7339,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7036,6 +7350,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDeadLetter: {
@@ -7077,6 +7392,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7086,6 +7402,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7095,6 +7417,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7104,6 +7428,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     dropDeadLetter: {
@@ -7143,6 +7468,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7152,6 +7478,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7161,6 +7493,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7170,6 +7504,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     replayDeadLetter: {
@@ -7223,15 +7558,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
-            403: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7241,6 +7568,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -7250,6 +7579,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -7259,15 +7590,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description policy-violation: Not allowed by the policy. */
-            422: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7277,6 +7600,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7286,6 +7611,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     replayDeadLetters: {
@@ -7338,6 +7664,11 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
             /** @description unsupported-media-type: The media type is not supported. */
             415: {
                 headers: {
@@ -7347,6 +7678,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7356,6 +7688,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7365,6 +7699,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listAudit: {
@@ -7423,6 +7758,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7432,6 +7773,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7441,6 +7784,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabases: {
@@ -7505,6 +7849,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7514,6 +7864,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7523,6 +7875,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     createDatabase: {
@@ -7593,6 +7946,17 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -7602,6 +7966,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -7620,6 +7988,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7629,6 +7999,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabase: {
@@ -7682,6 +8053,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7691,6 +8063,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -7700,6 +8078,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7709,6 +8089,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     putDatabase: {
@@ -7801,6 +8182,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -7819,6 +8202,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
             422: {
                 headers: {
@@ -7837,6 +8224,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7846,6 +8235,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     deleteDatabase: {
@@ -7910,6 +8300,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7919,6 +8310,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -7937,6 +8330,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -7955,6 +8352,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -7964,6 +8363,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     changeDatabase: {
@@ -8018,6 +8418,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8027,6 +8428,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8045,6 +8448,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8054,6 +8461,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8063,6 +8472,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listEngines: {
@@ -8101,6 +8511,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8110,6 +8527,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8119,6 +8538,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseOperations: {
@@ -8167,6 +8587,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8176,6 +8597,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8185,6 +8612,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8194,6 +8623,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     startDatabaseOperation: {
@@ -8278,6 +8708,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -8296,6 +8728,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -8314,6 +8750,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8323,6 +8761,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getOperation: {
@@ -8369,6 +8808,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8378,6 +8818,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8387,6 +8833,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8396,6 +8844,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     cancelOperation: {
@@ -8446,6 +8895,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8455,6 +8905,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8464,6 +8916,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8473,6 +8929,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8482,6 +8940,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     retryOperation: {
@@ -8566,6 +9025,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
             409: {
                 headers: {
@@ -8584,6 +9045,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
             422: {
                 headers: {
@@ -8602,6 +9067,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8611,6 +9078,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseConnection: {
@@ -8652,6 +9120,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8661,6 +9130,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8670,6 +9141,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8679,6 +9154,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8688,6 +9165,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseCredentials: {
@@ -8729,6 +9207,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8738,6 +9217,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8747,6 +9228,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8756,6 +9241,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8765,6 +9252,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabasePods: {
@@ -8806,6 +9294,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8815,6 +9304,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8824,6 +9315,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8833,6 +9328,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8842,6 +9339,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseEvents: {
@@ -8883,6 +9381,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8892,6 +9391,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -8901,6 +9402,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -8910,6 +9415,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -8919,6 +9426,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseLogs: {
@@ -8963,7 +9471,16 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
-                    "text/event-stream": string;
+                    "text/event-stream": {
+                        /** @description `warning` or `end`. A line of the log has no name. */
+                        event?: string;
+                        /** @description A line of the log, or JSON for a named event. */
+                        data?: string;
+                        /** @description The position after this event. */
+                        id?: string;
+                        /** @description Milliseconds to wait before reconnecting. */
+                        retry?: number;
+                    };
                 };
             };
             /** @description validation-failed: The request is not valid. */
@@ -8984,6 +9501,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -8993,6 +9511,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9002,6 +9522,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9011,6 +9535,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9020,6 +9546,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listDatabaseBackups: {
@@ -9061,6 +9588,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9070,6 +9598,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9079,6 +9609,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9088,6 +9622,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9097,6 +9633,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getDatabaseDrift: {
@@ -9138,6 +9675,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9147,6 +9685,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9156,6 +9696,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9165,6 +9709,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9174,6 +9720,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     listLocks: {
@@ -9232,6 +9779,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9241,6 +9790,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9250,6 +9803,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9259,6 +9814,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getLockCluster: {
@@ -9309,6 +9865,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9318,6 +9880,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9327,6 +9891,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     forceReleaseLock: {
@@ -9378,6 +9943,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             /** @description conflict: Not possible in the current state. */
             409: {
                 headers: {
@@ -9387,6 +9954,10 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9396,6 +9967,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9461,6 +10034,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9470,6 +10049,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9479,6 +10060,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getMe: {
@@ -9517,6 +10099,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9526,6 +10115,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9535,12 +10126,16 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     getOverview: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description With `wait=6`, each part has 6 seconds to respond. At most 10. */
+                Prefer?: string;
+            };
             path?: never;
             cookie?: never;
         };
@@ -9573,6 +10168,13 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9582,6 +10184,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9591,14 +10195,18 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
     explain: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description With `wait=6`, each part has 6 seconds to respond. At most 10. */
+                Prefer?: string;
+            };
             path: {
-                /** @description The name. */
+                /** @description The name, or the key of a lock. */
                 name: string;
             };
             cookie?: never;
@@ -9632,6 +10240,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            403: components["responses"]["forbidden"];
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -9641,6 +10250,12 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
@@ -9650,6 +10265,8 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
             /** @description unavailable: Temporarily unavailable. */
             503: {
                 headers: {
@@ -9659,6 +10276,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            504: components["responses"]["deadline"];
         };
     };
 }
