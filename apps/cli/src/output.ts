@@ -1,5 +1,6 @@
 /** Prints results in the chosen format on stdout, and everything else on stderr. */
-import { stringify } from 'yaml';
+import { escapeControls, keepOnlyColours } from '@windlass/base';
+import { Document, visit } from 'yaml';
 import type { Failure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { type Line, plain } from './text/lines.ts';
@@ -18,6 +19,21 @@ type DataFormat = 'json' | 'yaml';
 export type Output = ReturnType<typeof createOutput>;
 
 const colours = { critical: 31, warning: 33, heading: 1 };
+
+/**
+ * Pods and other users control much of what is printed, so commands get only this `Io`. Files and
+ * pipes get stdout unchanged.
+ */
+export function protectTerminal(io: Io): Io {
+  const { ask } = io;
+  return {
+    ...io,
+    stdout: (text) => io.stdout(io.isTerminal ? keepOnlyColours(text) : text),
+    stderr: (text) => io.stderr(keepOnlyColours(text)),
+    ask: ask && ((question) => ask(keepOnlyColours(question))),
+    onInterrupt: (text) => io.onInterrupt(keepOnlyColours(text)),
+  };
+}
 
 export function createOutput(io: Io, format: CommonOptions['output']) {
   const hasColour = io.isTerminal && !io.env['NO_COLOR'] && io.env['TERM'] !== 'dumb';
@@ -66,10 +82,17 @@ export function errorText(format: DataFormat, { code, message, errors, notes }: 
 }
 
 function dataText(format: DataFormat, data: unknown): string {
-  return format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : toYaml(data);
+  return format === 'json' ? `${escapeControls(JSON.stringify(data, null, 2))}\n` : toYaml(data);
 }
 
 export function toYaml(data: unknown): string {
   // Many tools still read YAML 1.1, in which `on` and `no` without quotes are booleans.
-  return stringify(data, { lineWidth: 0, aliasDuplicateObjects: false, compat: 'yaml-1.1' });
+  const document = new Document(data, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
+  visit(document, {
+    Scalar: (_, node) => {
+      // Escapes only work in double quotes.
+      if (escapeControls(String(node.value)) !== String(node.value)) node.type = 'QUOTE_DOUBLE';
+    },
+  });
+  return escapeControls(document.toString({ lineWidth: 0 }));
 }

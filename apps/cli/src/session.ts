@@ -4,7 +4,7 @@ import { readTarget } from './config.ts';
 import { connect } from './connect.ts';
 import { type Advice, Failure, failureOf } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
-import { createOutput, errorText, type Output } from './output.ts';
+import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
 import type { Place } from './text/next-steps.ts';
 
 export type Session = {
@@ -13,12 +13,18 @@ export type Session = {
   readonly out: Output;
   readonly place: Place;
   readonly advice: Advice;
+  /** `io.stdout` would remove the escape sequence for it. */
+  readonly clearScreen: () => void;
 };
+
+const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 /** Returns the exit code, or nothing for 0. */
 export type Task = (session: Session) => Promise<number | void>;
 
-export async function runTask(io: Io, options: CommonOptions, task: Task): Promise<number> {
+export async function runTask(rawIo: Io, options: CommonOptions, task: Task): Promise<number> {
+  const io = protectTerminal(rawIo);
+  const clearScreen = () => rawIo.stdout(CLEAR_SCREEN);
   const out = createOutput(io, options.output);
   let advice: Advice | null = null;
   try {
@@ -26,7 +32,7 @@ export async function runTask(io: Io, options: CommonOptions, task: Task): Promi
     advice = target;
     const api = await connect(target, io);
     const place = { url: target.url, context: options.context ?? null };
-    return (await task({ api, io, out, place, advice })) ?? 0;
+    return (await task({ api, io, out, place, advice, clearScreen })) ?? 0;
   } catch (error) {
     const failure = failureOf(error, advice);
     out.fail(failure);

@@ -1,5 +1,6 @@
 /** Commands for operators, which can run beside a running reconciler. */
 
+import { escapeControls } from '@windlass/base';
 import { createReconcilerStore } from '@windlass/database-store';
 import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
 import { connectPostgres, postgresOptionsOf } from '@windlass/postgres';
@@ -57,5 +58,5 @@ async function describeLeader(store: ReturnType<typeof createReconcilerStore>): 
 }
 
 function say(line: string): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${escapeControls(line)}\n`);
 }

@@ -1,5 +1,6 @@
 /** The output of the commands: lines and marks. */
 import { styleText } from 'node:util';
+import { keepOnlyColours } from '@windlass/base';
 
 type Style = Parameters<typeof styleText>[0];
 
@@ -8,8 +9,9 @@ function paint(style: Style, text: string): string {
   return styleText(style, text, { stream: process.stdout });
 }
 
+/** The logs of the servers can contain anything that a user has sent. */
 export function say(line = ''): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${keepOnlyColours(line)}\n`);
 }
 
 /** A success. */
@@ -24,7 +26,7 @@ export function warn(line: string): void {
 
 /** A failure. It goes to standard error. */
 export function bad(line: string): void {
-  process.stderr.write(`${paint('red', '✗')} ${line}\n`);
+  process.stderr.write(`${paint('red', '✗')} ${keepOnlyColours(line)}\n`);
 }
 
 /** A command for the user to copy, such as `make run STACK=b`. Without STACK, it means the default stack. */

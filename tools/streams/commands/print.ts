@@ -1,7 +1,9 @@
 /** Output and exit codes of the scripts. */
+import { keepOnlyColours } from '@windlass/base';
 
+/** Anybody who can write to the lease table controls the names of workers and shards. */
 export function say(line = ''): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${keepOnlyColours(line)}\n`);
 }
 
 export function seconds(ms: number): string {

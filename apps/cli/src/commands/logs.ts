@@ -1,4 +1,5 @@
-/** `logs`. The lines are printed as they are, with their colours. */
+/** `logs`. The lines keep their colours, so they don't go through `out`. */
+import { escapeControls } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -58,7 +59,8 @@ export async function logs(session: Session, text: string, options: LogsOptions)
     else if (event.kind === 'line') {
       // One line per line in both formats: JSON is also YAML.
       const start = out.format === 'yaml' ? '--- ' : '';
-      io.stdout(`${start}${out.isData ? JSON.stringify({ line: event.text }) : event.text}\n`);
+      const line = out.isData ? escapeControls(JSON.stringify({ line: event.text })) : event.text;
+      io.stdout(`${start}${line}\n`);
     } else if (event.reason !== 'finished') {
       out.note(event.message);
       return event.reason === 'access-lost' ? ExitCode.Refused : ExitCode.TryAgain;

@@ -7,7 +7,6 @@ import type { Session } from '../session.ts';
 
 /** The API reuses some answers for this long. */
 const WATCH_INTERVAL_MS = 2_000;
-const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 /** Redraws a terminal. Elsewhere, prints again after a change. Only ends with a lasting error. */
 export async function watch(session: Session, read: () => Promise<View>): Promise<never> {
@@ -21,7 +20,8 @@ export async function watch(session: Session, read: () => Promise<View>): Promis
       // Ages and times of reading change by themselves.
       const state = redraws ? null : JSON.stringify(view.data, withoutReadingTimes);
       if (state !== null && state === last) continue;
-      io.stdout(redraws ? CLEAR_SCREEN : last === null ? '' : separator);
+      if (redraws) session.clearScreen();
+      else if (last !== null) io.stdout(separator);
       out.print(view);
       last = state;
     } catch (error) {

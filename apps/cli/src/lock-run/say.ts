@@ -1,4 +1,5 @@
 import { write } from 'node:fs';
+import { plain } from '../text/lines.ts';
 
 /**
  * Writes a line to stderr, in another thread. `process.stderr` blocks if a pipe is full or the
@@ -6,5 +7,5 @@ import { write } from 'node:fs';
  */
 export function say(line: string): void {
   // If stderr is closed, there is nobody to tell.
-  write(2, `windlass: ${line}\n`, () => {});
+  write(2, `windlass: ${plain(line)}\n`, () => {});
 }

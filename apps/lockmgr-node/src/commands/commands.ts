@@ -1,7 +1,8 @@
 /** Runs the commands of operators, with their output and exit codes. */
+
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
-import { systemClock } from '@windlass/base';
+import { escapeControls, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { clientCredentials, GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
@@ -127,5 +128,5 @@ with ${locks} locks.`);
 }
 
 function say(text: string): void {
-  process.stderr.write(`${text}\n`);
+  process.stderr.write(`${escapeControls(text)}\n`);
 }

@@ -14,4 +14,5 @@ export { quantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';
 export type { SpecProblem } from './spec-problem.ts';
+export { escapeControls, keepOnlyColours } from './terminal.ts';
 export { formatAge, formatCount, formatDuration, formatNumber, table } from './text.ts';

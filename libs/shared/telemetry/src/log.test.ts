@@ -40,6 +40,14 @@ describe('a JSON line', () => {
     expect(lines[0]).toMatch(/^[^\n]*\n$/);
   });
 
+  it.each(['json', 'text'] as const)("can't control a terminal, as %s", (format) => {
+    const lines: string[] = [];
+    const text = 'a\u001b[2J\u009b\u202e';
+    logInto(lines, format).error('odd_text', { text, error: new Error(`${text}\r`) });
+    expect(lines[0]).toMatch(/^[\n -~]+$/);
+    expect(lines[0]).toContain(String.raw`a\u001b[2J\u009b\u202e`);
+  });
+
   it('has the fields of its child log, which a call can override', () => {
     const entry = written((log) =>
       log.child({ loop: 'relay', shard: 1 }).debug('tick', { shard: 2 }),

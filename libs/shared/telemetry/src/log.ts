@@ -1,5 +1,6 @@
 /** The log: one event per line, a constant name plus fields. Read next: fields.ts, text-line.ts. */
 import { isatty } from 'node:tty';
+import { escapeControls } from '@windlass/base';
 import { pino } from 'pino';
 import { type LogFields, type Plain, plainFields } from './fields.ts';
 import { createLineOutput, type LineOutput } from './standard-output.ts';
@@ -56,6 +57,8 @@ export function createLog(options: LogOptions): Log {
     options.destination === undefined
       ? standardOutput(format)
       : { write: options.destination.write, flush: () => undefined };
+  // Users control many fields, and even JSON lines reach a terminal, with `kubectl logs`.
+  const escaped = { write: (line: string) => output.write(escapeControls(line)) };
   const logger = pino(
     {
       level: options.level,
@@ -63,7 +66,7 @@ export function createLog(options: LogOptions): Log {
       timestamp: () => `,"time":"${new Date().toISOString()}"`,
       formatters: { level: (level) => ({ level }) },
     },
-    format === 'text' ? asText(output) : output,
+    format === 'text' ? asText(escaped) : escaped,
   );
   return bind(logger, {}, output.flush);
 }
