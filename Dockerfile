@@ -40,4 +40,5 @@ COPY --from=build /src/LICENSE /app/LICENSE
 USER 65532:65532
 WORKDIR /app
 # No shell, so that signals reach the app. A second signal ends it at once.
-ENTRYPOINT ["node", "--enable-source-maps", "/app/main.js"]
+# SIGUSR1 would open a debugger, which the pod's other containers can reach.
+ENTRYPOINT ["node", "--enable-source-maps", "--disable-sigusr1", "/app/main.js"]

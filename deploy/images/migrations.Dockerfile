@@ -28,4 +28,4 @@ COPY --from=build /src/LICENSE /app/LICENSE
 # A number, because Kubernetes can't check whether a name means root.
 USER 65532:65532
 WORKDIR /app
-ENTRYPOINT ["node", "--enable-source-maps", "/app/main.js"]
+ENTRYPOINT ["node", "--enable-source-maps", "--disable-sigusr1", "/app/main.js"]

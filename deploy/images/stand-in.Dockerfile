@@ -28,4 +28,4 @@ COPY --from=build /src/node_modules/ /app/node_modules/
 COPY --from=build /src/main.js /app/main.js
 USER 65532:65532
 WORKDIR /app
-ENTRYPOINT ["node", "--enable-source-maps", "/app/main.js"]
+ENTRYPOINT ["node", "--enable-source-maps", "--disable-sigusr1", "/app/main.js"]

@@ -157,7 +157,12 @@ describe('an image', () => {
   it.each(dockerfiles)('of %s starts node directly, and has OCI labels', (file) => {
     const [image] = readDockerfile(file).stages.slice(-1);
     const [entryPoint = ''] = values(image, 'ENTRYPOINT');
-    expect(JSON.parse(entryPoint)).toEqual(['node', '--enable-source-maps', '/app/main.js']);
+    expect(JSON.parse(entryPoint)).toEqual([
+      'node',
+      '--enable-source-maps',
+      '--disable-sigusr1',
+      '/app/main.js',
+    ]);
     const [labels = ''] = values(image, 'LABEL');
     for (const name of ['title', 'description', 'version', 'revision', 'licenses']) {
       expect(labels).toContain(`org.opencontainers.image.${name}=`);

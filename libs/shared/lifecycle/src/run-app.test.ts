@@ -80,6 +80,17 @@ describe('runApp', { timeout: 100_000 }, () => {
     },
   );
 
+  it('opens no debugger on SIGUSR1', async () => {
+    const run = runScript(`
+      const { url } = await import('node:inspector');
+      scope.onStop('check', () => log.info(url() ?? 'no_debugger'));`);
+    await run.seen('app_started');
+    run.process.kill('SIGUSR1');
+    await run.seen('signal_ignored');
+    run.process.kill('SIGTERM');
+    expect((await run.end).events).toContain('no_debugger');
+  });
+
   it('exits at once on a second signal', async () => {
     const run = runScript(`scope.onStop('slow', () => new Promise(() => log.error('hook_runs')));`);
     await run.seen('app_started');

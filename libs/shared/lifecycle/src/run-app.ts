@@ -57,6 +57,8 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   };
 
   for (const signal of stopSignals) process.on(signal, onSignal);
+  // Without a listener, Node.js opens its debugger, which every user of the machine can reach.
+  process.on('SIGUSR1', (signal) => log.info('signal_ignored', { name, signal }));
   process.on('uncaughtException', onUncaught);
   process.on('unhandledRejection', (reason) => onUncaught(reason, 'unhandledRejection'));
 

@@ -13,7 +13,7 @@ const buildDeadlineMs = 180_000;
 
 /** How the Dockerfile starts the programs. */
 export const imageRuntime = {
-  nodeOptions: ['--enable-source-maps'],
+  nodeOptions: ['--enable-source-maps', '--disable-sigusr1'],
   environment: { MALLOC_ARENA_MAX: '2' },
 } as const;
 

@@ -305,6 +305,8 @@ function startSupervisor(folder: StackFolder, plan: StackPlan): void {
     stdio: ['ignore', log, log],
     env: {
       ...process.env,
+      // SIGUSR1 would open a debugger, which every user of the machine can reach.
+      NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --disable-sigusr1`,
       STACK: folder.stack,
       [planVariable]: JSON.stringify(plan),
       [stackMarker]: folder.path,

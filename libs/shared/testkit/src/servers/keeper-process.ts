@@ -54,7 +54,8 @@ function start(id: number, spec: ProcessSpec): void {
   }
   const child = spawn(spec.command, spec.args, {
     cwd: spec.workDir,
-    env: spec.env,
+    // In Node.js, SIGUSR1 would open a debugger, which every user of the machine can reach.
+    env: { NODE_OPTIONS: '--disable-sigusr1', ...spec.env },
     stdio: ['ignore', output, output],
     ...spec.user,
   });

@@ -106,7 +106,7 @@ function forkKeeper(): Keeper {
     detached: true,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     // Not the owner's: servers must not get a test runner's flags and settings, or secrets.
-    execArgv: [],
+    execArgv: ['--disable-sigusr1'],
     env: plainEnv(),
   });
   const keeper: Keeper = { channel: child, kept: new Map() };
