@@ -74,6 +74,15 @@ export function failureOf(error: unknown, advice: Advice | null): Failure {
     return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
   }
   if (advice !== null && error instanceof ApiProblem) return failureOfProblem(error, advice);
+  // The bodies of responses aren't validated, so a missing field only shows when it is used.
+  if (advice !== null && error instanceof TypeError) {
+    const text = `windlass can't use the response of ${advice.url}: ${reasonOf(error)}`;
+    const notes = [
+      advice.address,
+      'If that is the Windlass API, and of this version, report this error.',
+    ];
+    return new Failure('unexpected-answer', text, { notes });
+  }
   return new Failure('internal', `A bug in windlass: ${reasonOf(error)}`);
 }
 
@@ -84,6 +93,10 @@ function failureOfProblem(problem: ApiProblem, advice: Advice): Failure {
   const text = `${advice.url} answered with HTTP ${status}, but not as the Windlass API does.`;
   if (status === 401 || status === 403) {
     return new Failure('unauthenticated', text, { notes: [advice.login] });
+  }
+  if (status < 400) {
+    const what = status < 300 ? 'It may be a login page.' : detail;
+    return new Failure(code, `${text} ${what}`, { notes: [advice.address, advice.login] });
   }
   const isPassing = status >= 500 || status === 429;
   return new Failure(isPassing ? 'unreachable' : code, text, { notes: [advice.address] });

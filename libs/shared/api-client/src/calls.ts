@@ -2,7 +2,7 @@
 import { newUuid } from '@windlass/base';
 import createClient, { type Client, type Middleware } from 'openapi-fetch';
 import type { components, paths } from './gen/openapi.ts';
-import { ApiProblem, problemOf, UNEXPECTED_ANSWER } from './problem.ts';
+import { ApiProblem, parseObject, problemOf, UNEXPECTED_ANSWER } from './problem.ts';
 import { keyHeaders, type Send } from './send.ts';
 
 export type Schemas = components['schemas'];
@@ -31,13 +31,20 @@ export function createCalls(options: {
       if (keyHeaders.some((name) => request.headers.has(name))) return;
       request.headers.set('x-request-id', newUuid());
     },
-    onResponse: async ({ response }) => {
-      if (response.ok || response.status === NOT_MODIFIED) return;
+    onResponse: async ({ response, options: { parseAs } }) => {
+      if (response.status === NOT_MODIFIED) return;
+      if (response.ok && (await isExpected(response, parseAs))) return;
       throw await problemOf(response, nowMs());
     },
   };
   calls.use(middleware);
   return calls;
+}
+
+/** A proxy can send its login page, or half of a body, with the status 200. */
+async function isExpected(response: Response, parseAs: string): Promise<boolean> {
+  if (parseAs !== 'json') return !response.headers.get('content-type')?.startsWith('text/html');
+  return response.body === null || parseObject(await response.clone().text()) !== null;
 }
 
 /** The result of a call with openapi-fetch. */

@@ -65,6 +65,7 @@ export async function* listItems(
     const call = getPage(listPath, { params, ...(signal === undefined ? {} : { signal }) });
     const page: Page<unknown> = await bodyOf(call);
     yield* page.items;
-    cursor = page.nextCursor;
+    // Without the field, this would ask for the first page forever.
+    cursor = page.nextCursor ?? null;
   } while (cursor !== null);
 }

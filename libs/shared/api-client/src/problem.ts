@@ -79,7 +79,7 @@ export async function problemOf(response: Response, nowMs: number): Promise<ApiP
       status: response.status,
       code: UNEXPECTED_ANSWER,
       title: response.statusText,
-      detail: text.slice(0, FOREIGN_DETAIL_CHARS_MAX),
+      detail: describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX),
       errors: [],
       retryAfterMs,
     });
@@ -89,10 +89,16 @@ export async function problemOf(response: Response, nowMs: number): Promise<ApiP
     status: response.status,
     code,
     title: String(Reflect.get(body, 'title')),
-    detail: String(Reflect.get(body, 'detail')),
+    detail: String(Reflect.get(body, 'detail') ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX)),
     errors: Array.isArray(errors) ? errors : [],
     retryAfterMs,
   });
+}
+
+/** Without the query, in which login pages have long secrets. */
+function describeRedirect({ status, headers }: Response): string | null {
+  const location = headers.get('location')?.replace(/[?#].*/, '');
+  return location && status >= 300 && status < 400 ? `It redirects to ${location}.` : null;
 }
 
 /** Converts Retry-After (RFC 9110, section 10.2.3), seconds or a date, to milliseconds from now. */
@@ -104,8 +110,8 @@ export function retryAfterMsOf(headers: Headers, nowMs: number): number | null {
   return Number.isNaN(dateMs) ? null : Math.max(0, dateMs - nowMs);
 }
 
-function parseObject(text: string): object | null {
-  if (!text.startsWith('{')) return null;
+export function parseObject(text: string): object | null {
+  if (!text.trimStart().startsWith('{')) return null;
   try {
     return JSON.parse(text);
   } catch {
