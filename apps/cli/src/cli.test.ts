@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Schemas } from '@windlass/api-client';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
 import { renewing } from './connect.ts';
 import { toYaml } from './output.ts';
@@ -133,12 +133,11 @@ describe('the target', () => {
 it('renews each expired token once, also if several calls are refused', async () => {
   let valid = 1;
   let issued = 1;
-  vi.stubGlobal('fetch', async ({ headers }: Request) => {
+  const fetch = async ({ headers }: Request) => {
     const isValid = headers.get('authorization') === `Bearer ${valid}`;
     return new Response(null, { status: isValid ? 200 : 401 });
-  });
-  onTestFinished(() => void vi.unstubAllGlobals());
-  const client = renewing('1', async () => String(++issued));
+  };
+  const client = renewing('1', async () => String(++issued), fetch);
   const call = async () => {
     const headers = { authorization: `Bearer ${await client.token()}` };
     return (await client.fetch(new Request('https://example.com', { headers }))).status;

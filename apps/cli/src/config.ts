@@ -7,10 +7,11 @@ import { parse } from 'yaml';
 import { type Advice, Failure, reasonOf } from './failure.ts';
 import type { Io } from './io.ts';
 import { readLocalStack } from './local-stack.ts';
+import { findProxy } from './proxy.ts';
 
 type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
 export type Context = Omit<Login, 'token'> & { readonly name: string; readonly url: string };
-export type Target = Advice & { readonly as: Login };
+export type Target = Advice & { readonly as: Login; readonly proxy?: URL };
 
 export type Sources = {
   readonly env: Io['env'];
@@ -24,12 +25,31 @@ const contextFields = ['name', 'url', 'user', 'tokenCommand'];
 const LOCAL = 'local';
 
 export function readTarget(env: Io['env'], contextName: string | undefined): Target {
-  const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || homedir(), '.config');
+  const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || getHome(), '.config');
   const file = join(folder, 'windlass', 'config.yaml');
-  const contexts = existsSync(file) ? parseContexts(file, () => readFileSync(file, 'utf8')) : [];
+  const hasOwn = env['WINDLASS_URL'] && (env['WINDLASS_TOKEN'] || env['WINDLASS_USER']);
+  // Then a broken or unreadable file must not stop a pipeline.
+  const isUsed = !(hasOwn && contextName === undefined) && existsSync(file);
+  const contexts = isUsed ? parseContexts(file, () => readFileSync(file, 'utf8')) : [];
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => localUrlOf(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
+}
+
+/** A user ID that isn't in /etc/passwd, as in many containers, has no home folder. */
+function getHome(): string {
+  try {
+    return homedir() || '/';
+  } catch {
+    return '/';
+  }
+}
+
+function withProxy(target: Target, env: Io['env']): Target {
+  const proxy = findProxy(new URL(target.url), env);
+  if (proxy === null) return target;
+  const address = `${target.address} The proxy is ${proxy.host}; NO_PROXY lists the exceptions.`;
+  return { ...target, proxy, address };
 }
 
 /** Invariant: a token is only sent to the API with which it was configured. */
@@ -42,19 +62,20 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   if (url && contextName === undefined) {
     const same = contexts.find((each) => toBase(each.url) === base);
     const address = 'Check WINDLASS_URL, and your network.';
-    return { url, as: own ?? same ?? {}, address, login };
+    return withProxy({ url, as: own ?? same ?? {}, address, login }, env);
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
   const ownFor = (to: string) => (base === null || base === toBase(to) ? own : null);
   if (context !== undefined) {
     const place = `the context ${context.name} in ${file}`;
     const as = ownFor(context.url) ?? context;
-    return {
+    const target = {
       url: context.url,
       as,
       address: `Check the url of ${place}, and your network.`,
       login: as === own ? login : `Check the user or tokenCommand of ${place}.`,
     };
+    return withProxy(target, env);
   }
   if (localUrl !== null && (contextName ?? LOCAL) === LOCAL) {
     const local = localUrl();

@@ -4,6 +4,7 @@ import { type ApiClient, ApiProblem, createApiClient } from '@windlass/api-clien
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
+import { createFetch, type Fetch } from './network.ts';
 
 /** A ping needs no other system, so an API that takes longer counts as gone. */
 const PING_DEADLINE_MS = 4_000;
@@ -14,22 +15,23 @@ const TOKEN_DEADLINE_MS = 60_000;
 
 export async function connect(target: Target, io: Io): Promise<ApiClient> {
   const { user, token, tokenCommand } = target.as;
-  await ping(target.url);
-  const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS };
+  const fetch = createFetch(target.proxy ?? null, io);
+  await ping(target.url, fetch);
+  const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS, fetch };
   if (token !== undefined) {
     return createApiClient({ ...options, token: asHeader(token, 'WINDLASS_TOKEN') });
   }
   if (tokenCommand !== undefined) {
     const renew = () => runTokenCommand(tokenCommand, io);
-    return createApiClient({ ...options, ...renewing(await renew(), renew) });
+    return createApiClient({ ...options, ...renewing(await renew(), renew, fetch) });
   }
   if (user === undefined) return createApiClient(options);
   return createApiClient({ ...options, userId: asHeader(user, 'The user') });
 }
 
-async function ping(baseUrl: string): Promise<void> {
+async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
   try {
-    const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS });
+    const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS, fetch });
     await api.GET('/api/v1/ping', { parseAs: 'text' });
   } catch (error) {
     // A proxy may want a login even here. The next call has one.
@@ -44,7 +46,7 @@ function asHeader(value: string, what: string): string {
 }
 
 /** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
-export function renewing(first: string, renew: () => Promise<string>) {
+export function renewing(first: string, renew: () => Promise<string>, fetch: Fetch) {
   let token = Promise.resolve(first);
   let hasWorked = false;
   return {

@@ -5,7 +5,7 @@ import { runProgram } from '../program/program.ts';
 export const mainFile = new URL('../main.ts', import.meta.url).pathname;
 
 /** @param line the arguments, separated by spaces */
-export async function runWindlass(line: string, env: Io['env'], stdin = '') {
+export async function runWindlass(line: string, env: Io['env'], stdin = '', io: Partial<Io> = {}) {
   const result = { code: 0, stdout: '', stderr: '' };
   result.code = await runProgram(line.split(' '), {
     version: 'test',
@@ -21,6 +21,7 @@ export async function runWindlass(line: string, env: Io['env'], stdin = '') {
     isTerminal: false,
     ask: null,
     onInterrupt: () => () => undefined,
+    ...io,
   });
   return result;
 }
