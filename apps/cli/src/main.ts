@@ -1,10 +1,13 @@
 #!/usr/bin/env node
 /** The command `windlass`: connects the program to this process. Read next: program/program.ts. */
 import { readFileSync } from 'node:fs';
-import { runProgram } from './program/program.ts';
+import { endWithSigint, INTERRUPTED } from './interrupt.ts';
 
-/** As shells report a process that SIGINT or SIGPIPE has ended. */
-const INTERRUPTED = 130;
+// Without a listener, Node.js opens its debugger, which every user of the machine can reach.
+process.on('SIGUSR1', () => undefined);
+const { runProgram } = await import('./program/program.ts');
+
+/** As shells report a process that SIGPIPE has ended. */
 const PIPE_CLOSED = 141;
 
 const { stdin, stdout, stderr } = process;
@@ -37,7 +40,10 @@ const exitCode = await runProgram(process.argv.slice(2), {
   isTerminal: stdout.isTTY,
   ask: stdin.isTTY && stderr.isTTY ? ask : null,
   onInterrupt: (text) => {
-    const end = () => stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED));
+    const end = () => {
+      endWithSigint();
+      stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED));
+    };
     process.once('SIGINT', end);
     return () => void process.off('SIGINT', end);
   },

@@ -154,13 +154,25 @@ function start(args: readonly string[], env: object) {
   return { child, seen, ended: once(child, 'close') };
 }
 
-it('says after Ctrl+C that the change goes on', async () => {
+it('ignores SIGUSR1, and says after Ctrl+C that the change goes on', async () => {
   const api = await standIn([[202, request], 'never']);
   const { child, seen, ended } = start(['restart', 'web'], api.env);
   await eventually(() => expect(seen.stderr).toContain('Waiting'));
+  child.kill('SIGUSR1');
   child.kill('SIGINT');
-  expect(await ended).toEqual([130, null]);
+  // After an exit code, even 130, a shell would run the next command of its script.
+  expect(await ended).toEqual([null, 'SIGINT']);
+  expect(seen.stderr).not.toContain('Debugger');
   expect(seen.stderr).toContain('The change goes on. To check it: windlass why deployment/web');
+});
+
+it('works for a user without a home folder', async () => {
+  const api = await standIn([[204, '']]);
+  const withoutHome = `data:text/javascript,import os from 'node:os'; import m from 'node:module';
+    os.homedir = () => { throw new Error('ENOENT') }; m.syncBuiltinESMExports();`;
+  const NODE_OPTIONS = `--import ${encodeURI(withoutHome)}`;
+  const { seen, ended } = start(['drop', 'a'], { WINDLASS_URL: api.url, HOME: '', NODE_OPTIONS });
+  expect([await ended, seen.stderr]).toEqual([[0, null], '']);
 });
 
 it('ends quietly if nobody reads its output', async () => {

@@ -1,8 +1,9 @@
 /** `windlass lock run KEY -- COMMAND`. It must load fast for `--help`. Read next: run.ts. */
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { formats, type Io } from '../io.ts';
 import { parseDuration, scopeOption } from '../program/define.ts';
 import type { LockRunOptions } from './config.ts';
+import { endingSignals } from './signals.ts';
 
 const ttlDefault = '30s';
 
@@ -19,6 +20,9 @@ token protects the resource.
 At a terminal, the command can read stdin, and gets Ctrl+C. It can't open
 /dev/tty, so ssh, sudo and git can't ask for a password. Ctrl+Z is ignored.
 
+On Linux, the command inherits all open descriptors. nohup is detected in bash
+and zsh; elsewhere, add --ignore-signals HUP.
+
 If the command isn't started, -o json or yaml prints the error on stdout, such
 as lock-held. Once it has started, stdout belongs to the command.
 
@@ -26,6 +30,7 @@ Environment:
   LOCKS_ADDRESS  host:port of the lock manager, or several, with commas
                  (default in a checkout: the local stack)
   LOCKS_CA_FILE  the authority of its certificates; enables TLS
+  HTTPS_PROXY    an http:// proxy for the addresses that aren't in NO_PROXY
 
 Exit code: that of the command, or 128 + the number of the signal that ended it.
 Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
@@ -33,6 +38,12 @@ Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 
 Example:
   windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
+
+function parseSignals(text: string): string[] {
+  const names = text.split(',').map((name) => name.toUpperCase().replace(/^(?:SIG)?/, 'SIG'));
+  if (names.every((name) => endingSignals.some((signal) => signal === name))) return names;
+  throw new InvalidArgumentError(`Use some of ${endingSignals.join(',').replaceAll('SIG', '')}.`);
+}
 
 export function addLockRun(lock: Command, stdout: Io['stdout']): void {
   const ttl = new Option('--ttl <duration>', 'time to live of the session, at least 10s');
@@ -50,6 +61,7 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
     )
     .option('-n, --no-wait', 'give up at once if the lock is held')
     .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))
+    .option('--ignore-signals <names>', 'ignore these signals, such as HUP,INT', parseSignals)
     .addOption(scopeOption())
     .addOption(output.choices(formats))
     .addHelpText('after', details)

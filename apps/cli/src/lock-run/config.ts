@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fail, ok, type Result } from '@windlass/base';
 import type { CommonOptions } from '../io.ts';
 import { readLocalStack } from '../local-stack.ts';
+import { findProxy } from '../proxy.ts';
 
 /** Durations are in milliseconds. */
 export type LockRunOptions = CommonOptions & {
@@ -10,6 +11,7 @@ export type LockRunOptions = CommonOptions & {
   /** false: `--no-wait`. */
   readonly wait?: number | boolean;
   readonly scope?: 'REGIONAL' | 'GLOBAL';
+  readonly ignoreSignals?: readonly string[];
 };
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -20,6 +22,7 @@ export type LockRunConfig = {
   readonly isLocal: boolean;
   /** PEM. Null: no TLS. */
   readonly ca: string | null;
+  readonly proxy: URL | null;
   readonly scope: 'regional' | 'global';
   readonly ttlMs: number;
   /** 0: don't wait. Infinity: no limit. */
@@ -61,7 +64,16 @@ export function readConfig(
   if (!ca.ok) problems.push(`LOCKS_CA_FILE: ${ca.error}`);
 
   if (!ca.ok || problems.length > 0) return fail(problems);
-  return ok({ addresses, isLocal: given.length === 0, ca: ca.value, scope, ttlMs, waitMs, env });
+  const isLocal = given.length === 0;
+  const proxy = findLockProxy(given, env);
+  return ok({ addresses, isLocal, ca: ca.value, proxy, scope, ttlMs, waitMs, env });
+}
+
+/** As in other gRPC programs, HTTPS_PROXY also applies without TLS. grpc-js only supports http://. */
+function findLockProxy([first = '']: readonly string[], env: Environment): URL | null {
+  const target = URL.parse(`https://${first}`);
+  const proxy = target && findProxy(target, env);
+  return proxy?.protocol === 'http:' ? proxy : null;
 }
 
 function localAddresses(env: Environment): readonly string[] {

@@ -1,6 +1,9 @@
 /** `lock run` with real lock managers and processes. Most tests wait, so all run at once. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createLockClient, type LockClient } from '@windlass/lock-client';
@@ -38,14 +41,21 @@ afterAll(async () => {
 });
 
 function start(args: readonly string[], addresses = single.addresses) {
+  return startProgram(windlass, ['lock', 'run', ...args], addresses);
+}
+
+function startProgram(program: string, args: readonly string[], addresses = single.addresses) {
   const env = { ...plainEnv(), LOCKS_ADDRESS: addresses.join(',') };
-  const child = spawn(windlass, ['lock', 'run', ...args], { env });
+  const child = spawn(program, args, { env });
   // windlass takes its command with it.
   cleanUps.push(() => void (child.kill('SIGCONT') && child.kill('SIGHUP')));
   const output = { stdout: '', stderr: '' };
   child.stdout.on('data', (text) => (output.stdout += text));
   child.stderr.on('data', (text) => (output.stderr += text));
-  const ended = once(child, 'close').then(([code]) => ({ code, ...output }));
+  const ended = once(child, 'close').then(([code, signal]) => ({
+    code: code ?? signal,
+    ...output,
+  }));
   return { child, output, ended };
 }
 
@@ -106,7 +116,56 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
   });
 });
 
+describe.concurrent('like flock', () => {
+  const run = `${windlass} lock run`;
+
+  it('passes on the descriptors that it has inherited, and no pipe of its own', async () => {
+    // Higher ones may come from whatever has started the tests.
+    const pipes = 'find /proc/$$/fd/ ! -name "???*" -lname "pipe:*" -printf "%f "';
+    const command = `cat <&7; echo out >&3; ${pipes}`;
+    const script = `echo in | ${run} fds -- sh -c '${command}' 3>&1 7<&0 </dev/null`;
+    const { stdout } = await startProgram('sh', ['-c', script]).ended;
+    expect(stdout).toBe('in\nout\n7 ');
+  });
+
+  it.each([
+    ['under nohup', `trap '' HUP; ${run} nohup`],
+    ['with --ignore-signals', `${run} option --ignore-signals INT,HUP`],
+  ])('survives SIGHUP %s, and passes on other signals', async (_, prefix) => {
+    const traps = 'trap "exit 1" HUP; trap "exit 7" XCPU';
+    const command = `${traps}; kill -HUP $PPID; kill -XCPU $PPID; sleep 100 & wait`;
+    const script = `ulimit -c 0; ${prefix} -- env --default-signal sh -c '${command}'; echo $?`;
+    expect((await startProgram('sh', ['-c', script]).ended).stdout).toBe('7\n');
+  });
+
+  it('ends on SIGUSR1 while it waits, and opens no debugger', async () => {
+    await rival.acquire('usr1');
+    const { child, output, ended } = start(['usr1', '--wait', '30s', '--', 'true']);
+    await eventually(() => expect(output.stderr).toContain('Waiting'));
+    child.kill('SIGUSR1');
+    const { code, stderr } = await ended;
+    expect([code, stderr.includes('Debugger')]).toEqual([128 + constants.signals.SIGUSR1, false]);
+  });
+});
+
 describe.concurrent('lock run', () => {
+  it('reaches the lock manager through HTTPS_PROXY', async () => {
+    const proxy = createServer().on('connect', ({ url, headers }, socket) => {
+      const login = `Basic ${btoa('ada:p@ss')}`;
+      if (url !== 'locks.invalid:9090' || headers['proxy-authorization'] !== login) socket.end();
+      const node = connect(Number(single.addresses[0]?.split(':')[1]), '127.0.0.1');
+      for (const each of [node, socket]) each.on('error', () => undefined);
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      socket.pipe(node).pipe(socket);
+    });
+    cleanUps.push(() => void proxy.close());
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const variable = `HTTPS_PROXY=ada:p%40ss@127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const args = [variable, windlass, 'lock', 'run', 'proxy', '--', 'true'];
+    const { code, stderr } = await startProgram('env', args, ['locks.invalid:9090']).ended;
+    expect([code, stderr]).toEqual([0, '']);
+  });
+
   it('goes on if the leader is killed, and after Ctrl+Z', async () => {
     const script = 'echo $$; read line; echo "$line"; exit 7';
     const run = await startScript(['failover', '--ttl', '15s'], script, three.addresses);
@@ -140,7 +199,7 @@ describe.concurrent('lock run', () => {
     ]);
     await eventually(async () => (await rival.get('busy')).lock.waiterCount === 2);
     interrupted.child.kill('SIGINT');
-    expect(await interrupted.ended).toMatchObject({ code: 130, stdout: '' });
+    expect(await interrupted.ended).toMatchObject({ code: 'SIGINT', stdout: '' });
     await lock.release();
     const { code, stdout, stderr } = await patient.ended;
     expect([code, stderr]).toEqual([0, `${held}. Waiting\n`]);

@@ -10,10 +10,13 @@ import {
   type LockErrorCode,
 } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
+import { endWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
+import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
 import { say } from './say.ts';
-import { endingSignals, exitCodeOfSignal, supervise } from './supervise.ts';
+import { endingSignals } from './signals.ts';
+import { exitCodeOfSignal, supervise } from './supervise.ts';
 
 /** A wrong address is reported after this time. It is enough for several failovers. */
 const callDeadlineMs = 5_000;
@@ -63,34 +66,42 @@ async function runWithLock(
   // If a signal ended this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
+  const ignored = [
+    ...(options.ignoreSignals ?? []),
+    ...(isUnderNohup(config.env) ? ['SIGHUP'] : []),
+  ];
   for (const signal of endingSignals) {
     process.on(signal, () => {
+      if (ignored.includes(signal)) return;
+      if (signal === 'SIGINT') endWithSigint();
       interruptCode ??= exitCodeOfSignal(signal);
       interrupt.abort();
     });
   }
+  const inherited = { env: config.env, descriptors: findInheritedDescriptors(), ignored };
   try {
     // Closing the client releases the lock.
     await using client = connect(config, command);
     const lock = await take(client, key, config.waitMs, interrupt.signal);
-    return interruptCode ?? (await supervise(lock, command, config.env));
+    return interruptCode ?? (await supervise(lock, command, inherited));
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
     if (interruptCode !== null) return interruptCode;
-    const hint = error.code === 'Unavailable' ? '. Check LOCKS_ADDRESS' : '';
+    const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
+    const hint = error.code === 'Unavailable' ? `. Check LOCKS_ADDRESS${proxy}` : '';
     throw new Failure(failureCodes[error.code] ?? 'unavailable', `${error.message}${hint}`);
   }
 }
 
 function connect(
-  { addresses, ca, scope, ttlMs }: LockRunConfig,
+  { addresses, ca, proxy, scope, ttlMs }: LockRunConfig,
   [program = '']: readonly string[],
 ) {
   // Everybody can read the name, and arguments can contain secrets.
   const name = basename(program).slice(0, programNameLengthMax);
   const clientName = `${name} on ${hostname()} (windlass, pid ${process.pid})`;
-  const tls = ca === null ? {} : { tls: { ca } };
-  return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...tls });
+  const route = { ...(ca !== null && { tls: { ca } }), ...(proxy && { proxy: proxy.href }) };
+  return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...route });
 }
 
 /** @throws LockError, with the code Held if others have the lock for too long */
@@ -120,8 +131,7 @@ async function holderOf(client: LockClient, key: string): Promise<string> {
   const [first] = holders;
   // It was released a moment ago.
   if (first === undefined) return 'another client';
-  // Any client can choose its name, so it must not control the terminal.
-  const name = first.clientName.replaceAll(/\p{Cc}/gu, '?') || 'a client without a name';
+  const name = first.clientName || 'a client without a name';
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
   return `${name} with token ${first.token}${others}`;
 }

@@ -9,17 +9,18 @@ import { Failure } from '../failure.ts';
 import { nextSignal, termBeforeEndMs } from './next-signal.ts';
 import { ProcessGroup } from './process-group.ts';
 import { say } from './say.ts';
+import { endingSignals } from './signals.ts';
 
-/** Signals that would end this process. */
-export const endingSignals = [
-  'SIGHUP',
-  'SIGINT',
-  'SIGQUIT',
-  'SIGTERM',
-  'SIGALRM',
-  'SIGUSR2',
-] as const;
-const passedSignals = [...endingSignals, 'SIGUSR1', 'SIGWINCH'] as const;
+const passedSignals = [...endingSignals, 'SIGWINCH', 'SIGCONT'] as const;
+
+/** What the command gets from the process that has started windlass. */
+type Inherited = {
+  readonly env: NodeJS.ProcessEnv;
+  /** Above stderr. They keep their numbers. */
+  readonly descriptors: readonly number[];
+  /** Signals that aren't passed on. */
+  readonly ignored: readonly string[];
+};
 
 /**
  * One long timer wouldn't count the time while the machine is suspended, and no event tells us when
@@ -42,7 +43,7 @@ export function exitCodeOfSignal(signal: NodeJS.Signals): number {
 export async function supervise(
   lock: Lock,
   [program = '', ...args]: readonly string[],
-  env: NodeJS.ProcessEnv,
+  { env, descriptors, ignored }: Inherited,
 ): Promise<number> {
   if (lock.remainingMs <= termBeforeEndMs) {
     const { code, message } = troubleOf(lock);
@@ -50,8 +51,12 @@ export async function supervise(
   }
   let group: ProcessGroup | null = null;
   // Before the start, so that there is no moment in which a signal only reaches this process.
-  for (const signal of passedSignals) process.on(signal, () => group?.signal(signal));
+  for (const signal of passedSignals.filter((each) => !ignored.includes(each))) {
+    process.on(signal, () => group?.signal(signal));
+  }
   process.on('SIGTSTP', () => say(`can't be suspended while it holds ${lock.key}`));
+  // These also suspend a process. A whole pipeline gets them if a part of it uses the terminal.
+  for (const signal of ['SIGTTIN', 'SIGTTOU']) process.on(signal, () => undefined);
   // After a bug in this program, nobody would watch the command.
   process.on('exit', () => group?.signal('SIGKILL'));
 
@@ -60,7 +65,9 @@ export async function supervise(
     child = spawn(program, args, {
       // The only way in Node.js to start a process group. It also starts a session.
       detached: true,
-      stdio: 'inherit',
+      stdio: Array.from({ length: Math.max(2, ...descriptors) + 1 }, (_, fd) =>
+        fd <= 2 || descriptors.includes(fd) ? fd : 'ignore',
+      ),
       env: { ...env, WINDLASS_LOCK_TOKEN: String(lock.token) },
     });
     if (child.pid === undefined) throw (await once(child, 'error'))[0];

@@ -5,6 +5,7 @@
  * lock-wire encodes and decodes the frames. grpc-js only gets and returns bytes.
  */
 import { isIP } from 'node:net';
+import { unescape as decode } from 'node:querystring';
 import { checkServerIdentity } from 'node:tls';
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
@@ -43,6 +44,8 @@ export type TransportOptions = {
    * address if they don't use TLS. This costs less on both sides.
    */
   readonly ownConnections?: boolean;
+  /** An HTTP proxy, such as `http://user:password@proxy:3128`. The environment's isn't used. */
+  readonly proxy?: string;
 };
 
 /** Why a call failed. */
@@ -99,9 +102,20 @@ const channelOptions = {
  */
 const serverNameOfIps = 'ip-address.invalid';
 
+/** What grpc-js sets itself for a proxy in the environment. */
+function getTunnelOptions({ username, password }: URL, address: string) {
+  const login = decode(`${username}:${password}`);
+  return {
+    'grpc.http_connect_target': `dns:${address}`,
+    'grpc.default_authority': address,
+    ...(username === '' ? {} : { 'grpc.http_connect_creds': login }),
+  };
+}
+
 export function createTransport(options: TransportOptions): Transport {
   const { ownConnections = false, tls, token } = options;
   const credentials = credentialsOf(tls);
+  const proxy = options.proxy === undefined ? null : new URL(options.proxy);
   const clients = new Map<string, Client>();
   let isClosed = false;
 
@@ -118,8 +132,10 @@ export function createTransport(options: TransportOptions): Transport {
 
   function connect(address: string, isOwn: boolean): Client {
     const ip = tls === undefined ? null : ipOf(address);
-    const client = new Client(address, ip === null ? credentials : credentialsForIp(tls, ip), {
+    const target = proxy === null ? address : `dns:${proxy.hostname}:${proxy.port || 80}`;
+    const client = new Client(target, ip === null ? credentials : credentialsForIp(tls, ip), {
       ...channelOptions,
+      ...(proxy === null ? {} : getTunnelOptions(proxy, address)),
       ...(ip === null ? {} : { 'grpc.ssl_target_name_override': serverNameOfIps }),
       'grpc.use_local_subchannel_pool': isOwn ? 1 : 0,
     });

@@ -1,0 +1,12 @@
+/** As shells report a process that SIGINT has ended. */
+export const INTERRUPTED = 130;
+
+/**
+ * After Ctrl+C, a shell only stops its script if the signal has ended the command. So this replaces
+ * the exit code 130 with the signal.
+ */
+export function endWithSigint(): void {
+  process.once('exit', (code) => {
+    if (code === INTERRUPTED) process.removeAllListeners('SIGINT').kill(process.pid, 'SIGINT');
+  });
+}

@@ -1,0 +1,22 @@
+/**
+ * Signals that would end this process, and leave the command without supervision. Not those that
+ * mean a crash, such as SIGSEGV. Node.js can't handle real-time signals.
+ */
+export const endingSignals = [
+  'SIGHUP',
+  'SIGINT',
+  'SIGQUIT',
+  'SIGTERM',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGALRM',
+  'SIGVTALRM',
+  'SIGPROF',
+  'SIGABRT',
+  'SIGTRAP',
+  'SIGSYS',
+  'SIGXCPU',
+  'SIGIO',
+  'SIGPWR',
+  'SIGSTKFLT',
+] as const;
