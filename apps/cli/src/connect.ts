@@ -1,6 +1,11 @@
 /** Creates the client for a target: checks that the API is there, and gets the token. */
 import { spawn } from 'node:child_process';
-import { type ApiClient, ApiProblem, createApiClient } from '@windlass/api-client';
+import {
+  type ApiClient,
+  ApiProblem,
+  createApiClient,
+  UNEXPECTED_ANSWER,
+} from '@windlass/api-client';
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
@@ -37,6 +42,24 @@ async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
     // A proxy may want a login even here. The next call has one.
     if (!(error instanceof ApiProblem) || error.status >= 500) throw error;
   }
+}
+
+/** The API's response to a change has one of these fields, or the status 204. */
+const confirmation = /"(?:id|valid|summary|replayed)"\s*:/;
+
+/** A gateway's `{"error": "Log in"}` with the status 200 must not count as a success. */
+export async function requireConfirmation(call: { request: Request; response: Response }) {
+  const { request, response } = call;
+  if (request.method === 'GET' || !response.ok || response.status === 204) return;
+  if (confirmation.test(await response.clone().text())) return;
+  throw new ApiProblem({
+    status: response.status,
+    code: UNEXPECTED_ANSWER,
+    title: response.statusText,
+    detail: "The response doesn't confirm the change.",
+    errors: [],
+    retryAfterMs: null,
+  });
 }
 
 /** The error of fetch for an invalid header would show the token. */

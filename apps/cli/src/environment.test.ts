@@ -75,7 +75,7 @@ describe('the network', () => {
     ['status', 200, 'text/html', '<html>Log in</html>'],
     ['logs deployment/web', 200, 'text/html', '<html>Log in</html>'],
     ['drop a', 200, 'text/html', '<html>Log in</html>'],
-    ['drop a', 200, 'application/json', '{"error":"Log in"}'],
+    ['db protect a', 200, 'application/json', '{"error":"Log in"}'],
     ['status', 200, 'application/json', '{"problems":['],
     ['status', 200, 'application/json', '{"error":"Log in"}'],
     ['get deployments', 200, 'application/json', 'null'],

@@ -1,7 +1,7 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
 import type { ApiClient } from '@windlass/api-client';
 import { readTarget } from './config.ts';
-import { connect } from './connect.ts';
+import { connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, failureOf } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
@@ -31,6 +31,7 @@ export async function runTask(rawIo: Io, options: CommonOptions, task: Task): Pr
     const target = readTarget(io.env, options.context);
     advice = target;
     const api = await connect(target, io);
+    api.use({ onResponse: requireConfirmation });
     const place = { url: target.url, context: options.context ?? null };
     return (await task({ api, io, out, place, advice, clearScreen })) ?? 0;
   } catch (error) {

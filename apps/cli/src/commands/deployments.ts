@@ -172,15 +172,11 @@ export function replay(session: Session, ids: readonly string[], options: WaitOp
   );
 }
 
-export function drop({ api, out, place }: Session, ids: readonly string[]) {
+export function drop({ api, out }: Session, ids: readonly string[]) {
   return out.printEach(
     (async function* () {
       for (const id of ids) {
-        const { response } = await api.DELETE('/api/v1/dead-letters/{id}', at(id));
-        if (response.status !== 204) {
-          const text = `${place.url} hasn't confirmed that the dead letter ${id} was dropped.`;
-          throw new Failure('unexpected-answer', text);
-        }
+        await api.DELETE('/api/v1/dead-letters/{id}', at(id));
         yield { data: { id }, names: [id], lines: [`dead letter ${id} dropped`] };
       }
     })(),
