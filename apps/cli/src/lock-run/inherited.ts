@@ -5,6 +5,11 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 
+/** Higher descriptors stay inheritable. Node.js opens its copies of the terminal up there. */
+const MARKED_FD_MAX = 16;
+/** O_ACCMODE */
+const ACCESS_MODE_MASK = 3;
+
 /**
  * The descriptors above stderr that the command gets, such as `3>log` or make's jobserver.
  * Call it before this process opens a connection.
@@ -13,12 +18,15 @@ export function findInheritedDescriptors(): readonly number[] {
   const own = readDescriptors('self');
   const parents = new Set(readDescriptors(String(process.ppid)).map(({ target }) => target));
   // Node.js has both ends of its own pipes. So has a job of make, but then make has them too.
-  const isInternal = ({ target, accessMode }: Descriptor) =>
+  const isOwnPipe = ({ target, accessMode }: Descriptor) =>
     target.startsWith('pipe:') &&
     !parents.has(target) &&
     own.some((other) => other.target === target && other.accessMode !== accessMode);
+  const isOwnDevice = ({ fd, target }: Descriptor) =>
+    target.startsWith('anon_inode:') ||
+    (fd > MARKED_FD_MAX && /^\/dev\/(?:null|pts|tty)/.test(target));
   return own
-    .filter((each) => each.fd > 2 && !each.target.startsWith('anon_inode:') && !isInternal(each))
+    .filter((each) => each.fd > 2 && !isOwnPipe(each) && !isOwnDevice(each))
     .map(({ fd }) => fd);
 }
 
@@ -44,9 +52,6 @@ function readDescriptors(pid: string): readonly Descriptor[] {
   };
   return orEmpty(() => readdirSync(folder), []).flatMap((name) => orEmpty(() => read(name), []));
 }
-
-/** O_ACCMODE */
-const ACCESS_MODE_MASK = 3;
 
 /** There may be no /proc, the parent may belong to another user, and descriptors get closed. */
 function orEmpty<Value>(read: () => Value, empty: Value): Value {
