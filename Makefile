@@ -3,8 +3,8 @@
 
 # Runs a command where the last `make run` or `make deploy` did.
 do := @sh tools/stack/place.sh
-# `prepare` installs the Node.js version that package.json pins.
-node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node
+# `prepare` installs the Node.js version that package.json pins. SIGUSR1 would open its debugger.
+node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sigusr1
 
 # Node caches compiled code here, so that processes start in half the time.
 export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node

@@ -26,4 +26,4 @@ fi
 
 "$node" tools/stack/bootstrap/main.mjs "$@" || exit $?
 if [ "${1-}" = prepare ] || [ ! -x "$pinned" ]; then exit 0; fi
-exec "$pinned" tools/stack/src/main.ts "$@"
+exec "$pinned" --disable-sigusr1 tools/stack/src/main.ts "$@"

@@ -39,7 +39,8 @@ export function inTerminal(
   env: NodeJS.ProcessEnv,
   onStarted?: (pid: number) => void,
 ): Promise<number> {
-  const child = spawn(process.execPath, [file], { cwd: repositoryDir, env, stdio: 'inherit' });
+  const args = ['--disable-sigusr1', file];
+  const child = spawn(process.execPath, args, { cwd: repositoryDir, env, stdio: 'inherit' });
   if (child.pid !== undefined) onStarted?.(child.pid);
   // The terminal sends Ctrl-C to both processes. Other signals reach only this command, so it
   // forwards them.
