@@ -26,7 +26,10 @@ async function serve(listener: RequestListener) {
 /** An API that has a log with this line. */
 function withLog(line: string): RequestListener {
   return ({ headers }, response) => {
-    if (headers.accept !== 'text/event-stream') return void response.end(`${line}\n`);
+    if (headers.accept !== 'text/event-stream') {
+      response.end(`${line}\n`);
+      return;
+    }
     response.writeHead(200, { 'content-type': headers.accept });
     response.end(`data: ${line}\n\nevent: end\ndata: {"reason":"finished"}\n\n`);
   };

@@ -54,7 +54,8 @@ export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
       return await attempt().catch((last: unknown) => {
         if (!(last instanceof Error) || !isUntrusted(last)) throw last;
         const reason = last.message.replace(/;.*/, '');
-        throw new Error(`${reason}. Set SSL_CERT_FILE to the file of its certificate authority`);
+        last.message = `${reason}. Set SSL_CERT_FILE to the file of its certificate authority`;
+        throw last;
       });
     }
   };
@@ -71,7 +72,10 @@ function open(server: URL, options: RequestOptions): http.ClientRequest {
   return request.on('error', () => undefined);
 }
 
-type Options = RequestOptions & { headers: Record<string, string>; signal: AbortSignal };
+type Options = Omit<RequestOptions, 'headers'> & {
+  headers: Record<string, string>;
+  signal: AbortSignal;
+};
 
 async function openThrough(proxy: URL, url: URL, options: Options): Promise<http.ClientRequest> {
   if (proxy.protocol.startsWith('socks')) {

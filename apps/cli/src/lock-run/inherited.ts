@@ -22,9 +22,6 @@ export function findInheritedDescriptors(): readonly number[] {
     target.startsWith('pipe:') &&
     !parents.has(target) &&
     own.some((other) => other.target === target && other.accessMode !== accessMode);
-  const isOwnDevice = ({ fd, target }: Descriptor) =>
-    target.startsWith('anon_inode:') ||
-    (fd > MARKED_FD_MAX && /^\/dev\/(?:null|pts|tty)/.test(target));
   return own
     .filter((each) => each.fd > 2 && !isOwnPipe(each) && !isOwnDevice(each))
     .map(({ fd }) => fd);
@@ -41,6 +38,11 @@ export function isUnderNohup(env: NodeJS.ProcessEnv): boolean {
 }
 
 type Descriptor = { readonly fd: number; readonly target: string; readonly accessMode: number };
+
+function isOwnDevice({ fd, target }: Descriptor): boolean {
+  if (target.startsWith('anon_inode:')) return true;
+  return fd > MARKED_FD_MAX && /^\/dev\/(?:null|pts|tty)/.test(target);
+}
 
 function readDescriptors(pid: string): readonly Descriptor[] {
   const folder = `/proc/${pid}/fd`;
