@@ -1,9 +1,15 @@
 /** Creates the client for a target: checks that the API is there, and gets the token. */
 import { spawn } from 'node:child_process';
-import { type ApiClient, ApiProblem, createApiClient } from '@windlass/api-client';
+import {
+  type ApiClient,
+  ApiProblem,
+  createApiClient,
+  UNEXPECTED_ANSWER,
+} from '@windlass/api-client';
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
+import { createFetch, type Fetch } from './network.ts';
 
 /** A ping needs no other system, so an API that takes longer counts as gone. */
 const PING_DEADLINE_MS = 4_000;
@@ -14,27 +20,46 @@ const TOKEN_DEADLINE_MS = 60_000;
 
 export async function connect(target: Target, io: Io): Promise<ApiClient> {
   const { user, token, tokenCommand } = target.as;
-  await ping(target.url);
-  const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS };
+  const fetch = createFetch(target.proxy ?? null, io);
+  await ping(target.url, fetch);
+  const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS, fetch };
   if (token !== undefined) {
     return createApiClient({ ...options, token: asHeader(token, 'WINDLASS_TOKEN') });
   }
   if (tokenCommand !== undefined) {
     const renew = () => runTokenCommand(tokenCommand, io);
-    return createApiClient({ ...options, ...renewing(await renew(), renew) });
+    return createApiClient({ ...options, ...renewing(await renew(), renew, fetch) });
   }
   if (user === undefined) return createApiClient(options);
   return createApiClient({ ...options, userId: asHeader(user, 'The user') });
 }
 
-async function ping(baseUrl: string): Promise<void> {
+async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
   try {
-    const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS });
+    const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS, fetch });
     await api.GET('/api/v1/ping', { parseAs: 'text' });
   } catch (error) {
     // A proxy may want a login even here. The next call has one.
     if (!(error instanceof ApiProblem) || error.status >= 500) throw error;
   }
+}
+
+/** The API's response to a change has one of these fields, or the status 204. */
+const confirmation = /"(?:id|valid|summary|replayed)"\s*:/;
+
+/** A gateway's `{"error": "Log in"}` with the status 200 must not count as a success. */
+export async function requireConfirmation(call: { request: Request; response: Response }) {
+  const { request, response } = call;
+  if (request.method === 'GET' || !response.ok || response.status === 204) return;
+  if (confirmation.test(await response.clone().text())) return;
+  throw new ApiProblem({
+    status: response.status,
+    code: UNEXPECTED_ANSWER,
+    title: response.statusText,
+    detail: "The response doesn't confirm the change.",
+    errors: [],
+    retryAfterMs: null,
+  });
 }
 
 /** The error of fetch for an invalid header would show the token. */
@@ -44,7 +69,7 @@ function asHeader(value: string, what: string): string {
 }
 
 /** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
-export function renewing(first: string, renew: () => Promise<string>) {
+export function renewing(first: string, renew: () => Promise<string>, fetch: Fetch) {
   let token = Promise.resolve(first);
   let hasWorked = false;
   return {

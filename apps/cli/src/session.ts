@@ -1,10 +1,10 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
 import type { ApiClient } from '@windlass/api-client';
 import { readTarget } from './config.ts';
-import { connect } from './connect.ts';
+import { connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, failureOf } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
-import { createOutput, errorText, type Output } from './output.ts';
+import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
 import type { Place } from './text/next-steps.ts';
 import { inTermsOfCommand, type Terms } from './text/terms.ts';
 
@@ -14,25 +14,32 @@ export type Session = {
   readonly out: Output;
   readonly place: Place;
   readonly advice: Advice;
+  /** `io.stdout` would remove the escape sequence for it. */
+  readonly clearScreen: () => void;
 };
+
+const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 /** Returns the exit code, or nothing for 0. */
 export type Task = (session: Session) => Promise<number | void>;
 
 export async function runTask(
-  io: Io,
+  rawIo: Io,
   options: CommonOptions,
   task: Task,
   terms: Terms,
 ): Promise<number> {
+  const io = protectTerminal(rawIo);
+  const clearScreen = () => rawIo.stdout(CLEAR_SCREEN);
   const out = createOutput(io, options.output);
   let advice: Advice | null = null;
   try {
     const target = readTarget(io.env, options.context);
     advice = target;
     const api = await connect(target, io);
+    api.use({ onResponse: requireConfirmation });
     const place = { url: target.url, context: options.context ?? null };
-    return (await task({ api, io, out, place, advice })) ?? 0;
+    return (await task({ api, io, out, place, advice, clearScreen })) ?? 0;
   } catch (error) {
     const failure = inTermsOfCommand(failureOf(error, advice), terms, options.context ?? null);
     out.fail(failure);

@@ -5,7 +5,12 @@ import { runProgram } from '../program/program.ts';
 export const mainFile = new URL('../main.ts', import.meta.url).pathname;
 
 /** @param line the arguments, separated by spaces */
-export async function runWindlass(line: string, env: Io['env'], stdin: string | Uint8Array = '') {
+export async function runWindlass(
+  line: string,
+  env: Io['env'],
+  stdin: string | Uint8Array = '',
+  io: Partial<Io> = {},
+) {
   const result = { code: 0, stdout: '', stderr: '' };
   result.code = await runProgram(line.split(' '), {
     version: 'test',
@@ -21,6 +26,7 @@ export async function runWindlass(line: string, env: Io['env'], stdin: string | 
     isTerminal: false,
     ask: null,
     onInterrupt: () => () => undefined,
+    ...io,
   });
   return result;
 }
