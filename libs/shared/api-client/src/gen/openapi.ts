@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -338,7 +338,7 @@ export interface paths {
         put?: never;
         /**
          * Stop managing a deployment, and leave it running
-         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Also for deployments that Windlass has created. In a namespace without a team, only admins can do this.
+         * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Only admins can do this for a deployment that Windlass has created, or in a namespace without a team.
          */
         post: operations["unadoptDeployment"];
         delete?: never;
@@ -439,7 +439,7 @@ export interface paths {
         put?: never;
         /**
          * Retry a dead letter
-         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision.
+         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.
          */
         post: operations["replayDeadLetter"];
         delete?: never;
@@ -2905,7 +2905,7 @@ export interface components {
                  * @description Why the wait ended.
                  * @enum {string}
                  */
-                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "deleted" | "superseded" | "timeout" | "interrupted";
+                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -2997,7 +2997,7 @@ export interface components {
              * @description The state of the rollout.
              * @enum {string}
              */
-            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown";
+            health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown";
             /** @description The reason for the health, for programs, such as CrashLoopBackOff. */
             healthReason: string;
             /** @description The reason for the health, as text. */
@@ -3282,6 +3282,8 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
+            /** @description Not replayed, because they are no longer allowed. Replay one alone to see why. */
+            rejected: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
             /** @description IDs for which the caller has no dead letter. */
@@ -4375,7 +4377,7 @@ export interface operations {
     createDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4610,7 +4612,7 @@ export interface operations {
     putDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4771,7 +4773,7 @@ export interface operations {
     deleteDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5026,10 +5028,12 @@ export interface operations {
     getDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
+                /** @description With wait: the revision that your change has returned. Default: the newest one. */
+                revision?: number;
             };
             header?: {
                 /** @description ETag that you already have. If nothing has changed, the response is 304. */
@@ -5123,7 +5127,7 @@ export interface operations {
     deleteDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5287,7 +5291,7 @@ export interface operations {
     updateDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5459,7 +5463,7 @@ export interface operations {
                 /** @description Kubernetes namespace. */
                 namespace?: string;
                 /** @description Only resources with this health. Repeat the parameter for several values. */
-                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Unknown")[];
+                health?: ("Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown")[];
                 /** @description Only names that contain this text, in any case. */
                 search?: string;
                 /** @description Only resources in the namespaces of this team. */
@@ -5922,7 +5926,7 @@ export interface operations {
     scaleDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6098,7 +6102,7 @@ export interface operations {
     restartDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6266,7 +6270,7 @@ export interface operations {
     pauseDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6434,7 +6438,7 @@ export interface operations {
     resumeDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6602,7 +6606,7 @@ export interface operations {
     rollbackDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6778,7 +6782,7 @@ export interface operations {
     adoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6935,7 +6939,7 @@ export interface operations {
     unadoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded or Suspended, or the deployment is gone. */
+                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6992,7 +6996,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentRequest"];
                 };
             };
-            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
+            /** @description validation-failed: The request is not valid. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7010,7 +7014,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7558,7 +7562,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            403: components["responses"]["forbidden"];
+            /** @description forbidden: Not allowed. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description not-found: Not found. */
             404: {
                 headers: {
@@ -7591,6 +7603,15 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
+            /** @description policy-violation: Not allowed by the policy. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description rate-limited: Too many requests. */
             429: {
                 headers: {
