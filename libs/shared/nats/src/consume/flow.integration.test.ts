@@ -4,7 +4,7 @@ import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import type { ReceivedMessage } from '../message.ts';
 import { StreamKind, streamName, subjects } from '../names.ts';
-import { publish, publishMany } from '../publish/publish.ts';
+import { publish } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import {
@@ -12,6 +12,7 @@ import {
   consumeRevisions,
   managerOf,
   openBus,
+  publishMany,
   streamState,
   testPrefix,
   testStack,

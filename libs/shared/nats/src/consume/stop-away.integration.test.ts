@@ -1,10 +1,16 @@
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
-import { publishMany } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
-import { consumeRevisions, managerOf, openBus, ownNats, wake } from '../testing/harness.ts';
+import {
+  consumeRevisions,
+  managerOf,
+  openBus,
+  ownNats,
+  publishMany,
+  wake,
+} from '../testing/harness.ts';
 
 it('stops without waiting for the server during an outage, which then delivers unfinished messages again', async () => {
   const server = await ownNats();

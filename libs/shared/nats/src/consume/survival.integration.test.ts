@@ -3,7 +3,6 @@
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
-import { publishMany } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import {
@@ -11,6 +10,7 @@ import {
   managerOf,
   openBus,
   ownNats,
+  publishMany,
   streamState,
   testPrefix,
   testStack,

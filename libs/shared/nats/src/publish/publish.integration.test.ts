@@ -3,8 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
-import { openBus, ownNats, streamState, testPrefix, testStack, wake } from '../testing/harness.ts';
-import { publish, publishMany } from './publish.ts';
+import {
+  openBus,
+  ownNats,
+  publishMany,
+  streamState,
+  testPrefix,
+  testStack,
+  wake,
+} from '../testing/harness.ts';
+import { publish } from './publish.ts';
 
 describe('publish', () => {
   it('stores a message once, however often it is published with its id', async () => {

@@ -85,18 +85,6 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
   return outcome;
 }
 
-/**
- * Publishes several messages at the same time, within the limit of the window.
- *
- * @returns one result per message, in the same order; some can be stored and others not
- */
-export function publishMany(
-  bus: Bus,
-  publications: readonly Publication[],
-): Promise<readonly PublishResult[]> {
-  return Promise.all(publications.map((publication) => publish(bus, publication)));
-}
-
 const notEntered: Readonly<Record<Exclude<Entry, 'entered'>, PublishFailure>> = {
   full: { kind: 'full', reason: 'too many messages are waiting in this process', cause: null },
   late: { kind: 'unavailable', reason: 'too many other messages were waiting', cause: null },

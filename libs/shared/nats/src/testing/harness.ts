@@ -18,7 +18,7 @@ import { type Bus, type ConnectOptions, connectNats } from '../connection/bus.ts
 import { type ConsumeOptions, type Consumption, consume } from '../consume/consume.ts';
 import { encodeMessage } from '../message.ts';
 import { StreamKind, streamName, subjects } from '../names.ts';
-import type { Publication } from '../publish/publish.ts';
+import { type Publication, publish } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 
@@ -163,4 +163,8 @@ export async function streamState(bus: Bus, stream: string) {
     subjects: info.state.subjects ?? {},
     config: info.config,
   };
+}
+
+export function publishMany(bus: Bus, publications: readonly Publication[]) {
+  return Promise.all(publications.map((publication) => publish(bus, publication)));
 }
