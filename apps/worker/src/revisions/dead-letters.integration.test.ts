@@ -44,7 +44,12 @@ describe('a revision without attempts left', () => {
 
     isAway = false;
     const id = items[0]?.id ?? '';
-    const replayed = await fixture.deadLetters.replayDeadLetter({ userId: 'ada' }, id, actor);
+    const replayed = await fixture.deadLetters.replayDeadLetter(
+      { userId: 'ada' },
+      id,
+      actor,
+      async () => null,
+    );
     expect(replayed.kind).toBe('replayed');
     await fixture.wakeRevision('unlucky');
     expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS', deadLettered: false });

@@ -20,6 +20,7 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
+const admitAll = async () => null;
 const mine = { userId: 'alice' } as const;
 
 async function letterOf(identifier: string) {
@@ -49,7 +50,7 @@ describe('dead letters', () => {
       droppedAt: null,
     });
     expect([...letter.payload]).toEqual([0, 1, 255]);
-    const replayed = await db.store.replayDeadLetter(mine, letter.id, alice);
+    const replayed = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
     expect(replayed).toMatchObject({
       kind: 'replayed',
       request: {
@@ -61,7 +62,7 @@ describe('dead letters', () => {
         error: null,
       },
     });
-    const again = await db.store.replayDeadLetter(mine, letter.id, alice);
+    const again = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
     expect(again).toEqual({ kind: 'already-ended' });
     expect(await db.store.dropDeadLetter(mine, letter.id, alice)).toBe(false);
     expect(await db.store.getDeadLetter(mine, letter.id)).toMatchObject({ replayedRevision: 2 });
@@ -76,7 +77,7 @@ describe('dead letters', () => {
     const before = await db.store.countOpen();
     const [first, second] = [await dead('counted-1'), await dead('counted-2')];
     expect(await db.store.countOpen()).toBe(before + 2);
-    await db.store.replayDeadLetter(mine, first.letter.id, alice);
+    await db.store.replayDeadLetter(mine, first.letter.id, alice, admitAll);
     await db.store.dropDeadLetter(mine, second.letter.id, alice);
     expect(await db.store.countOpen()).toBe(before);
     await finish(db.store, 'counted-1');
@@ -87,7 +88,7 @@ describe('dead letters', () => {
     const stores = [db.store, await db.another()];
     const outcomes = await Promise.all(
       Array.from({ length: 10 }, (_, index) =>
-        nth(stores, index).replayDeadLetter(everything, letter.id, admin),
+        nth(stores, index).replayDeadLetter(everything, letter.id, admin, admitAll),
       ),
     );
     const kinds = outcomes.map((outcome) => outcome.kind);
@@ -101,7 +102,7 @@ describe('dead letters', () => {
     await change(db.store, changing('replay-delete', { operation: 'DELETE' }));
     await finish(db.store, 'replay-delete', 'dead');
     const letter = await letterOf('replay-delete');
-    const outcome = await db.store.replayDeadLetter(mine, letter.id, alice);
+    const outcome = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
     expect(outcome).toMatchObject({ kind: 'replayed', request: { type: 'DELETE' } });
     expect(await claim(db.store, 'replay-delete')).toMatchObject({ operation: 'DELETE' });
   });
@@ -109,7 +110,7 @@ describe('dead letters', () => {
   it('are superseded by a newer revision, even while it is open', async () => {
     const { letter } = await dead('superseded');
     await change(db.store, scaling('superseded', 2));
-    const outcome = () => db.store.replayDeadLetter(mine, letter.id, alice);
+    const outcome = () => db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
     expect(await outcome()).toEqual({ kind: 'superseded' });
     await finish(db.store, 'superseded', 'dead');
     expect(await outcome()).toEqual({ kind: 'superseded' });
@@ -127,7 +128,7 @@ describe('dead letters', () => {
     expect(failed).toMatchObject({ status: 'FAILURE', deadLettered: false, version: 3 });
     const kept = await db.store.getDeadLetter(mine, letter.id);
     expect(kept).toMatchObject({ droppedAt: expect.any(Date), isReplayable: false });
-    expect(await db.store.replayDeadLetter(mine, letter.id, alice)).toEqual({
+    expect(await db.store.replayDeadLetter(mine, letter.id, alice, admitAll)).toEqual({
       kind: 'already-ended',
     });
     const { items } = await db.journal.listAudit(mine, {}, firstPage);
@@ -143,7 +144,7 @@ describe('dead letters', () => {
       { userId: null, identifier: null, revision: null, isReplayable: false },
     ]);
     const id = found[0]?.id ?? '';
-    expect(await db.store.replayDeadLetter(everything, id, admin)).toEqual({
+    expect(await db.store.replayDeadLetter(everything, id, admin, admitAll)).toEqual({
       kind: 'not-replayable',
     });
     expect(await db.store.dropDeadLetter(everything, id, admin)).toBe(true);
@@ -171,7 +172,7 @@ describe('dead letters', () => {
     for (const id of ['x', newUuid()]) {
       expect(await db.store.getDeadLetter(everything, id)).toBeNull();
       expect(await db.store.dropDeadLetter(everything, id, admin)).toBe(false);
-      expect(await db.store.replayDeadLetter(everything, id, admin)).toEqual({
+      expect(await db.store.replayDeadLetter(everything, id, admin, admitAll)).toEqual({
         kind: 'not-found',
       });
     }

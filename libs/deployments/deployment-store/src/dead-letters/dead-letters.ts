@@ -20,7 +20,7 @@ export type DeadLetterStore = {
     scope: Scope,
     id: string,
     actor: Actor,
-    admit?: AdmitReplay,
+    admit: AdmitReplay,
   ) => Promise<ReplayOutcome>;
   readonly dropDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<boolean>;
   /** Those of all users that are neither replayed nor dropped. */

@@ -20,7 +20,7 @@ export async function replayDeadLetter(
   scope: Scope,
   id: string,
   actor: Actor,
-  admit: AdmitReplay = async () => null,
+  admit: AdmitReplay,
 ): Promise<ReplayOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
   return retryRaces(() => prisma.$transaction((client) => replay(client, scope, id, actor, admit)));

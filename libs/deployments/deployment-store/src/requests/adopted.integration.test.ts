@@ -68,6 +68,7 @@ it('never turns an unadoption into a deletion', async () => {
     scope,
     items[0]?.id ?? '',
     accepting(identifier).actor,
+    async () => null,
   );
   expect(replayed).toMatchObject({ request: { operation: 'UNADOPT' } });
   await finish(db.store, identifier);

@@ -366,7 +366,7 @@ async function apply(identifier: string, event: string): Promise<boolean> {
       if (letter === undefined) return false;
       const who = [{ userId: 'alice' }, letter.id, admin] as const;
       if (event === 'drop') return store.dropDeadLetter(...who);
-      return (await store.replayDeadLetter(...who)).kind === 'replayed';
+      return (await store.replayDeadLetter(...who, async () => null)).kind === 'replayed';
     }
     default: {
       const operation = Object.values(Operation).find((each) => each === event);
