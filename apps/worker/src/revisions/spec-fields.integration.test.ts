@@ -136,7 +136,16 @@ it('writes nothing if somebody else has an Ingress with this name', async () => 
   expect(await ingressOf(name)).toEqual(theirs);
 });
 
-it('creates no Ingress if the team has lost its host since the change was accepted', async () => {
+it('gives no Ingress a host that the team has lost since the change was accepted', async () => {
+  await fixture.ended(
+    await fixture.create('moved', { service, ingress: { host: 'a.example.com' } }),
+  );
+  await fixture.kube.jsonPatch(
+    ingresses,
+    { namespace: fixture.namespace, name: 'moved' },
+    [{ op: 'replace', path: '/spec/rules/0/host', value: 'b.example.com' }],
+    { fieldManager: 'kubectl-patch' },
+  );
   const team = { namespace: fixture.namespace, team: 'shop', groups: [], users: [], hosts: [] };
   await eventually(async () => {
     await fixture.teams.saveList(await fixture.teams.listVersion(), [team]);
@@ -148,4 +157,9 @@ it('creates no Ingress if the team has lost its host since the change was accept
   const request = await fixture.ended(await fixture.create('late', late));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
   expect(await ingressOf('late')).toBeNull();
+  const changed = await update('moved', (spec) => ({
+    ...spec,
+    service: { ports: [{ port: 81 }] },
+  }));
+  expect(changed).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
 });

@@ -120,18 +120,22 @@ function takesOverBackupSecret(
 
 /**
  * The team may have lost the host while the change was queued. And the API lets a deployment keep its host, but can't
- * know whether somebody has deleted the Ingress.
+ * know whether somebody has deleted or edited the Ingress.
  */
 async function checkHost(
   { teams }: TryDeps,
-  { namespace, spec, applied }: ClaimedRevision,
+  { namespace, spec }: ClaimedRevision,
+  { ingress: live }: DeploymentState,
   calls: readonly PlannedCall[],
 ): Promise<TryOutcome | null> {
-  const verb = calls.find(({ kind }) => kind === 'Ingress')?.verb;
-  if (verb === undefined || spec.ingress === undefined) return null;
+  const call = calls.find(({ kind }) => kind === 'Ingress');
+  const setsAddress = call?.verb === 'create' || (call?.verb === 'patch' && 'spec' in call.patch);
+  if (!setsAddress || spec.ingress === undefined) return null;
   const found = (await teams.listNamespaces()).find((each) => each.namespace === namespace);
   if (found === undefined) return null;
-  const present = verb === 'create' ? [] : [applied?.spec ?? spec];
+  const present = (live?.spec?.rules ?? []).flatMap(({ host = '', http }) =>
+    (http?.paths ?? []).map(({ path = '/' }) => ({ ingress: { host, path } })),
+  );
   const team = { isOpen: true, hosts: found.hosts };
   const [violation] = hostViolations(spec, { namespace, team, present });
   if (violation === undefined) return null;
@@ -175,7 +179,7 @@ async function readAndWrite(
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return backupSecretRefusal(deps);
-  const lostHost = await checkHost(deps, claim, plan.calls);
+  const lostHost = await checkHost(deps, claim, state, plan.calls);
   if (lostHost !== null) return lostHost;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;

@@ -15,12 +15,14 @@ function rollBack(former: object, present: object, wanted: DeploymentSpec = spec
 }
 
 const debug = { name: 'debug', securityContext: { capabilities: { add: ['SYS_ADMIN'] } } };
+const mounting = { name: 'logs', volumeMounts: [{ name: 'disk', mountPath: '/node' }] };
 const disk = (path: string) => ({ volumes: [{ name: 'disk', hostPath: { path } }] });
 
 it.each([
   ['hostPID', { hostPID: true }, {}],
   ['volumes[0].hostPath', disk('/'), {}],
   ['volumes[0].hostPath', disk('/'), disk('/var/log')],
+  ['logs must not mount', { ...disk('/'), containers: [mounting] }, disk('/')],
   ['must not be SYS_ADMIN', { containers: [debug] }, {}],
   ['must not be SYS_ADMIN', { containers: [debug] }, { containers: [{ ...debug, name: 'vpn' }] }],
   ['privileged', { initContainers: [{ name: 'tune', securityContext: { privileged: true } }] }, {}],

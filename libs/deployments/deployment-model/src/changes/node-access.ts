@@ -27,10 +27,26 @@ export function findRestoredAccess(
   const check = (pod: PodTemplate) => [
     ...templateViolations(pod, level),
     ...reservedNodeViolations(pod),
+    ...listHostMounts(pod),
   ];
   const allowed = [present, toDeployment(spec, identity).spec.template];
   const kept = new Set(allowed.flatMap((pod) => check(pod).map((each) => toKey(pod, each))));
   return check(restored).filter((violation) => !kept.has(toKey(restored, violation)));
+}
+
+/** An adoption rejects the volume itself. But here, it may have stayed, while a container has lost its mount. */
+function listHostMounts({ spec }: PodTemplate): readonly Violation[] {
+  const { volumes = [], initContainers = [], containers = [] } = spec ?? {};
+  const ofNode = new Set(volumes.filter(({ hostPath }) => hostPath).map(({ name }) => name));
+  return [...initContainers, ...containers].flatMap(({ name, volumeMounts = [] }) =>
+    volumeMounts
+      .filter((mount) => ofNode.has(mount.name))
+      .map((mount) => ({
+        rule: 'HostPath Volumes',
+        field: `container ${name}`,
+        message: `must not mount ${mount.name} ${mount.readOnly ? 'read-only' : 'writable'}`,
+      })),
+  );
 }
 
 /** The same for the same value in a container or volume of the same name, wherever it is in its list. */
