@@ -194,6 +194,14 @@ it('an unadoption keeps the label of a tool that has already taken the object', 
   expect(after(later('UNADOPT'), live(marked, taken))).toEqual(applyMergePatch(original, taken));
 });
 
+it("doesn't delete a Deployment that another tool has taken", () => {
+  const taken = live(marked, { metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } });
+  expect(planFor(later('DELETE'), taken)).toMatchObject({
+    obstacle: 'foreign',
+    message: expect.stringContaining('now managed by Helm'),
+  });
+});
+
 it("doesn't delete a Deployment whose unadoption the records have lost", () => {
   expect(planFor(later('DELETE'), original)).toMatchObject({ obstacle: 'foreign' });
 });

@@ -1,6 +1,6 @@
 /** Chooses the plan for a revision, and plans adoptions and their end. Neither changes the pods. */
 
-import { isManaged } from '@windlass/base';
+import { isManaged, labelNames, managerName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   isMadeElsewhere,
@@ -23,7 +23,11 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
   if (operation === 'DELETE') {
     // If the adoption has failed, the Deployment was never ours to delete.
     if (adopted && applied === null) return planUnadoption(change, state);
-    return findGivenBack(change, deployment) ?? planDeletion(change, deployment);
+    return (
+      findGivenBack(change, deployment) ??
+      findTaken(change, deployment) ??
+      planDeletion(change, deployment)
+    );
   }
   if (!adopted) {
     if (operation !== 'ADOPT') return planChange(change, state);
@@ -51,6 +55,18 @@ function findGivenBack({ identity }: WantedChange, live: Deployment | null): Pla
   const message =
     `The Deployment ${identity.namespace}/${objectName(identity)} no longer has the labels and annotations of Windlass. ` +
     'Unadopt it, or delete it with kubectl first.';
+  return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
+}
+
+/** It is reported as missing, so whoever deletes it only expects the record to go. */
+function findTaken(change: WantedChange, live: Deployment | null): Plan | null {
+  if (live === null || !isOursHere('Deployment', live, change)) return null;
+  const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
+  if (manager === managerName) return null;
+  const { identity } = change;
+  const message =
+    `The Deployment ${identity.namespace}/${objectName(identity)} is now managed by ${manager}. ` +
+    'Unadopt it, or delete it with that tool first.';
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
