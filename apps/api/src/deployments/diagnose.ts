@@ -182,7 +182,8 @@ function adviseOnMissing({ request, adopted }: DeploymentStatus): Pick<Finding, 
       next: [{ action: 'restart', label: 'restart, to create it again' }],
     };
   }
-  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${identifier} --container ${adopted.container}`;
+  const from = adopted.managedBy === 'Helm' ? ' --from helm' : '';
+  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${identifier} --container ${adopted.container}${from}`;
   return {
     causes: [
       "Windlass can't create it again, because it was adopted.",
@@ -300,7 +301,8 @@ function blameOf(
     const fields = edit.fields.filter(isOfPods).map((field) => field.replace(podPath, ''));
     const when = age(new Date(edit.at ?? ''));
     const cause = `${edit.manager} changed ${[...new Set(fields)].join(', ')} ${when} ago, outside of Windlass`;
-    return { causes: [cause], next: worked === undefined ? [] : [rollbackTo(worked, current)] };
+    // The revision's own spec would also undo earlier edits that have worked, such as a hotfix.
+    return { causes: [cause], next: worked === undefined ? [] : [podRollback] };
   }
   if (worked !== undefined) {
     const later = current === first ? [] : [describe(current, age)];
@@ -317,7 +319,7 @@ function blameOf(
     label: `what revision ${revision} changed`,
     revision,
   } as const;
-  return { causes: [cause], next: [compare, rollbackTo(target, current)] };
+  return { causes: [cause], next: [compare, ...rollbackTo(target, current)] };
 }
 
 /** Says nothing to the reader. Keys of labels have dots too, so the last part of a path isn't enough. */
@@ -328,14 +330,16 @@ function isOfPods(field: string): boolean {
 }
 
 /** A rollback to a revision restores its whole spec. That must not undo a later scaling or address. */
-function rollbackTo({ revision, spec }: ListedRevision, current: ListedRevision): NextStep {
+function rollbackTo({ revision, spec }: ListedRevision, current: ListedRevision): NextStep[] {
   const [before, now] = [spec, current.spec].map(({ replicas, service = null, ingress = null }) =>
     canonicalJson({ replicas, service, ingress }),
   );
-  return before === now
-    ? { action: 'rollback', label: `roll back to ${revision}`, revision }
-    : { action: 'rollback', label: 'roll back the pods' };
+  if (before === now) return [{ action: 'rollback', label: `roll back to ${revision}`, revision }];
+  // A second one in a row changes nothing.
+  return current.operation === 'ROLLBACK' ? [] : [podRollback];
 }
+
+const podRollback: NextStep = { action: 'rollback', label: 'roll back the pods' };
 
 function describe(each: ListedRevision, age: Age): string {
   const what = describeRevision(each.operation, each.previousSpec, each.spec);

@@ -362,6 +362,9 @@ describe('a wait for a revision', () => {
     expect((await get(3)).status).toBe(404);
     const unchanged = await put('then-scaled?wait=rollout', body, {}, 'waiter');
     expect(unchanged.body.waited).toMatchObject({ outcome: 'healthy' });
+    const autoscaler = { manager: 'kube-controller-manager', at: null, fields: ['spec.replicas'] };
+    await showDeployment(api, request, { replicas: 5, outsideChanges: [autoscaler] });
+    expect((await get(2)).body.waited).toMatchObject({ outcome: 'healthy' });
   });
 
   it('reports its failure, even if a later revision is healthy', async () => {

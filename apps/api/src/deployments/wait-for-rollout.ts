@@ -120,10 +120,19 @@ async function readProgress(
   const isCurrent =
     deployment.revision >= record.revision &&
     deployment.observedGeneration >= deployment.generation;
-  if (isCurrent && isOwn && isScaling(own) && deployment.replicas !== own.spec.replicas) {
+  const isRescaled = isScaling(own) && deployment.replicas !== own.spec.replicas;
+  if (isCurrent && isOwn && isRescaled && !isAutoscaled(deployment)) {
     return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
   }
   return { record, deployment, outcome: isCurrent ? settledOutcome(deployment) : null };
+}
+
+/** An autoscaler that changes the replicas does what its owner wants. */
+function isAutoscaled({ outsideChanges }: DeploymentRecord): boolean {
+  return outsideChanges.some(
+    ({ manager, fields }) =>
+      manager === 'kube-controller-manager' && fields.includes('spec.replicas'),
+  );
 }
 
 async function requireAwaited(requests: Store, record: RequestRecord, revision: number) {

@@ -109,6 +109,12 @@ describe('a deployment', () => {
     ]);
   });
 
+  it('does not suggest a rollback of the pods twice', () => {
+    expect(diagnose([{ ...broke, operation: 'ROLLBACK' }, worked]).at(-1)).not.toContain(
+      'roll back',
+    );
+  });
+
   it('blames an edit with kubectl that came after the revision', () => {
     const fields = [
       'spec.template.spec.containers[name=app].image',
@@ -118,7 +124,7 @@ describe('a deployment', () => {
     expect(diagnose([worked], { outsideChanges, healthReason: 'ErrImagePull' }).slice(1)).toEqual([
       'kubectl-set changed image, labels.a.io/b 15 min ago, outside of Windlass',
       '3 pods serve',
-      'Kubernetes events; roll back to 40; /runbooks/image-pull',
+      'Kubernetes events; roll back the pods; /runbooks/image-pull',
     ]);
   });
 
