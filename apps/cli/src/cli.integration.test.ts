@@ -108,10 +108,11 @@ describe.concurrent('windlass', () => {
     expect(await windlass('get deployments')).toMatch(/web .* healthy +nginx:1.28 +2\/2 +3 +admin/);
     expect(await windlass('get revision web 3')).toContain('image  nginx:1.27 -> nginx:1.28');
     expect(await windlass('logs web --all-pods')).toMatch(/^web-\S+ KWOK/m);
-    expect(await windlass('rollback web')).toContain('rolled back');
+    expect(await failing('rollback web')).toMatch(/^0 (?!.*warning).*rolled back/s);
+    expect(await failing('rollback web')).toMatch(/^0 .*warning: The spec stays the same/s);
     expect(await windlass('pause web')).toBe('deployment web paused\n');
     expect(await windlass('resume web')).toContain('resumed');
-    expect(await windlass('restart web --no-wait')).toContain('accepted as revision 7');
+    expect(await windlass('restart web --no-wait')).toContain('accepted as revision 8');
     expect(await windlass('get pods web -o name')).toMatch(/^web-/);
     expect(await windlass('get events web')).toContain('ScalingReplicaSet');
     expect(await windlass('get audit web')).toContain('request.scale');
@@ -151,6 +152,11 @@ describe.concurrent('windlass', () => {
       { name: 'migrate', image: 'api:2' },
       { name: 'fetch', image: 'curl:1' },
     ]);
+    await kubectl('set image deployment/api fetch=curl:1-fixed');
+    await eventually(async () =>
+      expect(await windlass('get deploy/api -o json')).toContain('kubectl-set'),
+    );
+    expect(await failing('deploy api --image api:3')).toMatch(/^3 .*would undo.*name=fetch/s);
   });
 
   it('applies files, and exports them again', async () => {
@@ -166,6 +172,11 @@ describe.concurrent('windlass', () => {
     const unchanged = /^database shop unchanged\ndeployment shop unchanged/;
     expect(await windlass('apply -f - --dry-run', exported)).toMatch(unchanged);
     expect(await windlass('apply -f -', exported)).toMatch(unchanged);
+    const files = join(folder.path, 'shop');
+    mkdirSync(files);
+    writeFileSync(join(files, 'shop.yml'), exported);
+    writeFileSync(join(files, 'README.md'), 'not a document');
+    expect(await windlass(`apply -f ${files}`)).toMatch(unchanged);
     const fromPowerShell = Buffer.from(`\ufeff${exported.replaceAll('\n', '\r\n')}`, 'utf16le');
     expect(await windlass('apply -f -', fromPowerShell)).toMatch(unchanged);
     expect(await failing('apply -f -', Buffer.from('# größer', 'latin1'))).toContain('as UTF-8');

@@ -54,7 +54,7 @@ describe('the program', () => {
   });
 
   it.each([
-    ['lock run k --wait 90 -- true', 'such as 90s'],
+    ['lock run k --wait soon -- true', 'such as 90s'],
     ['lock run k --ttl 90 -- true', 'such as 90s'],
     // Without the separator, -w would be taken away from grep.
     ['lock run k grep -w 5m log', 'put -- before the command'],
@@ -164,8 +164,10 @@ it.each([
 });
 
 it('reads a duration as kubectl and Helm write it', () => {
-  expect(['5m0s', '1h30m', '2d'].map(parseDuration)).toEqual([300_000, 5_400_000, 172_800_000]);
-  for (const text of ['0s', '5', '5ms', '1.5h', ''])
+  expect(['5m0s', '1h30m', '1.5h', '2d'].map(parseDuration)).toEqual([
+    300_000, 5_400_000, 5_400_000, 172_800_000,
+  ]);
+  for (const text of ['0s', '5', '5ms', '1.h', ''])
     expect(() => parseDuration(text)).toThrow('90s');
 });
 

@@ -1,5 +1,6 @@
 /** `apply` and `export`. Read next: ../text/documents.ts. */
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { decodeText } from '@windlass/base';
@@ -32,19 +33,30 @@ const DRY_RUN = { dryRun: 'server' } as const;
 
 export async function apply(session: Session, options: ApplyOptions): Promise<void> {
   const read: Document[] = [];
-  for (const file of options.file) {
+  const files = (await Promise.all(options.file.map(listFiles))).flat();
+  for (const file of files) {
     const text = await readText(session, file).catch((error: unknown) => {
       throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
     });
     const source = file === '-' ? 'stdin' : file;
     const found = parseDocuments(source, text);
-    if (found.length === 0 && options.file.length > 1)
+    if (found.length === 0 && files.length > 1)
       session.out.note(`warning: ${source} contains no documents.`);
     read.push(...found);
   }
   const documents = inOrder(read);
   if (!options.dryRun && documents.length > 1) await checkFields(session, documents);
   await session.out.printEach(applyEach(session, documents, options));
+}
+
+/** As for kubectl, a folder stands for its YAML and JSON files. */
+async function listFiles(path: string): Promise<readonly string[]> {
+  const names = path === '-' ? null : await readdir(path).catch(() => null);
+  if (names === null) return [path];
+  return names
+    .filter((name) => /\.(?:ya?ml|json)$/.test(name))
+    .toSorted()
+    .map((name) => join(path, name));
 }
 
 async function readText({ io }: Session, file: string): Promise<string> {
@@ -187,6 +199,11 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
     const exists = database !== null && database.status !== 'deleted';
     if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);
     if (exists) documents.set(`database/${name}`, databaseDocument(database));
+    if (request?.status === 'FAILURE') {
+      session.out.note(
+        `warning: The last change of ${name} has failed, so this spec may not be what runs.`,
+      );
+    }
     if (request !== null) documents.set(`deployment/${name}`, deploymentDocument(request));
   }
   const items = [...documents.values()];

@@ -1,5 +1,6 @@
 /** The commands that change one deployment, and those for dead letters. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { canonicalJson } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -91,11 +92,39 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
     moved.includes(each) ? { ...each, image: body.image } : each,
   );
   const params = { path: { id: known.id }, header };
-  const answer = await bodyOf(
-    api.PATCH(path, { params, body: { ...body, ...defined({ initContainers }) } }),
+  const patch = { ...body, ...defined({ initContainers }) };
+  await rejectLostEdits(
+    api,
+    known,
+    patch,
+    moved.map(({ name }) => name),
   );
+  const answer = await bodyOf(api.PATCH(path, { params, body: patch }));
   for (const { name } of moved) out.note(`The init container ${name} also gets ${body.image}.`);
   return answer;
+}
+
+/** @throws Failure if the new list of init containers would undo edits with kubectl */
+async function rejectLostEdits(
+  api: Session['api'],
+  { id, identifier }: Request,
+  body: Pick<Request['spec'], 'image' | 'initContainers'>,
+  moved: readonly string[],
+): Promise<void> {
+  const list = 'spec.template.spec.initContainers';
+  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', at(identifier))));
+  const edited = live?.outsideChanges.flatMap(({ fields }) => fields) ?? [];
+  if (!edited.some((field) => field.startsWith(list))) return;
+  const params = { path: { id }, query: { dryRun: 'server' } } as const;
+  const tried = await bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { params, body }));
+  const wanted = moved.map((name) => `${list}[name=${name}].image`);
+  const lost = ('diff' in tried ? tried.diff : [])
+    .map(({ path }) => path)
+    .filter((path) => path.startsWith(list) && !wanted.includes(path));
+  if (lost.length === 0) return;
+  const text = `A new image for the init containers of ${identifier} would undo edits with kubectl.`;
+  const advice = 'Put the edits that you need and the new image into its file, and apply that.';
+  throw new Failure('conflict', text, { notes: [...lost, advice] });
 }
 
 /** Another image alone isn't enough: an admission webhook may rewrite each one. */
@@ -141,9 +170,16 @@ export async function rollback(
   revision: number | undefined,
   options: WaitOptions,
 ) {
-  const init = { ...at(nameOf('deployment', name)), body: defined({ revision }) };
-  const call = session.api.POST('/api/v1/deployments/{id}/rollback', init);
-  await report(session, await bodyOf(call), options);
+  const id = nameOf('deployment', name);
+  const before = await requestOf(session, id);
+  const init = { ...at(id), body: defined({ revision }) };
+  const answer = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
+  if ('spec' in answer && canonicalJson(answer.spec) === canonicalJson(before?.spec ?? null)) {
+    session.out.note(
+      'warning: The spec stays the same, so this only undoes edits with kubectl. To go further back, name an earlier revision.',
+    );
+  }
+  await report(session, answer, options);
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {

@@ -5,11 +5,14 @@ import type { Session } from '../session.ts';
 
 export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
 
+const shortKinds: Readonly<Record<string, string>> = { db: 'database', deploy: 'deployment' };
+
 export function splitName(text: string): { readonly kind: string | null; readonly name: string } {
-  const [, kind, name = text] = /^(deployment|database|db|stream)s?\/(.*)$/s.exec(text) ?? [];
+  const [, kind, name = text] =
+    /^(deployment|deploy|database|db|stream)s?\/(.*)$/s.exec(text) ?? [];
   // In a URL, these would lead to another path.
   if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a name.`);
-  return { kind: kind === 'db' ? 'database' : (kind ?? null), name };
+  return { kind: kind === undefined ? null : (shortKinds[kind] ?? kind), name };
 }
 
 /** The API uses these paths for lists, such as /databases/engines. */

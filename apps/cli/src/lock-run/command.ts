@@ -39,6 +39,11 @@ Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 Example:
   windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
 
+/** As for flock, a number alone is in seconds, and 0 doesn't wait. */
+function parseWait(text: string): number {
+  return /^\d{1,5}(?:\.\d+)?$/.test(text) ? Math.ceil(Number(text) * 1_000) : parseDuration(text);
+}
+
 function parseSignals(text: string): string[] {
   const names = text.split(',').map((name) => name.toUpperCase().replace(/^(?:SIG)?/, 'SIG'));
   if (names.every((name) => endingSignals.some((signal) => signal === name))) return names;
@@ -57,7 +62,7 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
     .option(
       '-w, --wait <duration>',
       'give up after this time, such as 90s (default: no limit)',
-      parseDuration,
+      parseWait,
     )
     .option('-n, --no-wait', 'give up at once if the lock is held')
     .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))

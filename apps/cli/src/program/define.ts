@@ -23,12 +23,14 @@ const unitsMs: Readonly<Record<string, number>> = {
 
 /** Such as `90s`, or `5m0s` as in kubectl and Helm. Returns milliseconds. */
 export function parseDuration(text: string): number {
-  const parts = /^(?:\d{1,5}[smhd]){1,4}$/.test(text) ? [...text.matchAll(/(\d+)(\D)/g)] : [];
+  const parts = /^(?:\d{1,5}(?:\.\d+)?[smhd]){1,4}$/.test(text)
+    ? [...text.matchAll(/([\d.]+)(\w)/g)]
+    : [];
   const durationMs = parts.reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0),
     0,
   );
-  if (durationMs > 0) return durationMs;
+  if (durationMs > 0) return Math.ceil(durationMs);
   throw new InvalidArgumentError('Use a duration such as 90s, 5m, 2h or 1d.');
 }
 

@@ -46,7 +46,7 @@ export function addDeploying(program: Command, run: Run): void {
     'apply -f shop.yaml --dry-run',
     'apply -f deploy/*.yaml',
   )
-    .requiredOption('-f, --file <file...>', 'the files; - is stdin')
+    .requiredOption('-f, --file <file...>', 'files or folders; - is stdin')
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions) => run(files, (it, to) => it.apply(to, options)));
   define(
