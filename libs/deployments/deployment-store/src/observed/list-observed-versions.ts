@@ -19,14 +19,16 @@ export async function listObservedVersions(
       identifier: true,
       namespace: true,
       resourceVersion: true,
-      owner: { select: { adopted: true } },
+      revision: true,
+      owner: { select: { adopted: true, lastRevision: true } },
     },
     orderBy: { identifier: 'asc' },
     take: limit,
   });
-  return rows.map(({ owner, resourceVersion, ...name }) => ({
+  return rows.map(({ owner, resourceVersion, revision, ...name }) => ({
     ...name,
-    resourceVersion: resourceVersion.toFixed(),
+    // A reading that was saved just after a restore has a revision that the records lack. It must be compared again.
+    resourceVersion: revision > owner.lastRevision ? '0' : resourceVersion.toFixed(),
     adopted: fromJson(owner.adopted),
   }));
 }

@@ -210,6 +210,11 @@ describe('recordObserved', () => {
     expect(await db.store.listObservedVersions('listed-a', 1)).toMatchObject([
       { identifier: 'listed-c' },
     ]);
+    // A reading that was compared with the records before a restore, and is saved after it.
+    await db.store.recordObserved({ ...observing('listed-c', 42), revision: 7 });
+    expect(await db.store.listObservedVersions('listed-a', 1)).toMatchObject([
+      { identifier: 'listed-c', resourceVersion: '0' },
+    ]);
   });
 });
 
