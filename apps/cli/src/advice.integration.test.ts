@@ -220,7 +220,9 @@ describe.concurrent('advice about deployments', () => {
     const adopted = await run('ada', `adopt ${shop}/other --as web`);
     expect(adopted).toContain('use --as');
     expect(moved + adopted).not.toContain('delete');
-    await follow('ada', await run('ada', `adopt ${shop}/web --as second`));
+    const taken = await run('ada', `adopt ${shop}/web --as second`);
+    expect(taken).toContain('needs an admin');
+    await follow('admin', taken);
   });
 
   it.each([1, 2])('ends a crash loop, and keeps its %d replicas', async (replicas) => {

@@ -121,7 +121,7 @@ it("takes no other revision for its own from an older API, which can't compare t
 
 it('does not succeed with a database that is unchanged, but unhealthy', async () => {
   const api = await standIn([
-    [200, { changed: false, operations: [] }],
+    [200, { database: { id: 'd-1' }, changed: false, operations: [] }],
     [200, { healthStatus: 'unhealthy' }],
   ]);
   const file = 'database: orders\nengine: postgres';

@@ -106,7 +106,7 @@ export function checkUnadoption(
   if (outside !== null || adopted !== null || !isCounted || caller.role === 'admin') return outside;
   return new WindlassError(
     'forbidden',
-    'Only admins can unadopt a deployment that Windlass has created, because its pods would no longer count towards the quota. Ask an admin, or delete it.',
+    'Only admins can unadopt a deployment that Windlass has created, because its pods would no longer count towards the quota. Ask an admin.',
   );
 }
 

@@ -92,7 +92,7 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
   }
   const detail =
     `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running.`;
+    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass has created it, that needs an admin.`;
   return new WindlassError('conflict', detail, { extra: { request } });
 }
 

@@ -133,6 +133,7 @@ it('checks again at once if a wake-up arrives during a check', async () => {
   let checks = 0;
   const { wake, outcomes } = await setUp('kubedb', {
     serves: async () => false,
+    list: async () => ({ items: [{ metadata: { name: 'its-namespace' } }] }),
     get: async () => {
       checks += 1;
       if (checks === 1) await firstCheck.promise;

@@ -28,6 +28,7 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDependenci
         202: jsonResponse('Accepted.', 'DeploymentRequest', acceptedHeaders),
         ...problemResponses(
           'malformed-body',
+          'not-found',
           'identifier-taken',
           'conflict',
           'quota-exceeded',

@@ -45,6 +45,7 @@ export function putDeploymentRoute(server: ApiServer, deps: DeploymentDependenci
         ),
         ...problemResponses(
           'malformed-body',
+          'not-found',
           'identifier-taken',
           'deletion-in-progress',
           'queue-full',

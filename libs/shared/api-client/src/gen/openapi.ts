@@ -4456,6 +4456,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
             /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
@@ -4691,6 +4700,15 @@ export interface operations {
             };
             /** @description quota-exceeded: Quota exceeded. */
             403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
                 headers: {
                     [name: string]: unknown;
                 };
