@@ -154,9 +154,11 @@ describe.concurrent('windlass', () => {
     ]);
     await kubectl('set image deployment/api fetch=curl:1-fixed');
     await eventually(async () =>
-      expect(await windlass('get deploy/api -o json')).toContain('kubectl-set'),
+      expect(await windlass('get deployment api -o json')).toContain('kubectl-set'),
     );
-    expect(await failing('deploy api --image api:3')).toMatch(/^3 .*would undo.*name=fetch/s);
+    expect(await failing('deploy deploy/api --image api:3')).toMatch(
+      /^3 .*would undo.*name=fetch/s,
+    );
   });
 
   it('applies files, and exports them again', async () => {

@@ -110,7 +110,8 @@ describe('a deployment', () => {
   });
 
   it('does not suggest a rollback of the pods twice', () => {
-    expect(diagnose([{ ...broke, operation: 'ROLLBACK' }, worked]).at(-1)).not.toContain(
+    const smaller = { ...worked, spec: { ...worked.spec, replicas: 1 } };
+    expect(diagnose([{ ...broke, operation: 'ROLLBACK' }, smaller]).at(-1)).not.toContain(
       'roll back',
     );
   });

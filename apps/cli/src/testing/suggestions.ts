@@ -34,7 +34,7 @@ function listSentenceCommands(): string[] {
         /^(?! *(?:\/?\*|\/\/)).*?`windlass ([a-z].*?)\\?`/gm,
       ),
     ])
-    .map(([, command = '']) => command.replaceAll(/\$\{[^}]+\}/g, anyWord));
+    .map(([, command = '']) => command.replaceAll(/(?:\$\{[^}]+\})+/g, anyWord));
 }
 
 /** One pattern for each suggestion. It matches the command without `windlass`. */
