@@ -14,10 +14,12 @@ export function relayOutbox(
   { hotPath }: Postgres,
   limit: number,
   publish: Publish,
-  afterId = '00000000-0000-0000-0000-000000000000',
+  afterId?: string,
 ): Promise<{ readonly locked: number; readonly sent: number }> {
   return hotPath.$transaction(async (client) => {
-    const rows = await client.$queryRawUnsafe<UnsentRow[]>(unsentStatement, limit, afterId);
+    const rows = await (afterId === undefined
+      ? client.$queryRawUnsafe<UnsentRow[]>(selectUnsent(''), limit)
+      : client.$queryRawUnsafe<UnsentRow[]>(selectUnsent('AND id > $2::uuid'), limit, afterId));
     if (rows.length === 0) return { locked: 0, sent: 0 };
     const locked = new Set(rows.map(({ id }) => id));
     const sentIds = (await publish(rows.map(outboxRow))).filter((id) => locked.has(id));
@@ -32,11 +34,14 @@ function outboxRow(row: UnsentRow): OutboxRow {
   return { ...row, revision: Number(row.revision) };
 }
 
-/** The IDs sort by time, so the oldest rows come first. */
-const unsentStatement = `
+/**
+ * The IDs sort by time, so the oldest rows come first. With a condition on the ID, PostgreSQL may
+ * scan the primary key, including the sent rows. So the usual statement has none.
+ */
+const selectUnsent = (condition: string) => `
 SELECT id, kind, identifier, request_id AS request, revision, traceparent, created_at AS "createdAt"
   FROM outbox
- WHERE sent_at IS NULL AND id > $2::uuid
+ WHERE sent_at IS NULL ${condition}
  ORDER BY id
  LIMIT $1
    FOR UPDATE SKIP LOCKED`;
