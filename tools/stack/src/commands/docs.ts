@@ -16,6 +16,7 @@ const documentPaths = [
   ['docs/install.md', 'install a release'],
   ['docs/cluster.md', 'set it up in a cluster'],
   ['docs/architecture.md', 'the components, and the path of a request'],
+  ['docs/glossary.md', 'the terms that Windlass uses'],
   ['docs/api.md', 'the REST API'],
   ['docs/schema.md', 'the tables'],
   ['docs/databases.md', 'databases for teams'],
