@@ -98,6 +98,6 @@ function failureOfProblem(problem: ApiProblem, advice: Advice): Failure {
     const what = status < 300 ? 'It may be a login page.' : detail;
     return new Failure(code, `${text} ${what}`, { notes: [advice.address, advice.login] });
   }
-  const isPassing = status >= 500 || status === 429;
-  return new Failure(isPassing ? 'unreachable' : code, text, { notes: [advice.address] });
+  const isTransient = status >= 500 || status === 429;
+  return new Failure(isTransient ? 'unreachable' : code, text, { notes: [advice.address] });
 }

@@ -7,7 +7,7 @@ import {
   planDatabase,
 } from '@windlass/database-model';
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { type ClusterReader, kindOf, type ObservedResource } from './read-cluster.ts';
 
@@ -49,7 +49,7 @@ export async function reconcileAll(deps: ReconcileDeps, term: string | null): Pr
       await reconcile(deps, term, { row, observed }, found);
     } catch (error) {
       // Only an outage of PostgreSQL stops the others.
-      if (isPassing(error)) throw error;
+      if (isTransient(error)) throw error;
       found.unseen += 1;
       log.error('database_not_reconciled', { database: database.name, error });
     }

@@ -1,6 +1,6 @@
 /** `?wait=ended`: delays the response until operations have ended. */
 import type { DatabaseOperation, DatabaseStore } from '@windlass/database-store';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../http/refusals.ts';
@@ -57,7 +57,7 @@ export async function waitForOperations(
 /** For reads after an operation was accepted. An error would make the client send it again. */
 export function nullInOutage<Value>(read: Promise<Value>): Promise<Value | null> {
   return read.catch((error: unknown) => {
-    if (isPassing(error)) return null;
+    if (isTransient(error)) return null;
     throw error;
   });
 }

@@ -16,7 +16,7 @@ import {
   ShownHealth,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
-import { isPassing, WindlassError } from '@windlass/errors';
+import { isTransient, WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../http/refusals.ts';
@@ -66,7 +66,7 @@ export async function waitForRollout(
       } catch (error) {
         // During an outage of PostgreSQL, the wait goes on. The request is already accepted, and an
         // error would make the client send it again.
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         progress = { ...progress, deployment: null };
       }
       if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();

@@ -20,7 +20,7 @@ import {
   type LocksQuery,
 } from './dependencies.ts';
 import { presentLock } from './lock-view.ts';
-import { isPassing, LockNodes } from './nodes.ts';
+import { isTransient, LockNodes } from './nodes.ts';
 import { type ForceRelease, keyBytesMax, type LockList, type ScopeName } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
@@ -233,7 +233,7 @@ function listFailure(cause: unknown): unknown {
 function releaseFailure(cause: unknown, request: ForceRelease, hasToken: boolean): unknown {
   if (!(cause instanceof GrpcError)) return cause;
   const { codeName, message } = cause;
-  if (isPassing(cause)) {
+  if (isTransient(cause)) {
     const detail =
       'The lock manager did not answer. The lock may have been released. It is safe to try again.';
     return new WindlassError('deadline', detail, { cause });

@@ -79,7 +79,7 @@ export class LockNodes {
       try {
         return await work(node.locks.calls);
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         failure = error;
       }
     }
@@ -122,7 +122,7 @@ export class LockNodes {
 }
 
 /** True if the node or its leader is away. The call may have been carried out. */
-export function isPassing(error: unknown): error is GrpcError {
+export function isTransient(error: unknown): error is GrpcError {
   const codes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
   return error instanceof GrpcError && codes.includes(error.codeName);
 }

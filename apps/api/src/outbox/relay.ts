@@ -7,7 +7,7 @@
  * with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
  */
 import { type BackoffPolicy, backoffDelayMs, systemRandom, unreachable } from '@windlass/base';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
 import { type Journal, type OutboxRow, SubjectKind } from '@windlass/postgres';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
@@ -178,7 +178,7 @@ function isConnected(bus: Bus): boolean {
   try {
     return !bus.connection.isClosed();
   } catch (error) {
-    if (isPassing(error)) return false;
+    if (isTransient(error)) return false;
     throw error;
   }
 }

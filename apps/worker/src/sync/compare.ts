@@ -5,7 +5,7 @@
 import { labelNames, managerName } from '@windlass/base';
 import { objectName } from '@windlass/deployment-model';
 import type { DeploymentName, ObservedVersion } from '@windlass/deployment-store';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import {
   classifyKubeError,
   compareResourceVersions,
@@ -98,7 +98,7 @@ async function syncIfPossible(
   try {
     await syncPresent(deps, holder, object);
   } catch (error) {
-    if (deps.signal.aborted || (!(error instanceof KubeError) && isPassing(error))) throw error;
+    if (deps.signal.aborted || (!(error instanceof KubeError) && isTransient(error))) throw error;
     if (error instanceof KubeError && classifyKubeError(error) === 'passing') {
       unavailable.set(namespace, error);
     } else deps.log.warn('deployment_not_compared', { namespace, identifier, error });

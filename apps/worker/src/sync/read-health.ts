@@ -67,8 +67,8 @@ function judge(input: RolloutInput, podsVersion: string | null): JudgedHealth {
   const nowMs = Date.now();
   const health = rolloutHealth(input, nowMs);
   const recheckInMs = health.recheckAtMs === undefined ? undefined : health.recheckAtMs - nowMs;
-  const isFinal = health.health === Health.Healthy || health.health === Health.Suspended;
-  return { health, podsVersion, isSettled: isFinal && recheckInMs === undefined, recheckInMs };
+  const isStable = health.health === Health.Healthy || health.health === Health.Suspended;
+  return { health, podsVersion, isSettled: isStable && recheckInMs === undefined, recheckInMs };
 }
 
 /** Uses Kubernetes' time of the last progress, in full seconds, and this machine's clock. */

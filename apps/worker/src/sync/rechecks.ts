@@ -1,6 +1,6 @@
 /** Rechecks unsettled rollouts. PostgreSQL stores when one is due, and gives it to one worker. */
 import type { DeploymentName } from '@windlass/deployment-store';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import { KubeError } from '@windlass/kube';
 import { recheck, type SyncDeps } from './handle-sync.ts';
 
@@ -18,7 +18,7 @@ async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<
   try {
     await recheck(deps, name);
   } catch (error) {
-    if (!(error instanceof KubeError) && isPassing(error)) throw error;
+    if (!(error instanceof KubeError) && isTransient(error)) throw error;
     const { namespace, identifier } = name;
     deps.log.warn('look_failed', { namespace, identifier, error });
   }

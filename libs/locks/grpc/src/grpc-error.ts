@@ -12,7 +12,7 @@ import {
 } from '@bufbuild/protobuf';
 import { type Any, anyPack, anyUnpack } from '@bufbuild/protobuf/wkt';
 import { status as codes, Metadata } from '@grpc/grpc-js';
-import { codeOf, grpcStatusOf, isPassing, WindlassError } from '@windlass/errors';
+import { codeOf, grpcStatusOf, isTransient, WindlassError } from '@windlass/errors';
 import { ErrorInfoSchema, StatusSchema } from '@windlass/proto/google/rpc';
 
 const detailsKey = 'grpc-status-details-bin';
@@ -89,7 +89,7 @@ function grpcErrorOf(error: unknown): GrpcError {
       cause: error,
     });
   }
-  if (isPassing(error)) {
+  if (isTransient(error)) {
     const message = 'A required system is not available.';
     return new GrpcError(codes.UNAVAILABLE, message, { cause: error });
   }

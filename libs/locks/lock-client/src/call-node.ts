@@ -59,7 +59,7 @@ export async function callNode<Method extends DescMethodUnary>(
       const isLate = surroundings.nowMs() + delayMs >= endMs;
       const isUnsent = mayFitElsewhere(calls, failure, tries);
       const mayRepeat = isRepeatable || isUnsent || failure.code === 'NotLeader';
-      const isOver = !isPassing(failure) && !isUnsent;
+      const isOver = !isTransient(failure) && !isUnsent;
       if (isOver || !mayRepeat) throw lockErrorOfFailure(failure);
       if (failure.code === 'Unavailable') explained = failure;
       if (isLate) throw lockErrorOfFailure(explained ?? failure);
@@ -68,15 +68,15 @@ export async function callNode<Method extends DescMethodUnary>(
   }
 }
 
-const passingStatuses: ReadonlySet<number> = new Set([
+const transientStatuses: ReadonlySet<number> = new Set([
   status.UNAVAILABLE,
   status.DEADLINE_EXCEEDED,
 ]);
 
 /** Whether another node, or the same one later, may give a different answer. */
-export function isPassing({ code, status: grpcStatus }: CallFailure): boolean {
+export function isTransient({ code, status: grpcStatus }: CallFailure): boolean {
   if (code !== null) return code === 'NotLeader' || code === 'Unavailable';
-  return passingStatuses.has(grpcStatus);
+  return transientStatuses.has(grpcStatus);
 }
 
 /** If a certificate isn't accepted, nothing was sent. Another node may have a valid one. */

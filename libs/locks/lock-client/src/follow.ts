@@ -5,7 +5,7 @@
 import { backoffDelayMs, pause } from '@windlass/base';
 import {
   addressOf,
-  isPassing,
+  isTransient,
   lockErrorOfFailure,
   mayFitElsewhere,
   type NodeCalls,
@@ -64,7 +64,7 @@ export async function* follow(
     if (failures === 0 || failure.code === 'Unavailable') servedMs = surroundings.nowMs();
     failures += 1;
     if (over.aborted) break;
-    const isOver = !isPassing(failure) && !mayFitElsewhere(calls, failure, failures);
+    const isOver = !isTransient(failure) && !mayFitElsewhere(calls, failure, failures);
     const isRefused = failure.code !== null && isOver;
     if (isRefused && failure.code !== 'ResourceExhausted') throw lockErrorOfFailure(failure);
     if (surroundings.nowMs() - servedMs > watchGiveUpMs) throw lockErrorOfFailure(failure);

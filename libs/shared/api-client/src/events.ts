@@ -4,7 +4,7 @@
  * missed events, a `gap` says so.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
-import { isPassing } from './long-poll.ts';
+import { isTransient } from './long-poll.ts';
 import { type ApiProblem, ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
 import {
   EVENT_STREAM,
@@ -76,7 +76,7 @@ export async function* streamEvents(
   let failures = 0;
   while (!signal.aborted) {
     const connection = await connect(source, options, lastEventId, signal);
-    if (connection.kind === 'refused' && !isPassing(connection.error)) throw connection.error;
+    if (connection.kind === 'refused' && !isTransient(connection.error)) throw connection.error;
     let askedDelayMs = connection.kind === 'refused' ? connection.error.retryAfterMs : null;
     if (connection.kind === 'open') {
       try {

@@ -81,13 +81,13 @@ async function lookOnce<State>(reading: Promise<State>, over: AbortSignal): Prom
     if (over.aborted) {
       return { kind: 'failed', error: new ApiUnreachable(UnreachableReason.Deadline, 1, error) };
     }
-    if (isPassing(error)) return { kind: 'failed', error };
+    if (isTransient(error)) return { kind: 'failed', error };
     throw error;
   }
 }
 
 /** A temporary error, which may be over soon. */
-export function isPassing(error: unknown): error is ApiProblem | ApiUnreachable {
+export function isTransient(error: unknown): error is ApiProblem | ApiUnreachable {
   if (error instanceof ApiProblem) return [429, 502, 503, 504].includes(error.status);
   return error instanceof ApiUnreachable;
 }

@@ -2,7 +2,7 @@
 
 export { ExitCode } from './exit-codes.ts';
 
-export { isPassing } from './passing.ts';
+export { isTransient } from './passing.ts';
 export {
   codeOf,
   exitCodeOf,

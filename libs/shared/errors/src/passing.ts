@@ -3,7 +3,7 @@ import { errorEntry } from './registry.ts';
 import { WindlassError } from './windlass-error.ts';
 
 /** Codes of Node and undici for connections that failed because of the network or the peer. */
-const passingSystemCodes: ReadonlySet<string> = new Set([
+const transientSystemCodes: ReadonlySet<string> = new Set([
   'EAI_AGAIN',
   'ECONNABORTED',
   'ECONNREFUSED',
@@ -31,19 +31,19 @@ const causeDepthMax = 8;
  * registry marks as passing. For a WindlassError, only its own code counts. Other errors are
  * checked first, and then their causes.
  */
-export function isPassing(error: unknown): boolean {
-  return isPassingAt(error, 0);
+export function isTransient(error: unknown): boolean {
+  return isTransientAt(error, 0);
 }
 
-function isPassingAt(error: unknown, depth: number): boolean {
+function isTransientAt(error: unknown, depth: number): boolean {
   if (depth >= causeDepthMax || !(error instanceof Error)) return false;
   if (error instanceof WindlassError) return errorEntry(error.code).passing;
   if (error.name === 'TimeoutError') return true;
   const code: unknown = 'code' in error ? error.code : undefined;
-  if (typeof code === 'string' && passingSystemCodes.has(code)) return true;
+  if (typeof code === 'string' && transientSystemCodes.has(code)) return true;
   if (error instanceof AggregateError) {
     const errors: readonly unknown[] = error.errors;
-    return errors.length > 0 && errors.every((inner) => isPassingAt(inner, depth + 1));
+    return errors.length > 0 && errors.every((inner) => isTransientAt(inner, depth + 1));
   }
-  return isPassingAt(error.cause, depth + 1);
+  return isTransientAt(error.cause, depth + 1);
 }

@@ -1,5 +1,5 @@
 /** Converts errors from handlers, plugins, Fastify and Node into errors of the registry. */
-import { type ErrorCode, isPassing, WindlassError } from '@windlass/errors';
+import { type ErrorCode, isTransient, WindlassError } from '@windlass/errors';
 import type { FastifyError, FastifyRequest } from 'fastify';
 import type { HttpLimits } from './limits.ts';
 import { invalidParts, invalidRequest } from './request-problems.ts';
@@ -66,7 +66,7 @@ export function knownError(
       return new WindlassError(code, 'The request was refused.', { cause: error });
     }
   }
-  if (isPassing(error)) {
+  if (isTransient(error)) {
     return new WindlassError('unavailable', 'A required system is not available.', {
       cause: error,
       retryAfterMs: retryAfterMsDefault,

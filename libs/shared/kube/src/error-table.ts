@@ -15,9 +15,9 @@ export const KubeErrorKind = {
   /** The resource version or continue token is too old, so list again. */
   Gone: 'gone',
   /** The same call would fail again. Give up, and report the message from Kubernetes. */
-  Final: 'final',
+  Permanent: 'final',
   /** Temporary: time, a retry or an operator solves it. */
-  Passing: 'passing',
+  Transient: 'passing',
 } as const;
 export type KubeErrorKind = (typeof KubeErrorKind)[keyof typeof KubeErrorKind];
 

@@ -1,6 +1,6 @@
 /** Turns operations into methods of a store, which throw a temporary error (`unavailable`) or a bug. */
 import type { Postgres } from './connect.ts';
-import { passingError } from './errors.ts';
+import { convertError } from './errors.ts';
 
 type Method<Arguments extends readonly unknown[], Value> = (...values: Arguments) => Promise<Value>;
 
@@ -19,7 +19,7 @@ export function convertingErrors<Arguments extends readonly unknown[], Value>(
     try {
       return await operation(...values);
     } catch (error) {
-      throw passingError(error);
+      throw convertError(error);
     }
   };
 }

@@ -8,7 +8,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
 import { checkUsable } from './check-usable.ts';
 import { connectionOptions, type PostgresTls } from './connection-options.ts';
-import { passingError } from './errors.ts';
+import { convertError } from './errors.ts';
 import { followCredentials } from './follow-credentials.ts';
 import type { PrismaClient } from './generated/client.ts';
 import { createHotPath, type HotPath } from './hot-path.ts';
@@ -100,7 +100,7 @@ async function ping(prisma: PrismaClient): Promise<void> {
   try {
     await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the ping of PostgreSQL');
   } catch (error) {
-    throw passingError(error);
+    throw convertError(error);
   }
 }
 

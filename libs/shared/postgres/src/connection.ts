@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Pool, QueryConfig, QueryResult } from 'pg';
-import { passingError, sqlStateOf } from './errors.ts';
+import { convertError, sqlStateOf } from './errors.ts';
 import { discardOldPlans, getBegin, isDirect } from './session.ts';
 
 export type Connection = {
@@ -46,7 +46,7 @@ const readOnlyState = '25006';
 function isFatal(error: unknown): boolean {
   const state = sqlStateOf(error);
   // Without a response, another statement would wait behind the one that hangs.
-  return state === null ? passingError(error) !== error : state === readOnlyState;
+  return state === null ? convertError(error) !== error : state === readOnlyState;
 }
 
 export async function runStatement(pool: Pool, config: QueryConfig): Promise<QueryResult> {

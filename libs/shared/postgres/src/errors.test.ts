@@ -1,7 +1,7 @@
-import { isPassing, WindlassError } from '@windlass/errors';
+import { isTransient, WindlassError } from '@windlass/errors';
 import { DatabaseError } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { DriverError, passingError, sqlStateOf } from './errors.ts';
+import { convertError, DriverError, sqlStateOf } from './errors.ts';
 
 function answer(code: string): DatabaseError {
   const error = new DatabaseError('message', 1, 'error');
@@ -9,7 +9,7 @@ function answer(code: string): DatabaseError {
   return error;
 }
 
-describe('passingError', () => {
+describe('convertError', () => {
   it.each([
     '08006',
     '53300',
@@ -23,14 +23,14 @@ describe('passingError', () => {
     '55P03',
   ])('takes SQLSTATE %s as passing, with its cause', (code) => {
     const error = answer(code);
-    const sorted = passingError(error);
+    const sorted = convertError(error);
     expect(sorted).toMatchObject({ code: 'unavailable', cause: error });
-    expect(isPassing(sorted)).toBe(true);
+    expect(isTransient(sorted)).toBe(true);
   });
 
   it.each(['23505', '23514', '42601', '22003', '55000'])('lets SQLSTATE %s through', (code) => {
     const error = answer(code);
-    expect(passingError(error)).toBe(error);
+    expect(convertError(error)).toBe(error);
   });
 
   it.each([
@@ -41,18 +41,18 @@ describe('passingError', () => {
     'Client has encountered a connection error and is not queryable',
     'Cannot use a pool after calling end on the pool',
   ])('takes "%s" as passing', (message) => {
-    expect(passingError(new Error(message))).toMatchObject({ code: 'unavailable' });
+    expect(convertError(new Error(message))).toMatchObject({ code: 'unavailable' });
   });
 
   it('takes a database that accepts no connections as passing', () => {
     const error = Object.assign(answer('55000'), { severity: 'FATAL' });
-    expect(passingError(error)).toMatchObject({ code: 'unavailable' });
+    expect(convertError(error)).toMatchObject({ code: 'unavailable' });
   });
 
   it('takes system errors as passing, also several of one attempt', () => {
     const refused = Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
-    expect(passingError(refused)).toMatchObject({ code: 'unavailable' });
-    expect(passingError(new AggregateError([refused, refused]))).toMatchObject({
+    expect(convertError(refused)).toMatchObject({ code: 'unavailable' });
+    expect(convertError(new AggregateError([refused, refused]))).toMatchObject({
       code: 'unavailable',
     });
   });
@@ -60,20 +60,20 @@ describe('passingError', () => {
   it('looks into what Prisma wraps', () => {
     const cause = answer('57P01');
     expect(sqlStateOf(new DriverError(cause))).toBe('57P01');
-    expect(passingError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
+    expect(convertError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
     const timedOut = Object.assign(new Error('prisma'), { code: 'P2028' });
-    expect(passingError(timedOut)).toMatchObject({ code: 'unavailable' });
+    expect(convertError(timedOut)).toMatchObject({ code: 'unavailable' });
   });
 
   it('reports text that can not be stored as an error of the caller', () => {
     for (const code of ['22021', '22P05']) {
-      expect(passingError(answer(code))).toMatchObject({ code: 'validation-failed' });
+      expect(convertError(answer(code))).toMatchObject({ code: 'validation-failed' });
     }
   });
 
   it('does not change bugs and errors that are already sorted', () => {
     for (const error of [new TypeError('bug'), new WindlassError('conflict', 'x'), 'text']) {
-      expect(passingError(error)).toBe(error);
+      expect(convertError(error)).toBe(error);
     }
   });
 });

@@ -3,11 +3,11 @@
  * become `unavailable`, with the original error as the cause. So do the problems that an admin must
  * fix (problems.ts): they are outages too. All others stay as they are.
  */
-import { isPassing, WindlassError } from '@windlass/errors';
+import { isTransient, WindlassError } from '@windlass/errors';
 import { findProblem } from './problems.ts';
 
 /** SQLSTATEs (PostgreSQL, appendix A) of temporary errors. Two letters stand for a whole class. */
-const passingStates: ReadonlySet<string> = new Set([
+const transientStates: ReadonlySet<string> = new Set([
   '08', // connection exceptions
   '53', // no disk space, memory or connection left
   '57014', // statement_timeout
@@ -28,7 +28,7 @@ const passingStates: ReadonlySet<string> = new Set([
 const refusedState = '55000';
 
 /** Messages of `pg` and its pool that have no code. */
-const passingMessages: readonly RegExp[] = [
+const transientMessages: readonly RegExp[] = [
   /^timeout exceeded when trying to connect$/,
   /^timeout expired$/,
   /^Query read timeout$/,
@@ -70,13 +70,13 @@ export function sqlStateOf(thrown: unknown): string | null {
 }
 
 /** The error to throw: `unavailable` with the cause if it is temporary, else the same error. */
-export function passingError(thrown: unknown): unknown {
+export function convertError(thrown: unknown): unknown {
   const error = unwrap(thrown);
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
   const state = sqlStateOf(error);
   if (state !== null && unstorableStates.has(state)) return unstorableText(error);
   const problem = findProblem(error);
-  if (problem === null && !isPassingError(error, state)) return error;
+  if (problem === null && !isTransientError(error, state)) return error;
   return toUnavailable(problem ?? 'PostgreSQL is unreachable or busy', error);
 }
 
@@ -96,10 +96,10 @@ export function unstorableText(cause?: unknown): WindlassError {
   );
 }
 
-function isPassingError(error: Error, state: string | null): boolean {
+function isTransientError(error: Error, state: string | null): boolean {
   if (state === refusedState) return 'severity' in error && error.severity === 'FATAL';
-  if (state !== null) return passingStates.has(state) || passingStates.has(state.slice(0, 2));
-  if (isPassing(error)) return true;
-  if (passingMessages.some((form) => form.test(error.message))) return true;
+  if (state !== null) return transientStates.has(state) || transientStates.has(state.slice(0, 2));
+  if (isTransient(error)) return true;
+  if (transientMessages.some((form) => form.test(error.message))) return true;
   return 'code' in error && error.code === transactionTimeoutCode;
 }

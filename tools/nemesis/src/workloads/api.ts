@@ -17,7 +17,7 @@ export type Call = {
 const tryDeadlineMs = 5_000;
 const backoff = { initialMs: 200, maxMs: 3_000 };
 /** Worth a retry: the API asks for one, or something that it needs is unavailable. */
-const passingStatuses: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
+const transientStatuses: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
 
 export type Api = {
   /** One attempt. Rejects if there is no answer. */
@@ -61,7 +61,7 @@ export function createApi(baseUrls: readonly string[]): Api {
           if (!(error instanceof Error) || error.name !== 'TimeoutError') turn += 1;
           return null;
         });
-        if (answer !== null && !passingStatuses.has(answer.status)) return { ...answer, tries };
+        if (answer !== null && !transientStatuses.has(answer.status)) return { ...answer, tries };
         if (answer !== null) turn += 1;
         const delayMs = backoffDelayMs(tries, backoff, systemRandom);
         await pause(delayMs, signal);

@@ -31,7 +31,7 @@ import { type SessionOperation, Stage } from './session-operation.ts';
 import type { SessionPort, SessionSettings } from './session-port.ts';
 import {
   errorOf,
-  isPassingRefusal,
+  isTransientRejection,
   type StreamEnd,
   StreamVerdict,
   verdictOf,
@@ -329,7 +329,7 @@ export class SessionEngine {
         if (this.#askAnew(operation)) return true;
         break;
       default:
-        if (isPassingRefusal(result)) {
+        if (isTransientRejection(result)) {
           this.#queue.refuse(operation);
           this.#retryAtMs = Math.min(this.#retryAtMs, nowMs + failureBackoff.initialMs);
           return true;

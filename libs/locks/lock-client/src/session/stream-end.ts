@@ -53,11 +53,11 @@ export function errorOf({ cause, code, message }: StreamEnd): LockError {
 }
 
 /** Limits of the node that are only reached for a moment. The operation wasn't processed. */
-const passingBounds = ['inflightOperationsMax', 'unacknowledgedPerSessionMax'];
+const transientLimits = ['inflightOperationsMax', 'unacknowledgedPerSessionMax'];
 
 /** Whether the same operation, with the same sequence, may be accepted later. */
-export function isPassingRefusal({ code, message }: OperationResult): boolean {
+export function isTransientRejection({ code, message }: OperationResult): boolean {
   if (code === LockCode.NotLeader || code === LockCode.Unavailable) return true;
   if (code !== LockCode.ResourceExhausted) return false;
-  return passingBounds.some((bound) => message.startsWith(bound));
+  return transientLimits.some((bound) => message.startsWith(bound));
 }

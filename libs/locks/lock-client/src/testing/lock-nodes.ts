@@ -45,7 +45,11 @@ const validateMs = 5_000;
 const pauseMs = { min: 20, max: 150 };
 
 /** gRPC status codes of a node that is down or stopping. */
-const passing: ReadonlySet<string> = new Set(['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'CANCELLED']);
+const transientCodes: ReadonlySet<string> = new Set([
+  'UNAVAILABLE',
+  'DEADLINE_EXCEEDED',
+  'CANCELLED',
+]);
 
 export function lockNodes(addresses: readonly string[], metrics?: Metrics): LockNodes {
   const nodes = addresses.map((address) => ({ address, ...nodeClients(address, metrics) }));
@@ -109,10 +113,10 @@ function failureOf(error: unknown): Exclude<LockAnswer<never>, { kind: 'answered
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {
-    if (passing.has(error.codeName)) return null;
+    if (transientCodes.has(error.codeName)) return null;
     return { kind: 'broken', message: `${error.codeName}: ${error.message}` };
   }
   const { code, message } = detail;
-  const isPassing = code === LockCode.UNAVAILABLE || code === LockCode.NOT_LEADER;
-  return isPassing ? null : { kind: 'refused', code, message };
+  const isTransient = code === LockCode.UNAVAILABLE || code === LockCode.NOT_LEADER;
+  return isTransient ? null : { kind: 'refused', code, message };
 }

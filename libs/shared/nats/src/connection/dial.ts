@@ -48,7 +48,7 @@ export type DialOptions = {
 
 export type DialFailure = {
   /** True if a retry is pointless until somebody changes the configuration. */
-  readonly isFinal: boolean;
+  readonly isPermanent: boolean;
   readonly error: Error;
 };
 
@@ -65,7 +65,7 @@ export async function dial(options: DialOptions): Promise<Result<Attachment, Dia
   } catch (thrown) {
     const error =
       thrown instanceof Error ? thrown : new Error('connection failed', { cause: thrown });
-    return fail({ isFinal: isFinalFailure(error), error });
+    return fail({ isPermanent: isPermanentFailure(error), error });
   }
 }
 
@@ -120,7 +120,7 @@ function credentialOptions(credentials: NatsCredentials | null): ConnectionOptio
   }
 }
 
-const finalCodes: ReadonlySet<string> = new Set([
+const permanentCodes: ReadonlySet<string> = new Set([
   ErrorCode.AuthorizationViolation,
   ErrorCode.BadAuthentication,
   ErrorCode.BadCreds,
@@ -138,7 +138,7 @@ const finalCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** Rejected credentials and certificates. For other errors, the server may still be starting. */
-function isFinalFailure(error: Error): boolean {
+function isPermanentFailure(error: Error): boolean {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
-  return finalCodes.has(code) || code.startsWith('ERR_TLS_') || code.startsWith('ERR_SSL_');
+  return permanentCodes.has(code) || code.startsWith('ERR_TLS_') || code.startsWith('ERR_SSL_');
 }

@@ -81,7 +81,7 @@ export class Link {
       this.#closing.signal,
       ...(stopping === undefined ? [] : [stopping]),
     ]);
-    const failure = await this.#connect(signal, (candidate) => candidate.isFinal);
+    const failure = await this.#connect(signal, (candidate) => candidate.isPermanent);
     clearTimeout(timer);
     if (failure !== null) {
       const addresses = this.#options.addresses.join(', ');
@@ -171,7 +171,9 @@ export class Link {
       if (isEnough(failure)) return failure;
       await pause(backoffDelayMs(failures, reconnectBackoff, systemRandom), signal);
     }
-    return failure ?? { isFinal: false, error: new Error('the wait ended before the first try') };
+    return (
+      failure ?? { isPermanent: false, error: new Error('the wait ended before the first try') }
+    );
   }
 
   #attach(attachment: Attachment): void {

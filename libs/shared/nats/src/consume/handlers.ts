@@ -5,7 +5,7 @@
  */
 import { addAbortListener } from 'node:events';
 import { systemRandom } from '@windlass/base';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMeters } from '../meters.ts';
@@ -210,7 +210,7 @@ export class Handlers {
       );
     } catch (error) {
       // A temporary error is only a warning. Otherwise, an outage would fill the log with errors.
-      const level = isPassing(error) ? 'warn' : 'error';
+      const level = isTransient(error) ? 'warn' : 'error';
       this.#log[level]('nats_handler_failed', { ...place(delivery), error });
       return { kind: 'retry', reason: error instanceof Error ? error.message : String(error) };
     } finally {

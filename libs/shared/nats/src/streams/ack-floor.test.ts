@@ -40,11 +40,11 @@ describe('the position that all consumers have acknowledged', () => {
   });
 
   it('is null if no durable consumer reads the subject', () => {
-    const passing = reader({});
-    delete passing.config.durable_name;
+    const temporary = reader({});
+    delete temporary.config.durable_name;
     const others = reader({ filter_subject: 'windlass.records.orders.shard-2' });
     expect(ackFloor(subject, [], 100)).toBeNull();
-    expect(ackFloor(subject, [passing, others], 100)).toBeNull();
+    expect(ackFloor(subject, [temporary, others], 100)).toBeNull();
   });
 
   it.each([

@@ -9,7 +9,7 @@ import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { Client, Pool } from 'pg';
 import { connectionOptions, type PostgresTls } from '../connection-options.ts';
-import { passingError, toUnavailable } from '../errors.ts';
+import { convertError, toUnavailable } from '../errors.ts';
 import { findProblem, type Problem, problems } from '../problems.ts';
 import { beginReadCommitted } from '../session.ts';
 import { readHistory } from './history.ts';
@@ -69,7 +69,7 @@ export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
     return await migrateLocked(pool, files, options);
   } catch (error) {
     const problem = findProblem(error);
-    if (problem === null || transientProblems.includes(problem)) throw passingError(error);
+    if (problem === null || transientProblems.includes(problem)) throw convertError(error);
     throw new WindlassError('validation-failed', problem, { cause: error });
   } finally {
     await pool.end();

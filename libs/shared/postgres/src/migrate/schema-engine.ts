@@ -13,7 +13,7 @@ import {
 import { SchemaEngine } from '@prisma/schema-engine-wasm';
 import { WindlassError } from '@windlass/errors';
 import type { Pool } from 'pg';
-import { passingError } from '../errors.ts';
+import { convertError } from '../errors.ts';
 import { findProblem, problems } from '../problems.ts';
 import type { MigrationFile } from './migration-files.ts';
 
@@ -61,9 +61,9 @@ export async function applyMigrations(
     return appliedMigrationNames;
   } catch (error) {
     const cause = reason ?? error;
-    const passing = passingError(cause);
+    const converted = convertError(cause);
     // In a script, a missing table is a mistake of the script.
-    if (passing !== cause && findProblem(cause) !== problems.notMigrated) throw passing;
+    if (converted !== cause && findProblem(cause) !== problems.notMigrated) throw converted;
     throw new WindlassError('conflict', `a migration failed: ${textOf(cause)}`, { cause });
   }
 }

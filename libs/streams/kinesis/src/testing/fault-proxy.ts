@@ -96,7 +96,7 @@ export async function startFaultProxy(
       });
       const fault = rule(action, body);
       const hurting = { targetUrl, incoming, bytes, response, call };
-      if (fault === null) forward(hurting, passing(hurting));
+      if (fault === null) forward(hurting, passThrough(hurting));
       else hurt(fault, hurting);
     });
   };
@@ -169,7 +169,7 @@ function hurt(fault: Fault, hurting: Hurt): void {
     case 'hold':
       // Otherwise, a subscription would stay open after its client has gone.
       setTimeout(() => {
-        if (!hurting.call.isOver) forward(hurting, passing(hurting));
+        if (!hurting.call.isOver) forward(hurting, passThrough(hurting));
       }, fault.ms).unref();
       return;
     case 'stream':
@@ -183,7 +183,7 @@ function hurt(fault: Fault, hurting: Hurt): void {
 /** Handles a response of the stand-in. */
 type Answering = (answer: IncomingMessage) => void;
 
-function passing({ call, response }: Hurt): Answering {
+function passThrough({ call, response }: Hurt): Answering {
   return (answer) => {
     // Before the listener of pipe(), so that data which the client doesn't accept isn't read.
     answer.on('data', (chunk: Buffer) => {

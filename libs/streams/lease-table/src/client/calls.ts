@@ -185,14 +185,14 @@ async function tryUntilAnswered<Output>(
   }
 }
 
-type Passing = Extract<Trouble, { kind: 'throttled' | 'clock-corrected' | 'unavailable' }>;
+type TransientError = Extract<Trouble, { kind: 'throttled' | 'clock-corrected' | 'unavailable' }>;
 
-function isWorthATry(trouble: Trouble): trouble is Passing {
+function isWorthATry(trouble: Trouble): trouble is TransientError {
   return ['throttled', 'clock-corrected', 'unavailable'].includes(trouble.kind);
 }
 
 function answerOf(
-  trouble: Exclude<Trouble, Passing>,
+  trouble: Exclude<Trouble, TransientError>,
   cause: unknown,
   mayHaveHappened: boolean,
 ): Exclude<Answered<never>, { kind: 'done' }> {

@@ -1,6 +1,6 @@
 /** Sorts the errors of the AWS SDK. Read next: calls.ts. */
 import { type AttributeValue, ConditionalCheckFailedException } from '@aws-sdk/client-dynamodb';
-import { isPassing } from '@windlass/errors';
+import { isTransient } from '@windlass/errors';
 
 /** What a call can return instead of its result. Nothing was done. */
 export type DynamodbFailure =
@@ -71,8 +71,8 @@ export function troubleOf(error: unknown): Trouble {
   if (error.name === 'ResourceNotFoundException') return { kind: 'table-missing' };
   if (error.name === 'ResourceInUseException') return { kind: 'table-busy' };
   if (deniedNames.has(error.name)) return { kind: 'access-denied' };
-  const passing = unavailableNames.has(error.name) || httpStatusCode >= 500 || isPassing(error);
-  return { kind: passing ? 'unavailable' : 'refused' };
+  const transient = unavailableNames.has(error.name) || httpStatusCode >= 500 || isTransient(error);
+  return { kind: transient ? 'unavailable' : 'refused' };
 }
 
 /** The name of the error, and the missing permission if the message has one. Nothing else. */
