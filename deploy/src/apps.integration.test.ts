@@ -302,8 +302,8 @@ describe('a release', { timeout: 300_000 }, () => {
   it("never needs a permission that its chart doesn't grant", () => {
     for (const { name, container } of apps.values()) {
       const lines = container.output().split('\n');
-      const refused = lines.filter((line) => line.includes('forbidden'));
-      expect({ name, refused }).toEqual({ name, refused: [] });
+      const denied = lines.filter((line) => line.includes('forbidden'));
+      expect({ name, refused: denied }).toEqual({ name, refused: [] });
     }
   });
 

@@ -117,7 +117,7 @@ function source(kind: 'secret' | 'configMap', name: string, key: string, path: s
 }
 
 describe('the schema', () => {
-  const refusals: readonly (readonly [ChartName, string, string])[] = [
+  const rejections: readonly (readonly [ChartName, string, string])[] = [
     ['api', 'settings.AUTH_MODE=none', '/settings/AUTH_MODE'],
     ['api', 'settings.QUOTA_DEPLOYMENTS_MAX=-1', '/settings/QUOTA_DEPLOYMENTS_MAX'],
     ['api', 'settings.RATE_LIMIT_WINDOW_MS=soon', '/settings/RATE_LIMIT_WINDOW_MS'],
@@ -135,7 +135,7 @@ describe('the schema', () => {
     ['migrations', 'image.digest=latest', '/image/digest'],
   ];
 
-  it.each(refusals)('of %s refuses %s', async (chart, value, named) => {
+  it.each(rejections)('of %s refuses %s', async (chart, value, named) => {
     const { exitCode, stderr } = await tryRender(chart, { set: [value] });
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain(named);

@@ -16,7 +16,7 @@ import {
   testKubernetes,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { of, type Question, refusedTo } from './testing/access-reviews.ts';
+import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
 import {
   appCharts,
   type ChartName,
@@ -205,7 +205,7 @@ describe('the rights', { timeout: 180_000 }, () => {
     await granted(chart, namespace, needed[chart]);
     await granted(chart, elsewhere, needed[chart]);
     const others = forbidden.filter(([verb, resource]) => !isNeeded(chart, verb, resource));
-    expect(await refused(chart, namespace, others)).toEqual(others);
+    expect(await listDenied(chart, namespace, others)).toEqual(others);
   });
 
   it.each(['api', 'worker'] as const)('of %s are limited to rbac.namespaces', async (chart) => {
@@ -215,10 +215,10 @@ describe('the rights', { timeout: 180_000 }, () => {
     await granted(chart, namespace, needed[chart]);
     const still = chart === 'worker' ? of('deployments.apps', 'list') : [];
     const gone = needed[chart].filter(([, resource]) => resource !== 'deployments.apps');
-    expect(await refused(chart, elsewhere, gone)).toEqual(gone);
+    expect(await listDenied(chart, elsewhere, gone)).toEqual(gone);
     await granted(chart, elsewhere, still);
     const writes = of('deployments.apps', 'create', 'patch', 'delete');
-    expect(await refused(chart, elsewhere, writes)).toEqual(writes);
+    expect(await listDenied(chart, elsewhere, writes)).toEqual(writes);
   });
 
   it('of the watcher are limited to WATCH_NAMESPACE', async () => {
@@ -226,7 +226,7 @@ describe('the rights', { timeout: 180_000 }, () => {
     const set = [`settings.WATCH_NAMESPACE=${namespace}`];
     await bind('watcher', await render('watcher', { namespace, set }));
     await granted('watcher', namespace, needed.watcher);
-    expect(await refused('watcher', elsewhere, needed.watcher)).toEqual(needed.watcher);
+    expect(await listDenied('watcher', elsewhere, needed.watcher)).toEqual(needed.watcher);
   });
 });
 
@@ -246,7 +246,7 @@ async function bind(
     // permissions.
     for (const where of [cluster.namespace, elsewhere]) {
       await eventually(async () =>
-        expect(await refused(chart, where, needed[chart])).toEqual(needed[chart]),
+        expect(await listDenied(chart, where, needed[chart])).toEqual(needed[chart]),
       );
     }
   });
@@ -259,14 +259,14 @@ async function granted(
   namespace: string,
   questions: readonly Question[],
 ): Promise<void> {
-  await eventually(async () => expect(await refused(chart, namespace, questions)).toEqual([]));
+  await eventually(async () => expect(await listDenied(chart, namespace, questions)).toEqual([]));
 }
 
-function refused(
+function listDenied(
   chart: string,
   namespace: string,
   questions: readonly Question[],
 ): Promise<readonly Question[]> {
   const account = `${cluster.namespace}:windlass-${chart}`;
-  return refusedTo(account, { kubectl, namespace, questions });
+  return listDeniedRequests(account, { kubectl, namespace, questions });
 }

@@ -17,7 +17,7 @@ import {
   testNats,
 } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { of, type Question, refusedTo } from './testing/access-reviews.ts';
+import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
 import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
@@ -162,17 +162,17 @@ describe('a release', () => {
       const readyReplicas = () => kubectl([...ready, '-o', 'jsonpath={.status.readyReplicas}']);
       await upgrade();
       await eventually(async () => expect(await readyReplicas()).toBe('3'));
-      const refused = (where: string, questions: readonly Question[]) =>
-        refusedTo(`${namespace}:${name}`, { kubectl, namespace: where, questions });
+      const listDenied = (where: string, questions: readonly Question[]) =>
+        listDeniedRequests(`${namespace}:${name}`, { kubectl, namespace: where, questions });
       const reads = ['get', 'list', 'watch'];
       const needed = of('statefulsets.apps', ...reads);
       const others = [
         ...of('statefulsets.apps', 'patch', 'update', 'delete', 'create'),
         ...['secrets', 'pods', 'deployments.apps'].flatMap((each) => of(each, ...reads)),
       ];
-      await eventually(async () => expect(await refused(namespace, needed)).toEqual([]));
-      expect(await refused(namespace, others)).toEqual(others);
-      expect(await refused('kube-system', needed)).toEqual(needed);
+      await eventually(async () => expect(await listDenied(namespace, needed)).toEqual([]));
+      expect(await listDenied(namespace, others)).toEqual(others);
+      expect(await listDenied('kube-system', needed)).toEqual(needed);
       await upgrade('--set', 'consumer.replicaCount=5');
       await eventually(async () => expect(await readyReplicas()).toBe('5'), { deadlineMs: 60_000 });
       // `kubectl scale` survives upgrades, until the value in the chart changes.

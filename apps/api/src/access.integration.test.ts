@@ -428,7 +428,7 @@ async function expectTaken(user: string, route: string, resources: Resources): P
     const { status, body } = await callRoute(api, user, route, { ...resources, id: name, ...more });
     const ids = Object.values(names).flatMap((each) => each.filter((id) => id !== name));
     const told = [...ids, 'already exists'].filter((text) => JSON.stringify(body).includes(text));
-    const refused = expect.toBeOneOf([409, 422]);
-    expect({ route, status, told }).toEqual({ route, status: refused, told: [] });
+    const rejected = expect.toBeOneOf([409, 422]);
+    expect({ route, status, told }).toEqual({ route, status: rejected, told: [] });
   }
 }

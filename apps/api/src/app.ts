@@ -23,7 +23,7 @@ import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
-import { createRefusalAudit } from './audit/refusals.ts';
+import { createRejectionAudit } from './audit/refusals.ts';
 import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
@@ -96,8 +96,8 @@ const closeShare = 0.7;
 /** Starts everything and listens. Each part registers its stop function with the scope. */
 export async function startApi(parts: ApiParts): Promise<RunningApi> {
   const { settings, scope, log, metrics, journal, health } = parts;
-  const refusals = createRefusalAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
-  scope.onStop('refusals', refusals.stop);
+  const rejections = createRejectionAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
+  scope.onStop('refusals', rejections.stop);
   const feed = createActivityFeed({ journal, log });
   scope.onStop('activity-feed', feed.stop);
   const streams = startStreamMonitor(parts);
@@ -163,7 +163,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     teams,
     namespaces: { ...safetyPolicyOf(settings), defaultNamespace: settings.defaultNamespace },
     failedLogins: createFailedLogins({ nowMs: systemClock.nowMs, log, metrics }),
-    refusals,
+    rejections,
     rateLimit: { max: settings.rateLimitMax, windowMs: settings.rateLimitWindowMs },
   });
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });

@@ -55,10 +55,10 @@ export async function serverWithoutParts(): Promise<FastifyInstance> {
 
 /** A placeholder: its members can be read and passed on, but calling one throws. */
 function unused(name: string): unknown {
-  const refuse = () => {
+  const fail = () => {
     throw new AssertionError(`${name} is used while only the document is made`);
   };
-  return new Proxy(refuse, {
+  return new Proxy(fail, {
     get: (_target, member) =>
       member === Symbol.toPrimitive ? () => 0 : unused(`${name}.${String(member)}`),
   });

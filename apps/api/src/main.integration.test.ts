@@ -63,12 +63,12 @@ const timeout = 240_000;
 
 describe('the process', { timeout }, () => {
   it('exits with 1 in header mode if it listens on all addresses without a trusted proxy', async () => {
-    const refused = startProcess({
+    const rejected = startProcess({
       DATABASE_URL: 'postgres://nobody@127.0.0.1:1/none',
       HTTP_HOST: '0.0.0.0',
     });
-    expect(await refused.ended).toEqual({ code: 1, signal: null });
-    expect(refused.output()).toContain('HTTP_HOST must be a loopback address');
+    expect(await rejected.ended).toEqual({ code: 1, signal: null });
+    expect(rejected.output()).toContain('HTTP_HOST must be a loopback address');
   });
 
   it('starts, serves requests, and exits with 0 on SIGTERM', async () => {

@@ -5,9 +5,9 @@ import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
-import { auditRefusals } from './audit/audit-hook.ts';
+import { auditRejections } from './audit/audit-hook.ts';
 import type { FailedLogins } from './audit/failed-logins.ts';
-import type { RefusalAudit } from './audit/refusals.ts';
+import type { RejectionAudit } from './audit/refusals.ts';
 import { listAuditRoute } from './audit/route.ts';
 import { auditSchemas } from './audit/schemas.ts';
 import type { Access } from './auth/authenticate.ts';
@@ -56,7 +56,7 @@ export type ApiServerOptions = {
   readonly teams: TeamDirectory;
   readonly namespaces: NamespaceSettings;
   readonly failedLogins: FailedLogins;
-  readonly refusals: RefusalAudit;
+  readonly rejections: RejectionAudit;
   /** Requests per user and window; max 0: no limit. */
   readonly rateLimit: { readonly max: number; readonly windowMs: number };
 };
@@ -88,7 +88,7 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await server.register(async (api) => {
     api.decorateRequest('caller');
     guardRoutes(api, options.access, options.failedLogins, options.teams);
-    auditRefusals(api, options.refusals);
+    auditRejections(api, options.rejections);
     await limitRates(api, options.rateLimit);
     addRoutes(api.withTypeProvider<TypeBoxTypeProvider>(), options);
   });

@@ -162,11 +162,11 @@ describe('the startup', () => {
       NATS_URL: 'nats://127.0.0.1:4222',
       BUFFER_BYTES_MAX: '1',
     };
-    const refused = await startLeaseConsumer({ worker: 'consumer-0', folder: folder.path, env });
-    expect(await refused.exited).toEqual({ code: 1, signal: null });
+    const rejected = await startLeaseConsumer({ worker: 'consumer-0', folder: folder.path, env });
+    expect(await rejected.exited).toEqual({ code: 1, signal: null });
     const named = ['STREAM_NAME', 'APPLICATION_NAME', 'FAILOVER_MS', 'LEASE_POLICY'];
     for (const name of [...named, 'INITIAL_TIMESTAMP', 'BUFFER_BYTES_MAX']) {
-      expect(refused.output()).toContain(name);
+      expect(rejected.output()).toContain(name);
     }
   });
 
@@ -174,9 +174,9 @@ describe('the startup', () => {
     const fleet = await testFleet(servers, { shards: 1 });
     await fleet.start('consumer-0');
     const { source } = await testFleet(servers, { shards: 1 });
-    const refused = await fleet.launch('consumer-1', { STREAM_NAME: source.name });
-    expect(await refused.exited).toEqual({ code: 1, signal: null });
-    expect(refused.output()).toContain(`stream/${fleet.source.name}, not for `);
+    const rejected = await fleet.launch('consumer-1', { STREAM_NAME: source.name });
+    expect(await rejected.exited).toEqual({ code: 1, signal: null });
+    expect(rejected.output()).toContain(`stream/${fleet.source.name}, not for `);
   });
 
   it('waits for a missing stream, logs this, and stops on a signal', async () => {

@@ -81,17 +81,17 @@ describe('NATS', () => {
     const stream = recordStreamName(fleet.nats.prefix, fleet.application, fleet.source.name);
     // Smaller than the setting allows, because the stand-in for Kinesis is slow with megabytes.
     await manager.streams.update(stream, { max_bytes: 600_000 });
-    const isRefused = () => worker.entries('records_not_stored').length > 0;
+    const isRejected = () => worker.entries('records_not_stored').length > 0;
     for (let batch = 0; batch < 20; batch += 1) {
       await fleet.source.put({ entries: 20, bytes: 3_000 });
       // Waits for each batch. A single large read would be stored or rejected as a whole, with much
       // room left.
       await eventually(async () => {
         const isStored = (await fleet.reader.count()) === fleet.source.putCount();
-        expect(isStored || isRefused()).toBe(true);
+        expect(isStored || isRejected()).toBe(true);
       }, patience);
     }
-    expect(isRefused()).toBe(true);
+    expect(isRejected()).toBe(true);
     await eventually(() => expect(worker.entries('output_filling')).not.toEqual([]), patience);
     expect(await fleet.reader.count()).toBeLessThan(fleet.source.putCount());
     // By sequence in the stream, because a late acknowledgement can cause a second delivery.

@@ -16,7 +16,7 @@ import type { LockmgrDeps } from './base/deps.ts';
 import { addressOf, type LockmgrSettings, missingForRegions, peersOf } from './base/settings.ts';
 import { nodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
-import { createRefusalLog } from './peers/refusal-log.ts';
+import { createRejectionLog } from './peers/refusal-log.ts';
 import { directRoutes } from './peers/routes.ts';
 import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';
@@ -37,7 +37,7 @@ import { noteTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
 /** At most 50 refused operators per second are logged. */
-const operatorRefusalMs = 20;
+const rejectionLogIntervalMs = 20;
 
 /** By then, the streams of clients have ended. All other calls are cut off. */
 const closeDeadlineMs = 2_000;
@@ -133,7 +133,12 @@ function groupServices(
   const access = createAccessRules(
     settings,
     network.guard,
-    createRefusalLog(groupLog, 'operator_refused', operatorRefusalMs, systemClock.monotonicMs),
+    createRejectionLog(
+      groupLog,
+      'operator_refused',
+      rejectionLogIntervalMs,
+      systemClock.monotonicMs,
+    ),
   );
   const checks = createRequestChecks({
     ttlMinMs: settings.minTimeoutMs,

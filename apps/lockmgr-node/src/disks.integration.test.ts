@@ -81,14 +81,14 @@ describe('a loss of two of three disks', () => {
     const lost = cluster().nodes.slice(0, 2);
     const survivor = required(cluster().nodes[2], 'a third node');
     const before = await statusOf(survivor);
-    const refusalsBefore = await Promise.all(lost.map(refusalsOf));
+    const rejectionsBefore = await Promise.all(lost.map(refusalsOf));
     await Promise.all([survivor, ...lost].map((node) => node.kill()));
     for (const node of lost) await rm(node.dataFolder, { recursive: true });
     await Promise.all([survivor, ...lost].map((node) => node.launch()));
     // Waits for some rounds, in which they find the old cluster.
     await eventually(async () => {
-      const refusals = await Promise.all(lost.map(refusalsOf));
-      const isPast = refusals.map((count, index) => count > (refusalsBefore[index] ?? 0) + 2);
+      const rejections = await Promise.all(lost.map(refusalsOf));
+      const isPast = rejections.map((count, index) => count > (rejectionsBefore[index] ?? 0) + 2);
       expect(isPast).toEqual([true, true]);
     }, patiently);
     for (const node of lost) {

@@ -20,7 +20,7 @@ import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts
 const deadlineMs = 5_000;
 
 /** Repeated rejections are logged at most this often. */
-const refusalLogIntervalMs = 10_000;
+const rejectionLogIntervalMs = 10_000;
 const [older, newer] = ['0f1e2d3c4b5a69780f1e2d3c', '8796a5b4c3d2e1f08796a5b4'];
 let peerToken = older;
 const sessionsPerAddress = 100;
@@ -81,7 +81,7 @@ describe('a cluster with PEER_TOKEN', () => {
       expect(await codeOf(node.address, method, older)).toBe(status.INVALID_ARGUMENT);
     }
     expect(await refusalsOf(node)).toBe(before + 2 * methods.length);
-    const linesMax = 1 + Math.floor((performance.now() - beganMs) / refusalLogIntervalMs);
+    const linesMax = 1 + Math.floor((performance.now() - beganMs) / rejectionLogIntervalMs);
     // Lines are written after the answers.
     const lines = await eventually(async () => {
       const found = (await readLog(node)).match(/"peer_refused"/g) ?? [];
@@ -117,14 +117,14 @@ describe('a cluster with PEER_TOKEN', () => {
     const users = useLocks({ addresses: cluster().addresses });
     cleanUp(users.end);
     await users.goOn();
-    const refused = [];
+    const rejected = [];
     for (const next of [`${older},${newer}`, `${newer},${older}`, newer]) {
       peerToken = next;
       await restartedAll(cluster(), users.goOn);
-      refused.push(await Promise.all(cluster().nodes.map(refusalsOf)));
+      rejected.push(await Promise.all(cluster().nodes.map(refusalsOf)));
     }
     await users.end();
-    expect(refused.flat()).toEqual(Array.from({ length: 9 }, () => 0));
+    expect(rejected.flat()).toEqual(Array.from({ length: 9 }, () => 0));
     for (const { address } of cluster().nodes) {
       expect(await codeOf(address, 'Probe', older)).toBe(status.UNAUTHENTICATED);
     }
@@ -208,10 +208,10 @@ describe('clients of this cluster', () => {
       return locks?.openSession({ ttlMs: 60_000 }, { deadlineMs, metadata });
     };
     const first = await open(0);
-    const refused = async () => {
+    const rejected = async () => {
       for (let index = 0; index < sessionsPerAddress; index += 1) await open(index);
     };
-    await expect(refused()).rejects.toMatchObject({
+    await expect(rejected()).rejects.toMatchObject({
       code: status.RESOURCE_EXHAUSTED,
       message: expect.stringContaining('LOCK_SESSIONS_MAX'),
     });

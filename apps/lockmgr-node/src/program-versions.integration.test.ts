@@ -84,8 +84,8 @@ describe('a node whose program is too old', () => {
     const { address } = peer;
     // Retried, because this process can be too busy to answer as the peer.
     await eventually(async () => {
-      const refused = operators.addMember({ name, address }, { deadlineMs });
-      await expect(refused).rejects.toMatchObject({
+      const rejected = operators.addMember({ name, address }, { deadlineMs });
+      await expect(rejected).rejects.toMatchObject({
         code: status.FAILED_PRECONDITION,
         message: expect.stringMatching(
           new RegExp(
@@ -103,8 +103,8 @@ describe('a node whose program is too old', () => {
     const { close, nodes, operators } = callsOf();
     const { clusterId, name } = await operators.status({}, { deadlineMs });
     const member = { id: 78n, name, address: '127.0.0.1:1' };
-    const refused = nodes.join({ clusterId, member }, { deadlineMs });
-    await expect(refused).rejects.toMatchObject({
+    const rejected = nodes.join({ clusterId, member }, { deadlineMs });
+    await expect(rejected).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
       message: expect.stringContaining(`this cluster runs version ${newest}`),
     });

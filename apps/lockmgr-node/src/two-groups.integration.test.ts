@@ -121,7 +121,7 @@ async function restart(regions: readonly Region[]): Promise<void> {
 }
 
 /** With a unary call, because the client library retries others for a long time. */
-async function refusalIn(region: Region): Promise<string> {
+async function fetchRejection(region: Region): Promise<string> {
   const client = clientIn(region);
   return client.get('contested').then(
     () => 'served',
@@ -152,7 +152,7 @@ it(
     const stopped = /GLOBAL locks are stopped.*two-groups\.md/;
     // At the same time, because each call is retried for 10 s before it fails.
     const expectAllStopped = async () => {
-      for (const message of await Promise.all(names.map(refusalIn))) {
+      for (const message of await Promise.all(names.map(fetchRejection))) {
         expect(message).toMatch(stopped);
       }
     };

@@ -246,8 +246,8 @@ describe('a Deployment of another tool', { timeout: 240_000 }, () => {
     await kubectl('label deployment web argocd.argoproj.io/instance=web');
     const pods = await podUids('app=web', 1);
     const original = await deployment();
-    const refused = await call('POST', 'web/adopt', { namespace, from: 'helm' });
-    expect(refused.detail).toContain('"from": "argocd"');
+    const rejected = await call('POST', 'web/adopt', { namespace, from: 'helm' });
+    expect(rejected.detail).toContain('"from": "argocd"');
     await step('"from": "argocd"');
     await operate('app=web', original, pods);
 

@@ -227,8 +227,8 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
 
   it("doesn't delete or overwrite a later deployment with the same name", async () => {
     await requestBecomes('replaced', { type: 'DELETE', status: 'SUCCESS' });
-    const refused = await call('PUT', 'deployments/replaced?wait=applied', old);
-    expect(refused.error.message).toContain(`windlass takeover ${installation}`);
+    const rejected = await call('PUT', 'deployments/replaced?wait=applied', old);
+    expect(rejected.error.message).toContain(`windlass takeover ${installation}`);
     expect(await imageOf('replaced')).toBe('nginx:2');
     expect(await takeOver('replaced', 'admin')).toMatchObject({ status: 'SUCCESS' });
     await deploy('replaced', old);

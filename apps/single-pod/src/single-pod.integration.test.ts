@@ -318,8 +318,8 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const { body } = await call('GET', '/databases/orders/connection');
     const secretKeyRef = { name: body.secret.name, key: body.secret.passwordKey };
     const spy = { identifier: 'spy', image: 'nginx:1.27', env: [{ name: 'P', secretKeyRef }] };
-    const refused = await call('POST', '/deployments/requests/create', spy, 'bob');
-    expect(refused).toMatchObject({
+    const rejected = await call('POST', '/deployments/requests/create', spy, 'bob');
+    expect(rejected).toMatchObject({
       status: 422,
       body: { code: 'policy-violation', errors: [{ field: 'env[0].secretKeyRef.name' }] },
     });

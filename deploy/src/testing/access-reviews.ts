@@ -9,7 +9,7 @@ export function of(resource: string, ...verbs: readonly string[]): readonly Ques
 }
 
 /** Returns the questions that were answered with no. @param account `<namespace>:<name>` */
-export async function refusedTo(
+export async function listDeniedRequests(
   account: string,
   {
     kubectl,

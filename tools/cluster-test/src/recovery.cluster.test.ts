@@ -85,12 +85,12 @@ it('takes over the deployments of a lost installation, and restarts no pod', asy
 
   await runbook('createdb -U windlass windlass\n');
   await migrate();
-  const refusal = await eventually(async () => {
+  const message = await eventually(async () => {
     const { stderr } = await admin.run('adopt', 'default/web');
     expect(stderr).toContain('another installation');
     return stderr;
   }, patiently);
-  expect(refusal).toContain('windlass takeover');
+  expect(message).toContain('windlass takeover');
   await runbook('takeover', await findUnknown('default/later, default/web'));
 
   expect(await admin.succeed('status')).toContain('No problems');

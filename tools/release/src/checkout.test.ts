@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { inspectCheckout } from './checkout.ts';
 import { testCheckout } from './testing/test-checkout.ts';
 
-const refusal = (text: string) => ({ ok: false, error: [expect.stringContaining(text)] });
+const failure = (text: string) => ({ ok: false, error: [expect.stringContaining(text)] });
 
 it("finds the commit, and the version's part of the changelog", async () => {
   const { root, git, write } = testCheckout();
@@ -17,12 +17,12 @@ it.each(['.gitignore', 'new.ts'])('refuses a checkout with a change of %s', asyn
   const { root, git, write } = testCheckout();
   git('config', 'status.showUntrackedFiles', 'no');
   write(file, 'changed');
-  expect(await inspectCheckout(root, '0.1.0')).toEqual(refusal(file));
+  expect(await inspectCheckout(root, '0.1.0')).toEqual(failure(file));
 });
 
 it.each(['0.3.0', '0.2.0', '0.1.1'])('refuses %s, which has no changes listed', async (version) => {
   const { root } = testCheckout();
-  expect(await inspectCheckout(root, version)).toEqual(refusal(`"## ${version}"`));
+  expect(await inspectCheckout(root, version)).toEqual(failure(`"## ${version}"`));
 });
 
 it('refuses a version only if its tag is on another commit', async () => {
@@ -30,5 +30,5 @@ it('refuses a version only if its tag is on another commit', async () => {
   git('tag', '--annotate', '--message=release', 'v0.1.0');
   expect(await inspectCheckout(root, '0.1.0')).toMatchObject({ ok: true });
   commit();
-  expect(await inspectCheckout(root, '0.1.0')).toEqual(refusal('v0.1.0 is on another commit'));
+  expect(await inspectCheckout(root, '0.1.0')).toEqual(failure('v0.1.0 is on another commit'));
 });

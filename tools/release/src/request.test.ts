@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseRequest } from './request.ts';
 
-const refusal = (start: string) => ({ ok: false, error: [expect.stringMatching(`^${start}`)] });
+const failure = (start: string) => ({ ok: false, error: [expect.stringMatching(`^${start}`)] });
 
 describe('VERSION', () => {
   it.each(['0.1.0', '0.2.0-rc.1', '10.20.30-fix-2'])('can be %s', (version) => {
@@ -14,7 +14,7 @@ describe('VERSION', () => {
   const tooLong = `0.1.0-${'a'.repeat(27)}`;
   it.each([undefined, 'v0.1.0', '0.1', '0.01.0', '0.1.0+5', '0.1.0-rc.01', '0.1.0-rc-', tooLong])(
     "can't be %s",
-    (VERSION) => expect(parseRequest({ VERSION })).toEqual(refusal('VERSION must')),
+    (VERSION) => expect(parseRequest({ VERSION })).toEqual(failure('VERSION must')),
   );
 });
 
@@ -35,7 +35,7 @@ describe('REGISTRY', () => {
   it.each(['https://example.com', 'example.com/', 'example.com/Team', 'acme', 'acme/team.a'])(
     "can't be %s",
     (REGISTRY) => {
-      expect(parseRequest({ VERSION: '0.1.0', REGISTRY })).toEqual(refusal('REGISTRY must'));
+      expect(parseRequest({ VERSION: '0.1.0', REGISTRY })).toEqual(failure('REGISTRY must'));
     },
   );
 });
@@ -51,11 +51,11 @@ describe('PLATFORMS', () => {
 
   it.each(['arm64', 'linux/amd64,', 'linux/amd64 linux/arm64', 'windows/amd64'])(
     "can't be %s",
-    (PLATFORMS) => expect(parseRequest({ ...env, PLATFORMS })).toEqual(refusal('PLATFORMS must')),
+    (PLATFORMS) => expect(parseRequest({ ...env, PLATFORMS })).toEqual(failure('PLATFORMS must')),
   );
 
   it('needs REGISTRY', () => {
     const outcome = parseRequest({ VERSION: '0.1.0', PLATFORMS: 'linux/amd64' });
-    expect(outcome).toEqual(refusal('PLATFORMS needs REGISTRY'));
+    expect(outcome).toEqual(failure('PLATFORMS needs REGISTRY'));
   });
 });

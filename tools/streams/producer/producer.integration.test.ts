@@ -123,12 +123,12 @@ describe('produce', () => {
   it('puts only what failed again, and keeps the order of each key', async () => {
     const streamName = 'refuses';
     const stream = await newStream(streamName, 2);
-    const refusing = connect();
-    const sizes = refuseEverySecond(refusing);
+    const rejecting = connect();
+    const sizes = rejectEverySecond(rejecting);
     // A small number, because the stand-in gets slower with each put.
     const options = { ...defaults, streamName, recordsMax: 600 };
-    const report = must(await produce(refusing, options, wait.signal));
-    refusing.close();
+    const report = must(await produce(rejecting, options, wait.signal));
+    rejecting.close();
     expect(report).toMatchObject({ records: 600 });
     expect(report.repeated).toBeGreaterThan(150);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(600 + report.repeated);
@@ -140,7 +140,7 @@ describe('produce', () => {
  * The stand-in has no limits. So this refuses every second entry of each call, and only sends the
  * others. Returns the sizes of the calls.
  */
-function refuseEverySecond({ client }: KinesisConnection): readonly number[] {
+function rejectEverySecond({ client }: KinesisConnection): readonly number[] {
   const sizes: number[] = [];
   client.middlewareStack.add(
     (next, context) => async (args) => {
@@ -152,8 +152,8 @@ function refuseEverySecond({ client }: KinesisConnection): readonly number[] {
       const answer = await next({ ...args, input: kept });
       const output = answer.output as PutRecordsCommandOutput;
       const stored = [...(output.Records ?? [])];
-      const refused = { ErrorCode: 'ProvisionedThroughputExceededException' };
-      const Records = entries.map((_, index) => (index % 2 === 0 ? stored.shift() : refused));
+      const rejected = { ErrorCode: 'ProvisionedThroughputExceededException' };
+      const Records = entries.map((_, index) => (index % 2 === 0 ? stored.shift() : rejected));
       return { ...answer, output: Object.assign({}, output, { Records }) };
     },
     { step: 'initialize', name: 'refuseEverySecond' },

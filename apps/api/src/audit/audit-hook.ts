@@ -1,14 +1,14 @@
 /** Records refused calls in the audit trail. */
 import { codeOf } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { RefusalAudit } from './refusals.ts';
+import type { RejectionAudit } from './refusals.ts';
 
-export function auditRefusals(server: FastifyInstance, refusals: RefusalAudit): void {
+export function auditRejections(server: FastifyInstance, rejections: RejectionAudit): void {
   server.addHook('onError', (request, _reply, error, done) => {
     const { action } = request.routeOptions.config;
     // Without a caller, there is no user to record.
     if (action !== undefined && request.caller !== undefined) {
-      refusals.record({
+      rejections.record({
         caller: request.caller,
         action,
         target: targetOf(request),

@@ -33,8 +33,8 @@ const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'conflict',
 ]);
 
-export type RefusalAudit = {
-  readonly record: (refusal: {
+export type RejectionAudit = {
+  readonly record: (rejection: {
     readonly caller: Caller;
     readonly action: string;
     readonly target: string;
@@ -44,12 +44,12 @@ export type RefusalAudit = {
   readonly stop: () => Promise<void>;
 };
 
-export function createRefusalAudit(options: {
+export function createRejectionAudit(options: {
   readonly journal: Pick<Journal, 'audit'>;
   readonly nowMs: () => number;
   readonly log: Log;
   readonly metrics: Metrics;
-}): RefusalAudit {
+}): RejectionAudit {
   const { journal, log } = options;
   const dropped = options.metrics.counter(
     'audit_refusals_dropped_total',

@@ -56,9 +56,9 @@ const behindProxy = { TRUSTED_PROXIES: '127.0.0.1/32,10.0.0.1' };
 it('refuses a web page with DNS rebinding, even from the address of a trusted proxy', async () => {
   const { call } = guarded(behindProxy);
   const page = { host: 'evil.example:8000', 'x-forwarded-host': 'localhost:8000' };
-  const refused = await call(page);
-  expect(refused).toMatchObject({ status: 403, code: 'forbidden' });
-  expect(refused.detail).toMatch(/ALLOWED_HOSTS.*evil\.example:8000/);
+  const rejected = await call(page);
+  expect(rejected).toMatchObject({ status: 403, code: 'forbidden' });
+  expect(rejected.detail).toMatch(/ALLOWED_HOSTS.*evil\.example:8000/);
   expect(await call({})).toMatchObject({ status: 200, userId: 'alice' });
 });
 
@@ -87,9 +87,9 @@ it('without a trusted proxy, refuses other hosts, and clients of a proxy on this
   expect(await call({ 'x-user-roles': 'admin' })).toMatchObject({ status: 200, role: 'user' });
   expect((await call({ host: 'evil.example' })).status).toBe(403);
   for (const name of ['x-forwarded-for', 'forwarded', 'via', 'x-real-ip']) {
-    const refused = await call({ [name]: '192.0.2.1' });
-    expect({ name, ...refused }).toMatchObject({ name, status: 403 });
-    expect(refused.detail).toContain('TRUSTED_PROXIES');
+    const rejected = await call({ [name]: '192.0.2.1' });
+    expect({ name, ...rejected }).toMatchObject({ name, status: 403 });
+    expect(rejected.detail).toContain('TRUSTED_PROXIES');
   }
 });
 

@@ -29,10 +29,10 @@ export function guardRoutes(
         role !== 'user' && request.routeOptions.config.worksWithoutPostgres === true
           ? teams.lastKnownTeamsOf(identity)
           : teams.teamsOf(identity);
-      if (found instanceof Promise) found.then(enter, refuse);
+      if (found instanceof Promise) found.then(enter, reject);
       else enter(found);
     };
-    const refuse = (error: unknown) => {
+    const reject = (error: unknown) => {
       addChallenge(reply, error, challenge);
       // Not if the provider or PostgreSQL can't be reached.
       if (error instanceof WindlassError && error.status < 500) {
@@ -45,7 +45,7 @@ export function guardRoutes(
       done(error instanceof Error ? error : new Error('authentication failed', { cause: error }));
     };
     if (isFromAnotherSite(request)) {
-      refuse(
+      reject(
         new WindlassError(
           'forbidden',
           'This request came from a page on another site. If it did not, let the proxy pass on the Host header.',
@@ -55,8 +55,8 @@ export function guardRoutes(
     }
     // Header mode is synchronous. A promise would add a turn of the event loop to every request.
     const caller = attempt(authenticate, request);
-    if (caller.kind === 'failed') refuse(caller.error);
-    else if (caller.value instanceof Promise) caller.value.then(accept, refuse);
+    if (caller.kind === 'failed') reject(caller.error);
+    else if (caller.value instanceof Promise) caller.value.then(accept, reject);
     else accept(caller.value);
   });
 }

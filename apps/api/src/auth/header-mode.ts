@@ -121,7 +121,7 @@ function groupsOf(request: FastifyRequest, name: string): ReturnType<typeof boun
   const found = boundedGroups(names);
   if (!found.groupsOmitted) return { ...found, groupsOmitted: rejected.length > 0 };
   const message = `must have at most ${groupsMax} groups, of at most ${groupLengthMax} characters each`;
-  throw headerRefusal(name, 'has too many groups, or one that is too long', message);
+  throw invalidHeaderError(name, 'has too many groups, or one that is too long', message);
 }
 
 function listOf(request: FastifyRequest, name: string): ReturnType<typeof parseNameList> {
@@ -129,14 +129,14 @@ function listOf(request: FastifyRequest, name: string): ReturnType<typeof parseN
   const names = request.raw.rawHeaders.filter((_text, index) => index % 2 === 0);
   if (names.filter((each) => each.toLowerCase() === lowerName).length > 1) {
     const message = "must be sent once: the proxy must replace the client's header";
-    throw headerRefusal(name, 'was sent more than once', message);
+    throw invalidHeaderError(name, 'was sent more than once', message);
   }
   // Node.js reads headers as Latin-1, but proxies send names in UTF-8.
   const text = Buffer.from(header(request, lowerName) ?? '', 'latin1').toString('utf8');
   return parseNameList(text);
 }
 
-function headerRefusal(name: string, problem: string, message: string): WindlassError {
+function invalidHeaderError(name: string, problem: string, message: string): WindlassError {
   return new WindlassError('validation-failed', `${name} ${problem}.`, {
     fields: [{ field: `header.${name.toLowerCase()}`, message }],
   });

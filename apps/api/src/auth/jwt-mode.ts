@@ -105,7 +105,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
         requiredClaims: ['exp'],
       });
     } catch (error) {
-      throw refusal(error);
+      throw toAuthError(error);
     }
   }
 }
@@ -136,7 +136,7 @@ export function emailProblem(
 }
 
 /** 503 if the provider's keys can't be read. Otherwise, the token is wrong (401). */
-function refusal(error: unknown): WindlassError {
+function toAuthError(error: unknown): WindlassError {
   if (error instanceof errors.JWTExpired) {
     return new WindlassError('unauthenticated', 'The token has expired.', { cause: error });
   }

@@ -6,13 +6,13 @@ import {
 } from '@windlass/deployment-model';
 import type { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
-import { policyRefusal, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../http/refusals.ts';
 
 /** For objects without pods of ours, where only the namespace is checked. */
 export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | null;
 
 export function createNamespaceAdmission(policy: SafetyPolicy): NamespaceAdmission {
-  return (context) => policyRefusal(namespaceViolations(context, policy).map(violationProblem));
+  return (context) => toPolicyError(namespaceViolations(context, policy).map(violationProblem));
 }
 
 /** What the policy must know about a namespace and the caller. Part of every `PolicyContext`. */

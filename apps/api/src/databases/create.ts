@@ -60,12 +60,12 @@ export async function prepareCreation(
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
   const spec = specOf(body, offer, source);
   const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
-  refuseProblems(body, spec, offer, source);
-  const refusal = deps.namespaceAdmission(namespaceContextOf(request.caller, namespace));
-  if (refusal !== null && !(await hasKeptData(deps, request, body.name, namespace))) {
-    throw refusal;
+  requireValidSpec(body, spec, offer, source);
+  const rejection = deps.namespaceAdmission(namespaceContextOf(request.caller, namespace));
+  if (rejection !== null && !(await hasKeptData(deps, request, body.name, namespace))) {
+    throw rejection;
   }
-  await refuseUnknown(deps, body.name, namespace);
+  await requireNoUnknownObject(deps, body.name, namespace);
   const creation = {
     name: body.name,
     namespace,
@@ -80,7 +80,11 @@ export async function prepareCreation(
 }
 
 /** Otherwise, a pipeline would create an empty database, and connect its deployments to that one. */
-async function refuseUnknown({ recovery }: DatabaseDependencies, name: string, namespace: string) {
+async function requireNoUnknownObject(
+  { recovery }: DatabaseDependencies,
+  name: string,
+  namespace: string,
+) {
   const found = (await recovery.listUnknown()).find(
     (each) => each.kind === 'database' && each.identifier === name && each.namespace === namespace,
   );
@@ -161,7 +165,7 @@ export function askedOf(body: CreateDatabaseBody): SpecChange {
   return Object.fromEntries(Object.entries(body).filter(([field]) => field in usualSpec));
 }
 
-function refuseProblems(
+function requireValidSpec(
   { name, version }: CreateDatabaseBody,
   spec: DatabaseSpec,
   offer: EngineOffer | null,

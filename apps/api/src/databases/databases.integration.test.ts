@@ -75,8 +75,8 @@ describe('a database', () => {
     [{ name: 'x', replicas: 0 }, 'replicas'],
     [{ name: 'x', config: { a: "1'\nfsync = 'off" } }, 'config.a'],
   ])('%o is refused for its field %s', async (body, field) => {
-    const refused = await create('alice', body);
-    expect(refused).toMatchObject({ status: 400, body: { errors: [{ field }] } });
+    const rejected = await create('alice', body);
+    expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
   });
 
   it('has a unique name, and the error tells its owner what to do', async () => {
@@ -208,8 +208,8 @@ describe('an operation', () => {
     [{ type: 'explode' }, 'type'],
   ])('%o is refused for its field %s', async (body, field) => {
     await create('gina', { name: 'fields' });
-    const refused = await operate('gina', 'fields', body);
-    expect(refused).toMatchObject({ status: 400, body: { errors: [{ field }] } });
+    const rejected = await operate('gina', 'fields', body);
+    expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
   });
 
   it('is started once, even if a user requests it several times', async () => {
@@ -230,11 +230,11 @@ describe('an operation', () => {
 
   it('is refused if it sets parameters that belong to the operator', async () => {
     await create('jan', { name: 'reachable' });
-    const refused = await operate('jan', 'reachable', {
+    const rejected = await operate('jan', 'reachable', {
       type: 'reconfigure',
       config: { port: '1' },
     });
-    expect(refused).toMatchObject({ status: 400, body: { errors: [{ field: 'config.port' }] } });
+    expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field: 'config.port' }] } });
   });
 
   it('can be cancelled before it starts, but only by its user', async () => {

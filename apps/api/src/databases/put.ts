@@ -1,6 +1,6 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
 import { fail, unreachable } from '@windlass/base';
-import { type PutRefusal, planPut } from '@windlass/database-model';
+import { type PutRejection, planPut } from '@windlass/database-model';
 import type { AcceptedPut, PutDatabaseInput } from '@windlass/database-store';
 import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -74,14 +74,14 @@ async function prepare(
   };
 }
 
-function errorOf(refusal: PutRefusal): WindlassError {
-  switch (refusal.kind) {
+function errorOf(rejection: PutRejection): WindlassError {
+  switch (rejection.kind) {
     case 'invalid':
       return new WindlassError(
         'validation-failed',
         'This change of the database is not possible.',
         {
-          fields: refusal.problems,
+          fields: rejection.problems,
         },
       );
     case 'halted':
@@ -92,7 +92,7 @@ function errorOf(refusal: PutRefusal): WindlassError {
         'The database has no operator yet. Change backupSchedule when it has been created.',
       );
     default:
-      return unreachable(refusal);
+      return unreachable(rejection);
   }
 }
 

@@ -9,10 +9,10 @@ import {
 import { WindlassError } from '@windlass/errors';
 import { payloadMismatch, versionMismatch } from '../http/refusals.ts';
 
-type Refusal = Exclude<PutDatabaseOutcome, AcceptedPut>;
+type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 
 /** The error for the client. */
-export function refusalOf(outcome: Refusal, name: string): unknown {
+export function refusalOf(outcome: Rejection, name: string): unknown {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();

@@ -91,8 +91,8 @@ it("restores into the original's namespace, and no other", async () => {
       api.call('alice', 'PUT', `${path}/inv-put`, { body: { ...body, ...more } }),
     ]);
   const errors = [{ field: 'namespace', message: expect.stringContaining(namespace) }];
-  const refused = { status: 400, body: { errors } };
-  expect(await restore({ namespace: api.namespace })).toMatchObject([refused, refused]);
+  const rejected = { status: 400, body: { errors } };
+  expect(await restore({ namespace: api.namespace })).toMatchObject([rejected, rejected]);
   const accepted = { status: 202, body: { database: { namespace } } };
   expect(await restore({})).toMatchObject([accepted, accepted]);
 }, 60_000);

@@ -66,10 +66,10 @@ it('names the request that holds the name of a Deployment, and the remedy', asyn
   await deploy('bill');
   const { id } = (await put('eve', 'bill')).body;
   await endOldest(api, 'bill', { kind: 'failure' });
-  const refused = await adoptAs('bill-prod', 'bill');
-  expect(refused.status).toBe(409);
-  expect(refused.body).toMatchObject({ code: 'conflict', request: id });
-  expect(refused.body.detail).toContain('windlass unadopt bill');
+  const rejected = await adoptAs('bill-prod', 'bill');
+  expect(rejected.status).toBe(409);
+  expect(rejected.body).toMatchObject({ code: 'conflict', request: id });
+  expect(rejected.body.detail).toContain('windlass unadopt bill');
   await unadopt('root', 'bill');
   await endOldest(api, 'bill');
   expect((await adoptAs('bill-prod', 'bill')).status).toBe(202);
@@ -127,12 +127,12 @@ it('members adopt in the namespace of their team, and others learn nothing about
   await deploy('web');
   const inShared = await adopt('ada', 'web/adopt');
   await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['ada', 'bob'] }]);
-  for (const refused of [
+  for (const rejected of [
     inShared,
     await adopt('eve', 'web/adopt'),
     await adopt('eve', 'none/adopt'),
   ]) {
-    expect(refused).toMatchObject({ status: 422, body: { errors: [{ field: 'namespace' }] } });
+    expect(rejected).toMatchObject({ status: 422, body: { errors: [{ field: 'namespace' }] } });
   }
   expect((await adopt('eve', 'web/adopt?dryRun=server')).body).toMatchObject({
     valid: false,
@@ -215,10 +215,10 @@ it('refuses a change of the labels that the selector uses, but a PUT can leave t
   const { id } = (await adopt('root', 'picky/adopt')).body;
   const patch = (labels: object) =>
     api.call('root', 'PATCH', `/api/v1/deployments/requests/${id}`, { body: { labels } });
-  const refusal = (field: string) => ({ status: 400, body: { errors: [{ field }] } });
-  expect(await patch({ app: 'other' })).toMatchObject(refusal('labels.app'));
+  const rejection = (field: string) => ({ status: 400, body: { errors: [{ field }] } });
+  expect(await patch({ app: 'other' })).toMatchObject(rejection('labels.app'));
   expect(await patch({ 'example.com/canary': 'yes' })).toMatchObject(
-    refusal('labels["example.com/canary"]'),
+    rejection('labels["example.com/canary"]'),
   );
   expect((await put('root', 'picky')).status).toBe(202);
   expect((await patch({ app: 'picky', tier: 'front' })).status).toBe(202);
@@ -228,12 +228,12 @@ it('a rollback only blames the adoption if that can be the reason', async () => 
   await deploy('taken-over');
   await adopt('root', 'taken-over/adopt');
   await put('root', 'home-made');
-  const refusal = async (identifier: string, body: object) =>
+  const rejection = async (identifier: string, body: object) =>
     (await api.call('root', 'POST', `/api/v1/deployments/${identifier}/rollback`, { body })).body
       .detail;
-  expect(await refusal('taken-over', {})).toContain('before an adoption');
-  expect(await refusal('taken-over', { revision: 9 })).toBe('There is no such revision.');
-  expect(await refusal('home-made', {})).toBe('No earlier version has run with ready pods.');
+  expect(await rejection('taken-over', {})).toContain('before an adoption');
+  expect(await rejection('taken-over', { revision: 9 })).toBe('There is no such revision.');
+  expect(await rejection('home-made', {})).toBe('No earlier version has run with ready pods.');
 });
 
 it('returns 503 without a cluster', async () => {

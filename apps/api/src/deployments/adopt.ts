@@ -10,7 +10,7 @@ import { answerRequest, sendDryRun } from './answer.ts';
 import { type Change, carryOutChange } from './change.ts';
 import { acceptCreation, tryCreation } from './create.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
-import { refused } from './dry-run.ts';
+import { toRejectedDryRun } from './dry-run.ts';
 import {
   type AdoptCall,
   type Adoption,
@@ -33,7 +33,7 @@ export async function adoptDeployment(
   const read = await readAdoption(deps, request, call);
   if (!read.ok) {
     if (query.dryRun === undefined) throw read.error;
-    return sendDryRun(reply, refused(read.error));
+    return sendDryRun(reply, toRejectedDryRun(read.error));
   }
   const { spec, adopted, former, warning } = read.value;
   // Kubernetes sends its warnings in the same form.
@@ -44,9 +44,9 @@ export async function adoptDeployment(
     const change = adoptionAgain(caller, call, read.value, serviceRequest);
     return carryOutChange(deps, request, reply, query, change);
   }
-  const refusal = managing === null ? null : objectTaken(managing);
+  const rejection = managing === null ? null : objectTaken(managing);
   const owner = former !== null && { ownerId: former.userId || caller.userId };
-  const adoption = { identifier, namespace, spec, adopted, refusal, ...owner };
+  const adoption = { identifier, namespace, spec, adopted, rejection, ...owner };
   if (query.dryRun !== undefined)
     return sendDryRun(reply, await tryCreation(deps, caller, adoption));
   // The same hash as in `carryOutChange`, which gets the retries.

@@ -25,7 +25,7 @@ import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { answerRequest, sendDryRun } from './answer.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
-import { dryRunChange, noChange, refused } from './dry-run.ts';
+import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
 import { findRequest } from './find.ts';
 import { invalidChange } from './patched-spec.ts';
 import { ownersSeenBy } from './policy.ts';
@@ -163,7 +163,8 @@ export async function dryRunOutcome(
   if (outcome.kind === 'planned') return dryRunChange(deps, operation, outcome, adopted);
   if ('request' in outcome) return noChange;
   const error = refusalOf(outcome, target);
-  if (['refused', 'quota-exceeded', 'address-taken'].includes(outcome.kind)) return refused(error);
+  if (['refused', 'quota-exceeded', 'address-taken'].includes(outcome.kind))
+    return toRejectedDryRun(error);
   throw error;
 }
 

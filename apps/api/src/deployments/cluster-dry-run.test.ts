@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createPlaces } from '../http/places.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 
-const refusal = (status: number, reason: string) =>
+const rejection = (status: number, reason: string) =>
   new KubeError({ operation: 'test', status, reason, message: reason, about: 'object' });
 
 const tried = {
@@ -25,10 +25,10 @@ const tried = {
 it('retries if the object changes meanwhile, for example during a rollout', async () => {
   let tries = 0;
   const kube = {
-    get: () => Promise.reject(refusal(404, 'NotFound')),
+    get: () => Promise.reject(rejection(404, 'NotFound')),
     create: (_resource: unknown, object: KubeObject) => {
       tries += 1;
-      return tries < 3 ? Promise.reject(refusal(409, 'Conflict')) : Promise.resolve(object);
+      return tries < 3 ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(object);
     },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
@@ -41,7 +41,7 @@ it('limits the dry runs of one user that wait for the cluster', async () => {
   const webhook = Promise.withResolvers<void>();
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
   const kube = {
-    get: () => Promise.reject(refusal(404, 'NotFound')),
+    get: () => Promise.reject(rejection(404, 'NotFound')),
     create: (_resource: unknown, object: KubeObject) => webhook.promise.then(() => object),
   } as unknown as KubeClient;
   const places = createPlaces({ max: 2, perUserMax: 1 });

@@ -210,8 +210,8 @@ describe('?dryRun=server', () => {
       ['POST', create, { ...wanted, identifier: 'thief', ...reading }],
       ['PATCH', `${requests}/${own.body.id}`, reading],
     ] as const) {
-      const refused = await api.call('mallory', method, path, { body: change });
-      expect(refused).toMatchObject({ status: 422, body: { code: 'policy-violation', errors } });
+      const rejected = await api.call('mallory', method, path, { body: change });
+      expect(rejected).toMatchObject({ status: 422, body: { code: 'policy-violation', errors } });
       const tried = await api.call('mallory', method, `${path}?dryRun=server`, { body: change });
       expect(tried).toMatchObject({ status: 200, body: { valid: false, problems: errors } });
     }

@@ -34,8 +34,8 @@ export async function createDeployment(
   if (query.dryRun !== undefined) {
     return sendDryRun(reply, await tryCreation(deps, caller, creation));
   }
-  const { identifier, refusal } = creation;
-  if (refusal !== null && !(await isKeyUsed(deps, request))) throw refusal;
+  const { identifier, rejection } = creation;
+  if (rejection !== null && !(await isKeyUsed(deps, request))) throw rejection;
   return answerRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
@@ -68,7 +68,7 @@ type Creation = {
   /** Only for a takeover: the user who has had the deployment. Its pods already run, so no quota applies. */
   readonly ownerId?: string;
   /** Null if the rules and the policy allow it. */
-  readonly refusal: WindlassError | null;
+  readonly rejection: WindlassError | null;
 };
 
 export async function checkCreation(
@@ -78,16 +78,16 @@ export async function checkCreation(
 ): Promise<Creation> {
   const { identifier } = body;
   const namespace = body.namespace ?? deps.defaultNamespace;
-  const { filled: spec, refusalIn } = await fillVariables(deps, caller, specOfBody(body));
+  const { filled: spec, checkNamespace } = await fillVariables(deps, caller, specOfBody(body));
   const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
   const databaseOwners = ownersSeenBy(caller.userId, owners);
   const context = { ...namespaceContextOf(caller, namespace), databaseOwners, present: [] };
-  const refusal =
-    refusalIn(namespace) ??
+  const rejection =
+    checkNamespace(namespace) ??
     deps.admission(spec, identifier, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(identifier) ? identifierTaken(null) : null);
-  return { identifier, namespace, spec, refusal };
+  return { identifier, namespace, spec, rejection };
 }
 
 export function tryCreation(

@@ -13,7 +13,7 @@ type Filled<Body> = {
   /** Don't hash this one: a retry must be recognised even if the database has changed. */
   readonly filled: Body;
   /** Null if all variables are filled in, and work in the deployment's namespace. */
-  readonly refusalIn: (namespace: string) => WindlassError | null;
+  readonly checkNamespace: (namespace: string) => WindlassError | null;
 };
 
 export async function fillVariables<Body extends VariableUser>(
@@ -24,7 +24,7 @@ export async function fillVariables<Body extends VariableUser>(
   const connections = await deps.readDatabaseConnections(scopeOf(caller), databaseNames(body));
   return {
     filled: fillFromDatabases(body, connections),
-    refusalIn: (namespace) => {
+    checkNamespace: (namespace) => {
       const fields = databaseProblems(body, connections, namespace);
       if (fields.length === 0) return null;
       const detail = "Some variables can't be filled in from their database.";

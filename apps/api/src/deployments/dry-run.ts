@@ -59,16 +59,16 @@ export async function dryRunCreate(
     readonly requestId: string;
     readonly spec: DeploymentSpec;
     readonly adopted?: Adopted;
-    readonly refusal: WindlassError | null;
+    readonly rejection: WindlassError | null;
   },
 ): Promise<DryRun> {
   const { userId, identifier, namespace, requestId, spec, adopted = null } = input;
   const kube = requireKube(deps.kube);
-  if (input.refusal !== null) return refused(input.refusal);
+  if (input.rejection !== null) return toRejectedDryRun(input.rejection);
   const { requests } = deps;
   const managing = await requests.findManaging(input.scope, namespace, adopted?.name ?? identifier);
   if (managing !== null && managing.identifier !== identifier)
-    return refused(objectTaken(managing));
+    return toRejectedDryRun(objectTaken(managing));
   const [holders, usedAddress, used, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
     requests.checkAddress(input.scope, requestId, spec),
@@ -108,7 +108,7 @@ function isOver(max: number, wanted: number): boolean {
 }
 
 /** Converts an error into the problems of a dry run. */
-export function refused(error: WindlassError): DryRun {
+export function toRejectedDryRun(error: WindlassError): DryRun {
   const problems = dryRunProblemsOf(error);
   return { ...noChange, valid: false, problems };
 }

@@ -33,8 +33,8 @@ export function patchedSpec(
     return fail(invalidChange((isShapedRight.errors ?? []).map(problemOf)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
-  const refusal = admit({ spec, patch: changes });
-  if (refusal !== null) return fail(refusal);
+  const rejection = admit({ spec, patch: changes });
+  if (rejection !== null) return fail(rejection);
   // Host and path together. Otherwise, the failure of an earlier change could result in an address that nobody has checked.
   const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };
   return ok({ spec, patch: { ...changes, ...address } });

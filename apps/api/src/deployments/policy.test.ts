@@ -26,13 +26,13 @@ describe('the admission', () => {
   });
 
   it('lists all violations in one response', () => {
-    const refused = admit(
+    const rejected = admit(
       { ...spec, image: 'redis:7', securityContext: { privileged: true } },
       'web',
       createIn('kube-system'),
     );
-    expect(refused?.code).toBe('policy-violation');
-    expect(refused?.fields.map(({ field }) => field).sort()).toEqual([
+    expect(rejected?.code).toBe('policy-violation');
+    expect(rejected?.fields.map(({ field }) => field).sort()).toEqual([
       'image',
       'namespace',
       'securityContext.privileged',
@@ -40,7 +40,7 @@ describe('the admission', () => {
   });
 
   it('lists broken rules and violations together, as not valid', () => {
-    const refused = admit(
+    const rejected = admit(
       {
         ...spec,
         image: 'redis:7',
@@ -53,8 +53,8 @@ describe('the admission', () => {
       'requests',
       createIn('default'),
     );
-    expect(refused?.code).toBe('validation-failed');
-    expect(refused?.fields.map(({ field }) => field)).toEqual([
+    expect(rejected?.code).toBe('validation-failed');
+    expect(rejected?.fields.map(({ field }) => field)).toEqual([
       'identifier',
       'env[1].name',
       'strategy.maxSurge',

@@ -11,7 +11,7 @@ import {
   type SafetyPolicy,
 } from '@windlass/deployment-model';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { policyRefusal, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../http/refusals.ts';
 
 export type Admission = (
   spec: DeploymentSpec,
@@ -37,7 +37,7 @@ export function createAdmission(policy: SafetyPolicy): Admission {
         },
       );
     }
-    return policyRefusal(violations);
+    return toPolicyError(violations);
   };
 }
 

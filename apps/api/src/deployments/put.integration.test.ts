@@ -109,9 +109,9 @@ describe('PUT /deployments/:id', () => {
   it("tells nothing about another user's deployment, but lets an admin change it", async () => {
     const { id } = await applied('private');
     for (const headers of [{}, { 'if-none-match': '*' }]) {
-      const refused = await put('private', web, headers, 'mallory');
-      expect(told(refused)).toBe('409 identifier-taken');
-      expect(JSON.stringify(refused.body)).not.toContain(id);
+      const rejected = await put('private', web, headers, 'mallory');
+      expect(told(rejected)).toBe('409 identifier-taken');
+      expect(JSON.stringify(rejected.body)).not.toContain(id);
     }
     expect((await put('private', newer, {}, 'root')).body).toMatchObject({ id, userId: 'alice' });
   });
@@ -140,15 +140,15 @@ describe('PUT /deployments/:id', () => {
 
   it('checks the rules, the policy and the quota, and is in the audit trail', async () => {
     const call = async (body: object) => told(await put('checked', body, {}, 'carol'));
-    const refusals = async () => [
+    const rejections = async () => [
       await call({ ...web, identifier: 'checked' }),
       await call({ ...web, securityContext: { privileged: true } }),
       await call({ ...web, replicas: 101 }),
     ];
-    const refused = ['400 validation-failed', '422 policy-violation', '403 quota-exceeded'];
-    expect(await refusals()).toEqual(refused);
+    const rejected = ['400 validation-failed', '422 policy-violation', '403 quota-exceeded'];
+    expect(await rejections()).toEqual(rejected);
     await call(web);
-    expect(await refusals()).toEqual(refused);
+    expect(await rejections()).toEqual(rejected);
     await call(web);
     await call(newer);
     await eventually(async () => {

@@ -28,7 +28,7 @@ export async function putDeployment(
   query: ChangeQuery,
   { identifier, body }: { readonly identifier: string; readonly body: PutBody },
 ): Promise<FastifyReply> {
-  const { filled, refusalIn } = await fillVariables(deps, request.caller, body);
+  const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
   const { namespace = null, ...spec } = filled;
   const call = await callOf(deps, request, { identifier });
   const update: PutInput = {
@@ -39,7 +39,8 @@ export async function putDeployment(
     namespace,
     readOwners: (transaction) => deps.readDatabaseOwners(secretNames(spec), transaction),
     admit: (current, wanted, owners) =>
-      refusalIn(current.namespace) ?? admitChange(deps, request.caller, current, wanted, owners),
+      checkNamespace(current.namespace) ??
+      admitChange(deps, request.caller, current, wanted, owners),
   };
   const put = { update, creation: { ...body, identifier } };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));
@@ -58,9 +59,9 @@ async function updateOrCreate(
 ): Promise<PutOutcome | AcceptOutcome> {
   const updated = await updateExisting(deps, request, update);
   if (updated.kind !== 'not-found') return updated;
-  refuseIfMatch(request);
+  rejectIfMatch(request);
   const checked = await checkCreation(deps, request.caller, creation);
-  if (checked.refusal !== null) throw checked.refusal;
+  if (checked.rejection !== null) throw checked.rejection;
   const created = await acceptCreation(deps, request, checked, update.payloadHash);
   if (created.kind !== 'identifier-taken') return created;
   // Either another call has just created it, or it is out of the caller's reach.
@@ -79,7 +80,7 @@ async function tryPut(
   const outcome = await updateExisting(deps, request, { ...update, key: null, dryRun: true });
   if (outcome.kind !== 'not-found')
     return dryRunOutcome(deps, { ...update, operation: 'UPDATE' }, outcome);
-  refuseIfMatch(request);
+  rejectIfMatch(request);
   return tryCreation(deps, request.caller, await checkCreation(deps, request.caller, creation));
 }
 
@@ -96,7 +97,7 @@ async function updateExisting(
 }
 
 /** For a deployment that doesn't exist. Even `If-Match: *` only matches one that does. */
-function refuseIfMatch({ headers }: FastifyRequest): void {
+function rejectIfMatch({ headers }: FastifyRequest): void {
   if (headers['if-match'] === undefined) return;
   const detail = 'The deployment does not exist. To create it, leave out If-Match.';
   throw new WindlassError('version-mismatch', detail);

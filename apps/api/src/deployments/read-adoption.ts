@@ -17,7 +17,7 @@ import { namespaceContextOf } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
-import { policyRefusal, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../http/refusals.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { problemOf, type ShapeCheck } from './patched-spec.ts';
@@ -52,7 +52,7 @@ export async function readAdoption(
   if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
   const context = namespaceContextOf(caller, namespace);
   // First, so that nobody learns what runs in the namespaces of others.
-  const outside = adoptionNamespaceRefusal(deps, caller, namespace);
+  const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null) return fail(outside);
   const key = { namespace, name, deadlineMs: clusterDeadlineMs };
   const live = await orNull(requireKube(deps.kube).get(deployments, key));
@@ -86,11 +86,11 @@ export async function readAdoption(
     return fail(invalid(detail, (isShapedRight.errors ?? []).map(problemOf)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
-  const refusal =
+  const rejection =
     deps.admission(spec, identifier, { ...context, databaseOwners: new Map(), present: [spec] }) ??
     // As for a creation: a later Service would have this name.
     (owners.has(identifier) ? identifierTaken(null) : null);
-  if (refusal !== null) return fail(refusal);
+  if (rejection !== null) return fail(rejection);
   const former = takeover ? readOwnership(live.metadata) : null;
   const warning = takeover ? null : await findAdoptionWarning(requireKube(deps.kube), live);
   return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning });
@@ -102,7 +102,7 @@ export function checkUnadoption(
   caller: Caller,
   { namespace, adopted, isCounted }: CurrentRequest,
 ): WindlassError | null {
-  const outside = adoptionNamespaceRefusal(deps, caller, namespace);
+  const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null || adopted !== null || !isCounted || caller.role === 'admin') return outside;
   return new WindlassError(
     'forbidden',
@@ -111,14 +111,14 @@ export function checkUnadoption(
 }
 
 /** Null if the caller can adopt and unadopt in this namespace. */
-export function adoptionNamespaceRefusal(
+export function checkAdoptionNamespace(
   { policy }: DeploymentDependencies,
   caller: Caller,
   namespace: string,
 ): WindlassError | null {
   const context = namespaceContextOf(caller, namespace);
   const violations = adoptionNamespaceViolations(context, caller.role === 'admin', policy);
-  return policyRefusal(violations.map(violationProblem));
+  return toPolicyError(violations.map(violationProblem));
 }
 
 /** The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own such a Service. */
@@ -133,16 +133,16 @@ export async function readServiceRequest(
   return readOwnership(service.metadata).requestId;
 }
 
-function errorOf(refusal: AdoptionRefusal, title: string): WindlassError {
-  switch (refusal.kind) {
+function errorOf(rejection: AdoptionRefusal, title: string): WindlassError {
+  switch (rejection.kind) {
     case 'conflict':
-      return new WindlassError('conflict', `The ${title} ${refusal.message}`);
+      return new WindlassError('conflict', `The ${title} ${rejection.message}`);
     case 'invalid':
-      return invalid(`Name a container of the ${title}.`, [refusal.problem]);
+      return invalid(`Name a container of the ${title}.`, [rejection.problem]);
     case 'policy':
-      return required(policyRefusal(refusal.violations.map(violationProblem)), 'a violation');
+      return required(toPolicyError(rejection.violations.map(violationProblem)), 'a violation');
     default:
-      return refusal satisfies never;
+      return rejection satisfies never;
   }
 }
 

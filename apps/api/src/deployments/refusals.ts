@@ -12,10 +12,10 @@ import { WindlassError } from '@windlass/errors';
 import { payloadMismatch, versionMismatch } from '../http/refusals.ts';
 import { immutableProblem, invalidChange } from './patched-spec.ts';
 
-type Refusal = Exclude<AcceptOutcome | PutOutcome, { readonly request: unknown }>;
+type Rejection = Exclude<AcceptOutcome | PutOutcome, { readonly request: unknown }>;
 
 /** The error for an outcome of the store that has no request. */
-export function refusalOf(outcome: Refusal, target: ChangeInput['target']): WindlassError {
+export function refusalOf(outcome: Rejection, target: ChangeInput['target']): WindlassError {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();

@@ -409,13 +409,13 @@ describe('GET /requests', () => {
     await created(user, name('web'));
     const page = await api.call(user, 'GET', `${requests}?limit=1&type=CREATE`);
     const cursor: string = page.body.nextCursor;
-    const refusals = [
+    const rejections = [
       await api.call(user, 'GET', `${requests}?limit=1&cursor=${cursor}`),
       await api.call(user, 'GET', `${requests}?type=CREATE&status=CREATED&cursor=${cursor}`),
       await api.call('somebody', 'GET', `${requests}?limit=1&type=CREATE&cursor=${cursor}`),
       await api.call('root', 'GET', `${requests}?limit=1&type=CREATE&cursor=${cursor}`),
     ];
-    for (const answer of refusals) {
+    for (const answer of rejections) {
       expect(answer.status).toBe(400);
       expect(answer.body.code).toBe('cursor-filter-mismatch');
     }

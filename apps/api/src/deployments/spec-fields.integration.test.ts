@@ -20,7 +20,7 @@ const create = (body: object, query = '') =>
   api.call('mallory', 'POST', `${requests}/create${query}`, { body: { image, ...body } });
 const patch = (id: string, body: object) =>
   api.call('mallory', 'PATCH', `${requests}/${id}`, { body });
-const refusedFields = ({ body }: Answer) =>
+const rejectedFields = ({ body }: Answer) =>
   body.errors?.map(({ field }: { field: string }) => field);
 
 it("refuses another user's database, other images, privileges and the control plane", async () => {
@@ -42,9 +42,9 @@ it("refuses another user's database, other images, privileges and the control pl
     'initContainers[0].securityContext.privileged',
     'tolerations[0].key',
   ];
-  expect(refusedFields(await create({ identifier: 'attack', ...attack }))).toEqual(fields);
+  expect(rejectedFields(await create({ identifier: 'attack', ...attack }))).toEqual(fields);
   const harmless = await create({ identifier: 'harmless' });
-  expect(refusedFields(await patch(harmless.body.id, attack))).toEqual(fields);
+  expect(rejectedFields(await patch(harmless.body.id, attack))).toEqual(fields);
 });
 
 describe('a variable that names a database', () => {
@@ -97,7 +97,7 @@ describe('a variable that names a database', () => {
         await call('PUT', `${deployments}/${identifier}`, { image, env }),
         await call('PATCH', `${requests}/${own.body.id}`, { env }),
       ];
-      return [...new Set(answers.map((answer) => String(refusedFields(answer))))];
+      return [...new Set(answers.map((answer) => String(rejectedFields(answer))))];
     };
     const [host, password] = ['env[0].database.name', 'env[1].database.name'];
     expect(await fieldsOf('bob', 'stranger', api.namespace)).toEqual([`${host},${password}`]);
@@ -151,7 +151,7 @@ it("accepts an ingress only for the team's hosts, and returns its url", async ()
   const { namespace } = api;
   const ingress = { host: 'www.shop.example.com' };
   const body = { identifier: 'shop', service: { ports: [{ port: 80 }] }, ingress };
-  expect(refusedFields(await create(body))).toEqual(['ingress.host']);
+  expect(rejectedFields(await create(body))).toEqual(['ingress.host']);
 
   const team = { namespace, team: 'shop', users: ['mallory'] };
   await api.setTeams([{ ...team, hosts: ['*.shop.example.com'] }]);
@@ -162,18 +162,18 @@ it("accepts an ingress only for the team's hosts, and returns its url", async ()
   });
   const { id, url } = (await create(body)).body;
   expect(url).toBe('https://www.shop.example.com/');
-  expect(refusedFields(await patch(id, { ingress: { host: 'bank.example.com' } }))).toEqual([
+  expect(rejectedFields(await patch(id, { ingress: { host: 'bank.example.com' } }))).toEqual([
     'ingress.host',
   ]);
-  expect(refusedFields(await patch(id, { ingress: { path: '/a;b' } }))).toEqual(['ingress.path']);
-  expect(refusedFields(await patch(id, { service: null }))).toEqual(['service']);
+  expect(rejectedFields(await patch(id, { ingress: { path: '/a;b' } }))).toEqual(['ingress.path']);
+  expect(rejectedFields(await patch(id, { service: null }))).toEqual(['service']);
 
   await api.setTeams([team]);
-  expect(refusedFields(await patch(id, { ingress: { path: '/v2' } }))).toEqual(['ingress.host']);
+  expect(rejectedFields(await patch(id, { ingress: { path: '/v2' } }))).toEqual(['ingress.host']);
   const kept = await patch(id, { ingress: { host: ingress.host } });
   expect(kept.body.url).toContain('https://www.shop.example.com');
   expect((await patch(id, { ingress: null })).body.url).toBeNull();
-  expect(refusedFields(await patch(id, { ingress }))).toEqual(['ingress.host']);
+  expect(rejectedFields(await patch(id, { ingress }))).toEqual(['ingress.host']);
 });
 
 it('refuses the host and path of another deployment, on each way into a spec', async () => {

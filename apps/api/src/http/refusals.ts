@@ -20,7 +20,7 @@ export function accessLost(): WindlassError {
 }
 
 /** Null without problems. */
-export function policyRefusal(fields: readonly FieldProblem[]): WindlassError | null {
+export function toPolicyError(fields: readonly FieldProblem[]): WindlassError | null {
   if (fields.length === 0) return null;
   const detail = 'The policy of this installation does not allow this.';
   return new WindlassError('policy-violation', detail, { fields });

@@ -10,13 +10,13 @@ export async function startLocks(parts: LockParts): Promise<LockDependencies> {
   }
   const detail =
     'This server is not connected to a lock manager. Set LOCKS_ADDRESS, such as lockmgr.lockmgr-us-east:9090.';
-  const refuse = () => Promise.reject(new WindlassError('unavailable', detail));
+  const rejectUnavailable = () => Promise.reject(new WindlassError('unavailable', detail));
   return {
     isConnected: false,
-    report: refuse,
+    report: rejectUnavailable,
     diagnose: async () => [],
-    list: refuse,
-    cluster: refuse,
-    forceRelease: refuse,
+    list: rejectUnavailable,
+    cluster: rejectUnavailable,
+    forceRelease: rejectUnavailable,
   };
 }

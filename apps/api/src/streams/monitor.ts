@@ -43,7 +43,7 @@ export function createStreamMonitor(options: {
   const knowledge = () => roster.knowledge(clock.monotonicMs(), clock.nowMs());
   const controller = new AbortController();
   const { signal } = controller;
-  const refused = metrics.counter(
+  const rejected = metrics.counter(
     'stream_statuses_refused_total',
     'Messages of lease consumers that were malformed, or above a limit.',
     [],
@@ -54,7 +54,7 @@ export function createStreamMonitor(options: {
     const nowMs = clock.monotonicMs();
     const reason = roster.receive(message, nowMs);
     if (reason === null) return;
-    refused.inc();
+    rejected.inc();
     if (nowMs - warnedMs < warnEachMs) return;
     warnedMs = nowMs;
     log.warn('stream_status_refused', { subject: message.subject, reason });

@@ -108,7 +108,7 @@ describe('a right that was removed', () => {
   const call = (method: string, path: string, body?: object, user = 'ada') =>
     api.call(user, method, `/api/v1/${path}`, { body });
   const setShop = (more: object) => api.setTeams([{ ...shop, ...more }, blog]);
-  const hostRefusal = { status: 422, body: { errors: [{ field: 'ingress.host' }] } };
+  const hostRejection = { status: 422, body: { errors: [{ field: 'ingress.host' }] } };
   const site = (name: string) => ({
     namespace: 'shop',
     image: 'nginx:1.27',
@@ -122,7 +122,7 @@ describe('a right that was removed', () => {
     await endOldest(api, 'dead', { kind: 'failure', deadLetter: true });
     const [{ id }] = (await call('GET', 'dead-letters')).body.items;
     await setShop({ hosts: [] });
-    expect(await call('POST', `dead-letters/${id}/replay`)).toMatchObject(hostRefusal);
+    expect(await call('POST', `dead-letters/${id}/replay`)).toMatchObject(hostRejection);
     const all = await call('POST', 'dead-letters/replay', {}, 'root');
     expect(all.body).toMatchObject({ replayed: 0, rejected: 1 });
     await setShop({});
@@ -139,7 +139,7 @@ describe('a right that was removed', () => {
       ['PUT', `deployments/${name}`, site(name)],
       ['PATCH', `deployments/requests/${id}`, { replicas: 2 }],
     ] as const) {
-      expect(await call(method, path, body)).toMatchObject(hostRefusal);
+      expect(await call(method, path, body)).toMatchObject(hostRejection);
     }
     expect((await call('DELETE', `deployments/${name}`)).status).toBe(202);
   });
@@ -150,7 +150,7 @@ describe('a right that was removed', () => {
     await showDeployment(api, { id });
     await setShop({ hosts: [] });
     const patch = { ingress: { path: '/login' } };
-    expect(await call('PATCH', `deployments/requests/${id}`, patch)).toMatchObject(hostRefusal);
+    expect(await call('PATCH', `deployments/requests/${id}`, patch)).toMatchObject(hostRejection);
     const updated = await call('PUT', 'deployments/kept', { ...site('kept'), image: 'nginx:1.28' });
     expect(updated.status).toBe(202);
   });
@@ -162,11 +162,11 @@ describe('a right that was removed', () => {
     await endOldest(api, 'account');
     await setShop({});
     await showDeployment(api, { id });
-    const refusal = { status: 422, body: { errors: [{ field: 'serviceAccountName' }] } };
+    const rejection = { status: 422, body: { errors: [{ field: 'serviceAccountName' }] } };
     const put = await call('PUT', 'deployments/account', { ...body, image: 'nginx:1.28' });
-    expect(put).toMatchObject(refusal);
+    expect(put).toMatchObject(rejection);
     const rollback = await call('POST', 'deployments/account/rollback', { revision: 1 });
-    expect(rollback).toMatchObject(refusal);
+    expect(rollback).toMatchObject(rejection);
     // This change leaves the account of the pods as it is.
     const patched = await call('PATCH', `deployments/requests/${id}`, { image: 'nginx:1.28' });
     expect(patched.status).toBe(202);

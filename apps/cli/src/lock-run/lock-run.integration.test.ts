@@ -186,10 +186,10 @@ describe.concurrent('lock run', () => {
     const held = `windlass: busy is held by rival with token ${lock.token}`;
     const command = ['--', 'printenv', 'WINDLASS_LOCK_TOKEN'];
     const [patient, interrupted] = [start(['busy', ...command]), start(['busy', ...command])];
-    const refused = [['-n'], ['-w', '1', '-o', 'yaml']].map((options) =>
+    const rejected = [['-n'], ['-w', '1', '-o', 'yaml']].map((options) =>
       start(['busy', ...options, ...command]),
     );
-    expect(await Promise.all(refused.map(({ ended }) => ended))).toEqual([
+    expect(await Promise.all(rejected.map(({ ended }) => ended))).toEqual([
       { code: 3, stdout: '', stderr: `${held}\n` },
       {
         code: 3,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { unresolvedFailures } from '../pages/unresolved-failures.ts';
-import { isRefusal, sentenceOf } from './errors.ts';
+import { isRejection, sentenceOf } from './errors.ts';
 import { keepOrder, rowsOf } from './keep-order.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './rights.ts';
@@ -70,7 +70,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
     errors: [],
     retryAfterMs: null,
   });
-  expect(isRefusal(error)).toBe(false);
+  expect(isRejection(error)).toBe(false);
   expect(sentenceOf(error)).toBe("The API doesn't answer (HTTP 404).");
 });
 

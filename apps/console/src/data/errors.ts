@@ -5,7 +5,7 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
 }
 
 /** The API works, and says no. Waiting doesn't help, and the last answer is no longer true. */
-export function isRefusal(error: unknown): boolean {
+export function isRejection(error: unknown): boolean {
   return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
 }
 

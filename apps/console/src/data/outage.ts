@@ -1,6 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useCallback, useSyncExternalStore } from 'react';
-import { isRefusal } from './errors.ts';
+import { isRejection } from './errors.ts';
 
 /** The oldest answer on the page whose renewal has failed. Null if all are current. */
 export function useOutage(): { readonly error: Error; readonly answeredAtMs: number } | null {
@@ -10,7 +10,7 @@ export function useOutage(): { readonly error: Error; readonly answeredAtMs: num
     cache
       .findAll({ queryKey: ['poll'], type: 'active' })
       .map((query) => query.state)
-      .filter(({ data, error }) => data !== undefined && error !== null && !isRefusal(error))
+      .filter(({ data, error }) => data !== undefined && error !== null && !isRejection(error))
       .toSorted((a, b) => a.dataUpdatedAt - b.dataUpdatedAt)
       .at(0),
   );

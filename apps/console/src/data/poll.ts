@@ -1,7 +1,7 @@
 /** How pages read: again and again, or exactly once. The session's client has the deadline. */
 import { hashKey, type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
-import { isRefusal } from './errors.ts';
+import { isRejection } from './errors.ts';
 import {
   firstRange,
   isFull,
@@ -17,7 +17,7 @@ import { createMemory } from './place.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 /** Refusals are in the audit trail, which a forgotten tab must not fill. */
-const REFUSED_INTERVAL_MS = 300_000;
+const REJECTED_INTERVAL_MS = 300_000;
 
 type Key = readonly unknown[];
 type Read<Data> = (signal: AbortSignal) => Promise<Data>;
@@ -42,11 +42,11 @@ function useAnswer<Data>(
   if (query.error !== null && query.error !== lastError) setLastError(query.error);
   const hasOnlyFailed = query.data === undefined && query.errorUpdateCount > 0;
   const error = query.error ?? (hasOnlyFailed ? lastError : null);
-  return { data: isRefusal(error) ? undefined : query.data, error };
+  return { data: isRejection(error) ? undefined : query.data, error };
 }
 
 function intervalAfter(error: Error | null): number {
-  return isRefusal(error) ? REFUSED_INTERVAL_MS : POLL_INTERVAL_MS;
+  return isRejection(error) ? REJECTED_INTERVAL_MS : POLL_INTERVAL_MS;
 }
 
 function usePolledQuery<Data>(key: Key, read: Read<Data>) {

@@ -1,7 +1,7 @@
 /** What every page is made of. */
 import { Group, Title } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
-import { hasStatus, isRefusal, sentenceOf } from '../data/errors.ts';
+import { hasStatus, isRejection, sentenceOf } from '../data/errors.ts';
 import type { Answer } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 
@@ -86,7 +86,7 @@ export function Loaded<Data>(props: {
   return (
     <Failure>
       {sentenceOf(error)}
-      {!props.once && !isRefusal(error) && !hasStatus(error, 401) && ' This page keeps trying.'}
+      {!props.once && !isRejection(error) && !hasStatus(error, 401) && ' This page keeps trying.'}
     </Failure>
   );
 }

@@ -43,21 +43,21 @@ function leave(): void {
 
 function NameForm({ onName }: { readonly onName: (name: string) => void }) {
   const [name, setName] = useState('');
-  const [isRefused, setRefused] = useState(false);
+  const [isInvalid, setInvalid] = useState(false);
   return (
     <Notice title="Sign in to Windlass">
       <form
         onSubmit={(event) => {
           event.preventDefault();
           if (userIdPattern.test(name.trim())) onName(name.trim());
-          else setRefused(true);
+          else setInvalid(true);
         }}
       >
         <Stack gap={16} align="flex-start">
           <TextInput
             label="Name"
             description='This API accepts any name. On the local stack, "admin" sees everything.'
-            error={isRefused && 'Use 1 to 254 letters, digits and . _ @ : | + / = -'}
+            error={isInvalid && 'Use 1 to 254 letters, digits and . _ @ : | + / = -'}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
             autoFocus

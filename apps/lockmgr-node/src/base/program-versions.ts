@@ -19,7 +19,7 @@ export function programTooOld(name: string, known: number, running: number): Win
 }
 
 /** A rejected node exits with this error. */
-export class ProgramRefused extends Error {
+export class VersionRejectedError extends Error {
   override readonly name = 'ProgramRefused';
 
   constructor(address: string, cause: Error) {

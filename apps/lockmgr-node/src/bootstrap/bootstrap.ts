@@ -15,7 +15,7 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Configuration } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import { ProgramRefused } from '../base/program-versions.ts';
+import { VersionRejectedError } from '../base/program-versions.ts';
 import { type PeerAddress } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { type BootstrapStep, nextBootstrapStep, type ProbedNode } from './decide.ts';
@@ -37,7 +37,7 @@ const joinDeadlineMs = 5_000;
  * Only returned if this program is too old. Retries can't help: the cluster's version never
  * decreases.
  */
-const refusedForGood: number = status.FAILED_PRECONDITION;
+const versionTooOldStatus: number = status.FAILED_PRECONDITION;
 
 /** A waiting node logs the reason once in this many rounds. */
 const logEveryRounds = 25;
@@ -70,7 +70,7 @@ type BootstrapParts = {
  * have to join again: a request that it sent before it lost its disk can arrive late, and replace
  * the new ID with the lost one.
  *
- * @throws ProgramRefused if the cluster runs a version that this program doesn't support
+ * @throws VersionRejectedError if the cluster runs a version that this program doesn't support
  */
 export async function becomeMember(parts: BootstrapParts): Promise<void> {
   const { hasState, isMember, log, signal } = parts;
@@ -190,7 +190,8 @@ async function join(
   );
   if (joined.ok) return true;
   if (signal.aborted) return false;
-  if (joined.error.code === refusedForGood) throw new ProgramRefused(address, joined.error);
+  if (joined.error.code === versionTooOldStatus)
+    throw new VersionRejectedError(address, joined.error);
   if (shouldLog) log.warn('cluster_not_joined', { address, error: joined.error });
   return false;
 }

@@ -68,11 +68,11 @@ async function backup(
   } catch (error) {
     say(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
-    return refusals.includes(error.code) ? ExitCode.Refused : ExitCode.TryAgain;
+    return permanentStatuses.includes(error.code) ? ExitCode.Refused : ExitCode.TryAgain;
   }
 }
 
-const refusals: readonly number[] = [
+const permanentStatuses: readonly number[] = [
   status.PERMISSION_DENIED,
   status.UNAUTHENTICATED,
   status.UNIMPLEMENTED,

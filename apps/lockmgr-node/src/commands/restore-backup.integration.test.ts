@@ -122,8 +122,8 @@ it("rejects a folder that isn't empty, and doesn't change it", async () => {
   const parts = partsOf(await backupOf(oldMachine(50)));
   await mkdir(parts.dataFolder);
   await writeFile(join(parts.dataFolder, 'candidate-id'), '1\n');
-  const refused = await restoreBackup(parts);
-  expect(refused).toMatchObject({ ok: false, error: expect.stringContaining('(candidate-id)') });
+  const rejected = await restoreBackup(parts);
+  expect(rejected).toMatchObject({ ok: false, error: expect.stringContaining('(candidate-id)') });
   expect(await readdir(parts.dataFolder)).toEqual(['candidate-id']);
 });
 
@@ -165,8 +165,8 @@ it.each([
   const file = await backupOf(oldMachine(50));
   const { readFile } = await import('node:fs/promises');
   await writeFile(file, spoil(await readFile(file)));
-  const refused = await restoreBackup(partsOf(file));
-  expect(refused).toMatchObject({ ok: false, error: expect.stringContaining(message) });
+  const rejected = await restoreBackup(partsOf(file));
+  expect(rejected).toMatchObject({ ok: false, error: expect.stringContaining(message) });
   expect(await readdir(folder.path)).toEqual(['backup']);
 });
 

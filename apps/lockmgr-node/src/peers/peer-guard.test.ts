@@ -87,11 +87,11 @@ describe('a certificate', () => {
 describe('a rejection', () => {
   it('is always counted, and sometimes logged, with the address', async () => {
     const { guard, lines, metrics, pass } = guardOf({ peerTokens: () => [older] });
-    const refuse = () => expect(() => guard.require(bearer(newer), remote)).toThrow('PEER_TOKEN');
-    for (let time = 0; time < 3; time += 1) refuse();
+    const reject = () => expect(() => guard.require(bearer(newer), remote)).toThrow('PEER_TOKEN');
+    for (let time = 0; time < 3; time += 1) reject();
     expect(lines).toHaveLength(1);
     pass(10_000);
-    refuse();
+    reject();
     expect(lines.map((line) => JSON.parse(line))).toMatchObject([
       { msg: 'peer_refused', address: remote.address, reason: 'token', refused: 1 },
       { msg: 'peer_refused', address: remote.address, reason: 'token', refused: 3 },

@@ -11,7 +11,7 @@ import { LockCode } from '@windlass/lock-wire';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
 import { hasNodeCertificates } from '../base/settings.ts';
-import { createRefusalLog } from './refusal-log.ts';
+import { createRejectionLog } from './refusal-log.ts';
 import type { CallHeaders } from './routes.ts';
 
 export type PeerGuardSettings = {
@@ -42,7 +42,7 @@ export type PeerGuard = {
 };
 
 /** A rejected node tries again 5 to 50 times per second, so not every rejection is logged. */
-const refusalLogIntervalMs = 10_000;
+const rejectionLogIntervalMs = 10_000;
 
 export function createPeerGuard({
   log,
@@ -59,12 +59,12 @@ export function createPeerGuard({
       return `Bearer ${peerTokens()[0]}`;
     },
   };
-  const refusals = metrics.counter(
+  const rejections = metrics.counter(
     'lockmgr_peer_refusals_total',
     'Rejected calls of nodes, because of a wrong token or certificate.',
     ['reason'],
   );
-  const logRefusal = createRefusalLog(log, 'peer_refused', refusalLogIntervalMs, monotonicMs);
+  const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
 
   function lacks(metadata: Metadata, peer: PeerIdentity): Reason | null {
     if (asksToken && !isAmong(peerTokens().map(hashOf), bearerToken(metadata))) return 'token';
@@ -73,9 +73,9 @@ export function createPeerGuard({
   }
 
   function count(reason: Reason, { address }: PeerIdentity): void {
-    refusals.inc({ reason });
+    rejections.inc({ reason });
     const setting = reason === 'token' ? tokenSetting : 'PEER_CERTIFICATE_NAMES';
-    logRefusal({ address, reason, setting });
+    logRejection({ address, reason, setting });
   }
 
   return {

@@ -5,20 +5,20 @@ import type { Log } from '@windlass/telemetry';
  * Logs refused callers, at most one per interval. Each line has the number of refusals since the
  * last one.
  */
-export function createRefusalLog(
+export function createRejectionLog(
   log: Log,
   message: 'operator_refused' | 'peer_refused',
   intervalMs: number,
   monotonicMs: () => number,
 ): (fields: Readonly<Record<string, unknown>>) => void {
-  let refused = 0;
+  let rejectedCount = 0;
   let logAfterMs = Number.NEGATIVE_INFINITY;
   return (fields) => {
-    refused += 1;
+    rejectedCount += 1;
     const nowMs = monotonicMs();
     if (nowMs < logAfterMs) return;
     logAfterMs = nowMs + intervalMs;
-    log.warn(message, { ...fields, refused });
-    refused = 0;
+    log.warn(message, { ...fields, refused: rejectedCount });
+    rejectedCount = 0;
   };
 }

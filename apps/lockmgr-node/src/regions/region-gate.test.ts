@@ -15,7 +15,7 @@ const token = 'a-token-of-the-regions';
 
 it('only lets regions in, whose calls are marked as forwarded', async () => {
   const heard: Metadata[] = [];
-  const refuse = () => Promise.reject(new Error('not called'));
+  const reject = () => Promise.reject(new Error('not called'));
   const node = await startGrpcServer({
     ...common,
     services: [
@@ -24,10 +24,10 @@ it('only lets regions in, whose calls are marked as forwarded', async () => {
           heard.push(metadata);
           return create(StatusResponseSchema);
         },
-        addMember: refuse,
-        removeMember: refuse,
-        transferLeadership: refuse,
-        backup: refuse,
+        addMember: reject,
+        removeMember: reject,
+        transferLeadership: reject,
+        backup: reject,
       }),
     ],
   });

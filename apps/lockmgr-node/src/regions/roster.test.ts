@@ -10,11 +10,11 @@ import { createRoster } from './roster.ts';
 
 type Answer = Awaited<ReturnType<Parameters<typeof createRoster>[0]['calls']['probe']>>;
 
-const refused = new GrpcError(status.UNAVAILABLE, 'connect ECONNREFUSED');
+const rejected = new GrpcError(status.UNAVAILABLE, 'connect ECONNREFUSED');
 const east = { id: 'east', nodes: ['lockmgr-0'] };
 
 it.each<[string, Answer, string]>([
-  ['is closed to regions', { ok: false, error: refused }, 'with REGION_PEERS and REGION_TOKEN?'],
+  ['is closed to regions', { ok: false, error: rejected }, 'with REGION_PEERS and REGION_TOKEN?'],
   [
     'lists others',
     { ok: true, value: create(ProbeResponseSchema, { region: { ...east, peers: ['south'] } }) },

@@ -21,9 +21,9 @@ const nodesOnly: Peers = {
 const local: PeerIdentity = { address: '127.0.0.1:5000', certificate: null };
 const remote: PeerIdentity = { address: '10.0.0.9:5000', certificate: null };
 
-const refused: object[] = [];
+const denied: object[] = [];
 function rulesOf(settings: AccessSettings, peers: Peers) {
-  return createAccessRules(settings, peers, (caller) => refused.push(caller));
+  return createAccessRules(settings, peers, (caller) => denied.push(caller));
 }
 
 function named(name: string): PeerIdentity {
@@ -57,7 +57,7 @@ describe('an operator', () => {
       expect(() => rules.requireOperator(bearer(wrong), local)).toThrow('ADMIN_TOKEN');
     }
     expect(() => rules.requireOperator(new Metadata(), local)).toThrow('ADMIN_TOKEN');
-    expect(refused.slice(-2)).toEqual([
+    expect(denied.slice(-2)).toEqual([
       { address: local.address, reason: 'wrong token' },
       { address: local.address, reason: 'no token' },
     ]);

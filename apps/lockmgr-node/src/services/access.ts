@@ -35,11 +35,11 @@ export const operatorKey = 'windlass-operator-bin';
 /** The operator's own `authorization`, because the forwarding node puts its own token there. */
 export const operatorTokenKey = 'windlass-operator-authorization';
 
-/** @param refused is told about callers who wanted to be operators, for the log */
+/** @param onDenied is told about callers who wanted to be operators, for the log */
 export function createAccessRules(
   settings: Pick<LockmgrSettings, 'adminNames' | 'adminToken'>,
   peers: Pick<PeerGuard, 'isGuarded' | 'isNode' | 'require'>,
-  refused: (caller: { readonly address: string; readonly reason: string }) => void,
+  onDenied: (caller: { readonly address: string; readonly reason: string }) => void,
 ): AccessRules {
   const { adminNames } = settings;
   const hasRule = settings.adminToken !== null || adminNames.length > 0;
@@ -70,7 +70,7 @@ export function createAccessRules(
       const operator = operatorOf(metadata, peer);
       if (operator !== null) return operator;
       const reason = bearerToken(metadata) === null ? 'no token' : 'wrong token';
-      refused({ address: peer.address, reason });
+      onDenied({ address: peer.address, reason });
       const message =
         'only for operators: needs ADMIN_TOKEN or PEER_TOKEN, or a certificate with a name from ADMIN_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);

@@ -72,16 +72,16 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   }
 
   function split(checked: SessionRequestFrame): SplitFrame {
-    let refused: OperationResult[] | null = null;
+    let rejected: OperationResult[] | null = null;
     for (const item of checked.operations) {
       const problem = operation(item);
       if (problem === null) continue;
-      refused ??= [];
-      refused.push(refusedResult(item.sequence, problem.code, problem.message));
+      rejected ??= [];
+      rejected.push(createErrorResult(item.sequence, problem.code, problem.message));
     }
-    if (refused === null) return { frame: checked, refused: none };
+    if (rejected === null) return { frame: checked, refused: none };
     const operations = checked.operations.filter((item) => operation(item) === null);
-    return { frame: { ...checked, operations }, refused };
+    return { frame: { ...checked, operations }, refused: rejected };
   }
 
   function operation(checked: Operation): { code: LockCode; message: string } | null {
@@ -117,7 +117,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
 }
 
 /** The answer to an operation that never reaches the log. */
-function refusedResult(sequence: number, code: LockCode, message: string): OperationResult {
+function createErrorResult(sequence: number, code: LockCode, message: string): OperationResult {
   return {
     sequence,
     code,

@@ -19,7 +19,7 @@ function quotaOfLeader() {
   return { machine, notify, quota };
 }
 
-const refused = expect.objectContaining({
+const rejected = expect.objectContaining({
   code: LockCode.ResourceExhausted,
   message: expect.stringMatching(/10\.0\.0\.1 .*LOCK_SESSIONS_MAX/),
 });
@@ -28,16 +28,16 @@ it('gives each address a tenth of the sessions, including those that are being o
   const { notify, quota } = quotaOfLeader();
   const [first, second] = [quota.open('10.0.0.1'), quota.open('10.0.0.1')];
   const another = () => quota.open('10.0.0.1')(null);
-  expect(another).toThrow(refused);
+  expect(another).toThrow(rejected);
   quota.open('10.0.0.2')(3);
   second(null);
   second(null);
   another();
   first(1);
   quota.open('10.0.0.1')(2);
-  expect(another).toThrow(refused);
+  expect(another).toThrow(rejected);
   notify({ kind: 'session-expired', sessionId: 3 });
-  expect(another).toThrow(refused);
+  expect(another).toThrow(rejected);
   notify({ kind: 'session-closed', sessionId: 1 });
   another();
 });
@@ -53,7 +53,7 @@ it('counts the sessions of earlier leaders when they are used', () => {
   for (const sessionId of [1, 1, 3]) quota.use(sessionId, () => '10.0.0.1');
   quota.open('10.0.0.1')(null);
   quota.use(2, () => '10.0.0.1');
-  expect(() => quota.open('10.0.0.1')).toThrow(refused);
+  expect(() => quota.open('10.0.0.1')).toThrow(rejected);
 });
 
 it('gives each address at least one session', () => {

@@ -90,7 +90,7 @@ export function serveSession(
     else fail(new LockFailure(end.code, end.message, end.leaderAddress));
   }
 
-  function refuse(failure: unknown): void {
+  function reject(failure: unknown): void {
     gone();
     unread.flush();
     fail(failure);
@@ -111,18 +111,18 @@ export function serveSession(
     const decoded = decodeSessionRequest(bytes);
     if (!decoded.ok) {
       const { message, offset } = decoded.error;
-      refuse(new LockFailure(LockCode.Invalid, `frame: ${message} at byte ${offset}`));
+      reject(new LockFailure(LockCode.Invalid, `frame: ${message} at byte ${offset}`));
       return;
     }
     const problem = checks.frame(decoded.value);
     if (problem !== null) {
-      refuse(new LockFailure(LockCode.Invalid, problem));
+      reject(new LockFailure(LockCode.Invalid, problem));
       return;
     }
     try {
       if (decoded.value.hello?.sessionId === 0) opened ??= quota.open(client);
     } catch (error) {
-      refuse(error);
+      reject(error);
       return;
     }
     const { frame, refused } = checks.split(decoded.value);

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 it('fails in a cluster of one, and the error says why', async () => {
   await using cluster = await startLockmgr({ nodes: 1 });
   const { close, operators } = nodeClients((await cluster.leader()).address);
-  const refused = await eventually(async () => {
+  const rejected = await eventually(async () => {
     const error: unknown = await operators
       .transferLeadership({}, { deadlineMs: 5_000 })
       .catch((reason: unknown) => reason);
@@ -17,7 +17,7 @@ it('fails in a cluster of one, and the error says why', async () => {
     throw new Error('it must be refused', { cause: error });
   });
   close();
-  expect(refused.code).toBe(codes.FAILED_PRECONDITION);
-  expect(refused.message).toContain('one voter');
-  expect(refused.detail(ErrorInfoSchema)?.reason).toBe('conflict');
+  expect(rejected.code).toBe(codes.FAILED_PRECONDITION);
+  expect(rejected.message).toContain('one voter');
+  expect(rejected.detail(ErrorInfoSchema)?.reason).toBe('conflict');
 });

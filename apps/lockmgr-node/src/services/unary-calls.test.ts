@@ -82,8 +82,8 @@ it('limits reasons to 1,024 bytes, not characters', async () => {
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const locks = serviceOf(new LockCalls(group));
   const request = create(ForceReleaseRequestSchema, { key: 'a', reason: 'é'.repeat(513) });
-  const refused = locks.forceRelease(request, context, 'operator');
-  await expect(refused).rejects.toMatchObject({ code: LockCode.Invalid });
+  const rejected = locks.forceRelease(request, context, 'operator');
+  await expect(rejected).rejects.toMatchObject({ code: LockCode.Invalid });
   await wal.close();
   folder.remove();
 });

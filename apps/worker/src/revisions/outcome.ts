@@ -35,7 +35,7 @@ export const FailureCode = {
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */
-  Refused: 'refused-by-kubernetes',
+  Rejected: 'refused-by-kubernetes',
   /** Kubernetes is unavailable, or asks to retry later. */
   Unavailable: 'kubernetes-unavailable',
   /** The object changes too often to be updated. */
@@ -84,7 +84,7 @@ export function outcomeOfError(error: KubeError): TryOutcome {
   switch (kind) {
     case 'final':
     case 'not-found':
-      return { kind: 'final', error: { code: FailureCode.Refused, message: error.message } };
+      return { kind: 'final', error: { code: FailureCode.Rejected, message: error.message } };
     case 'already-exists':
     case 'conflict':
     case 'gone':

@@ -164,11 +164,11 @@ describe('a revision', () => {
     const { kube, namespace } = fixture;
     const ports = [{ port: 80 }];
     await fixture.ended(await fixture.create('whole', { service: { ports } }));
-    const refused = await fixture.change('whole', 'UPDATE', ({ service: _service, ...spec }) => ({
+    const rejected = await fixture.change('whole', 'UPDATE', ({ service: _service, ...spec }) => ({
       ...spec,
       resources: { limits: { 'not a resource': '1' } },
     }));
-    expect(await fixture.ended(refused)).toMatchObject({ status: 'FAILURE' });
+    expect(await fixture.ended(rejected)).toMatchObject({ status: 'FAILURE' });
     expect(await kube.get(services, { namespace, name: 'whole' })).toBeDefined();
     // The Deployment alone would be accepted, but the Service is rejected.
     const other = await fixture.change('whole', 'UPDATE', (spec) => ({

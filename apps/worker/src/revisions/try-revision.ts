@@ -66,7 +66,7 @@ const nothingThere: DeploymentState = {
 };
 
 export async function tryRevision(deps: TryDeps, claim: ClaimedRevision): Promise<TryOutcome> {
-  if (addsBackupSecret(claim, deps.backupSecret)) return backupSecretRefusal(deps);
+  if (addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
   const isEnd = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
   const [problem] = isEnd ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
@@ -87,7 +87,7 @@ export async function tryRevision(deps: TryDeps, claim: ClaimedRevision): Promis
   }
 }
 
-function backupSecretRefusal({ backupSecret }: TryDeps): TryOutcome {
+function rejectBackupSecret({ backupSecret }: TryDeps): TryOutcome {
   const message = `No deployment may use the Secret ${backupSecret}, which encrypts the backups of all databases.`;
   return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
 }
@@ -178,7 +178,7 @@ async function readAndWrite(
   if (stopped !== null) return stopped;
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
-  if (takesOverBackupSecret(claim, state, deps.backupSecret)) return backupSecretRefusal(deps);
+  if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const lostHost = await checkHost(deps, claim, state, plan.calls);
   if (lostHost !== null) return lostHost;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);

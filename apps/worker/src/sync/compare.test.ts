@@ -21,13 +21,13 @@ const deployment = (namespace: string): Deployment => ({
   status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1 },
 });
 
-function refusal(kinds: string): KubeError {
+function createForbiddenError(kinds: string): KubeError {
   const message = `${kinds} is forbidden`;
   return new KubeError({ operation: `list ${kinds}`, status: 403, reason: 'Forbidden', message });
 }
 
 /** The cluster denies reads in the namespace `closed`. Deployments in `foreign` aren't ours. */
-function syncDeps(failure: Error = refusal('pods')) {
+function syncDeps(failure: Error = createForbiddenError('pods')) {
   const asked = new Set<string | null>();
   const recorded: string[] = [];
   const list = async (_resource: unknown, { namespace }: { namespace: string | null }) => {

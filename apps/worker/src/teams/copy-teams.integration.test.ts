@@ -53,10 +53,10 @@ it('follows a restored cluster, whose resource versions are lower', async () => 
 });
 
 it('changes nothing without the permission to list, or during an outage', async () => {
-  const refuse = (status: number) => () =>
+  const failWith = (status: number) => () =>
     Promise.reject(new KubeError({ operation: 'list', status, reason: '', message: 'no' }));
   await copy(async () => [shop('ada')]);
-  expect(await copy(refuse(403))).toBe('forbidden');
-  await expect(copy(refuse(503))).rejects.toThrow(KubeError);
+  expect(await copy(failWith(403))).toBe('forbidden');
+  await expect(copy(failWith(503))).rejects.toThrow(KubeError);
   expect(await teams.listNamespaces()).toMatchObject([{ team: 'shop', users: ['ada'] }]);
 });

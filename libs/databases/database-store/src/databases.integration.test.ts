@@ -158,8 +158,8 @@ describe('a repeated call', () => {
     await databases.createDatabase(input);
     expect(await databases.createDatabase(input)).toMatchObject({ kind: 'replayed' });
     const scope = { userId: 'alice', teams: { own: [], all: ['shop'] } };
-    const refusal = await databases.createDatabase({ ...input, scope });
-    expect(refusal).toEqual({ kind: 'payload-mismatch' });
+    const rejection = await databases.createDatabase({ ...input, scope });
+    expect(rejection).toEqual({ kind: 'payload-mismatch' });
   });
 });
 

@@ -33,16 +33,16 @@ export type AdaptedMethod = {
   /** Serializes the single response of a call. */
   readonly serialize: (answer: unknown) => Buffer;
   readonly observer: MethodObserver;
-  readonly refusal: Refusal;
+  readonly handleError: ErrorHandler;
 };
 
-type Refusal = (error: unknown, call: { readonly cancelled: boolean }) => GrpcStatus;
+type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => GrpcStatus;
 
 /**
  * The only place that logs the cause of a failed call. It doesn't log refusals, nor errors after
  * the caller has disconnected.
  */
-export function refusalsOf(method: string, log: Log): Refusal {
+export function refusalsOf(method: string, log: Log): ErrorHandler {
   return (error, { cancelled }) => {
     const status = statusOf(error);
     if (isOurFault(status)) {
@@ -66,7 +66,7 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
     case 'client_streaming':
       return (stream: Reading, callback: Callback) => {
         const observed = observeStream(method, stream);
-        refuseMalformed(method, stream);
+        rejectMalformed(method, stream);
         answer(method, stream, observed, callback, () => handler(stream));
       };
     case 'server_streaming':
@@ -77,7 +77,7 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
         });
     case 'bidi_streaming':
       return (stream: Duplex) => {
-        refuseMalformed(method, stream);
+        rejectMalformed(method, stream);
         respond(method, stream, () => handler(stream));
       };
     default:
@@ -93,8 +93,8 @@ function answer(
   callback: Callback,
   handle: () => unknown,
 ): void {
-  const refuse = (error: unknown) => {
-    const status = method.refusal(error, call);
+  const fail = (error: unknown) => {
+    const status = method.handleError(error, call);
     observed.end(status.code);
     callback(status);
   };
@@ -103,7 +103,7 @@ function answer(
     try {
       bytes = method.serialize(value);
     } catch (error) {
-      refuse(error);
+      fail(error);
       return;
     }
     observed.end(codes.OK);
@@ -111,10 +111,10 @@ function answer(
   };
   try {
     const value = observed.run(handle);
-    if (value instanceof Promise) value.then(succeed, refuse);
+    if (value instanceof Promise) value.then(succeed, fail);
     else succeed(value);
   } catch (error) {
-    refuse(error);
+    fail(error);
   }
 }
 
@@ -122,12 +122,12 @@ function answer(
 function respond(method: AdaptedMethod, stream: Writing | Duplex, handle: () => unknown): void {
   const observed = observeStream(method, stream);
   // grpc-js converts an 'error' of the stream into its status, and ends it.
-  const refuse = (error: unknown) => void stream.emit('error', method.refusal(error, stream));
+  const fail = (error: unknown) => void stream.emit('error', method.handleError(error, stream));
   try {
     const result = observed.run(handle);
-    if (result instanceof Promise) result.catch(refuse);
+    if (result instanceof Promise) result.catch(fail);
   } catch (error) {
-    refuse(error);
+    fail(error);
   }
 }
 
@@ -153,7 +153,7 @@ function readable(method: AdaptedMethod, { request }: Unary | Writing): unknown 
 }
 
 /** Ends the stream if a message can't be decoded. The handler never gets this message. */
-function refuseMalformed(method: AdaptedMethod, stream: Readable): void {
+function rejectMalformed(method: AdaptedMethod, stream: Readable): void {
   const push = stream.push.bind(stream);
   stream.push = (message: unknown) => {
     if (!(message instanceof MalformedMessage)) return push(message);

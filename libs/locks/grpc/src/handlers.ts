@@ -81,7 +81,7 @@ export function serve<
             handler: Reflect.get(handlers, localName) as AnyHandler,
             serialize: answerWriter(method, isRaw),
             observer: isRaw && kind !== 'unary' ? unobserved : observe(path),
-            refusal: refusalsOf(path, log),
+            handleError: refusalsOf(path, log),
           });
           return [localName, adaptedHandler];
         }),

@@ -106,7 +106,7 @@ function adaptServer(
           responseStream ? onStream(input as never, handle) : call(handle, input),
         serialize,
         observer: observe(path),
-        refusal: refusalsOf(path, log),
+        handleError: refusalsOf(path, log),
       });
       const own = {
         ...method,

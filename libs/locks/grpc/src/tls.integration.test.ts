@@ -62,12 +62,12 @@ describe('mutual TLS', () => {
       organizations: ['nodes'],
     });
     const { caFile } = mutualFiles(first);
-    const refused = [
+    const rejected = [
       connect(demo, { caFile: caFile ?? '' }),
       connect(demo, null),
       connect(demo, { ...mutualFiles(second), caFile: caFile ?? '' }),
     ];
-    for (const call of refused) {
+    for (const call of rejected) {
       expect(await errorOf(call())).toMatchObject({ code: codes.UNAVAILABLE });
     }
     expect(demo.seen.peers).toHaveLength(1);
@@ -137,8 +137,8 @@ describe('grpcurl', () => {
   it('shows a refusal with its details', async () => {
     const demo = await start({});
     const parameters = ['-plaintext', '-d', '{"key":"detail"}', demo.address];
-    const refused = grpcurl(...parameters, 'windlass.lock.v1.LockService/Validate');
-    const error: unknown = await refused.catch((reason: unknown) => reason);
+    const rejected = grpcurl(...parameters, 'windlass.lock.v1.LockService/Validate');
+    const error: unknown = await rejected.catch((reason: unknown) => reason);
     expect(error).toMatchObject({ stderr: expect.stringContaining('LOCK_CODE_NOT_HELD') });
   });
 });

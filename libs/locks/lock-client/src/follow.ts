@@ -65,8 +65,8 @@ export async function* follow(
     failures += 1;
     if (over.aborted) break;
     const isOver = !isTransient(failure) && !mayFitElsewhere(calls, failure, failures);
-    const isRefused = failure.code !== null && isOver;
-    if (isRefused && failure.code !== 'ResourceExhausted') throw lockErrorOfFailure(failure);
+    const isRejected = failure.code !== null && isOver;
+    if (isRejected && failure.code !== 'ResourceExhausted') throw lockErrorOfFailure(failure);
     if (surroundings.nowMs() - servedMs > watchGiveUpMs) throw lockErrorOfFailure(failure);
     const delayMs = backoffDelayMs(failures, failureBackoff, surroundings.random);
     await pause(delayMs, over, surroundings.after);

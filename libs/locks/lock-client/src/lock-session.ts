@@ -73,8 +73,8 @@ export class LockSession {
 
   /** Resolves with the lock, or rejects with a LockError. The request must be within the limits. */
   acquire(request: AcquireRequest): Promise<HeldLock> {
-    const refusal = this.#refusal(request);
-    if (refusal !== null) return Promise.reject(refusal);
+    const error = this.#checkRequest(request);
+    if (error !== null) return Promise.reject(error);
     return new Promise((resolve, reject) => {
       const task = new AcquireTask(request, {
         submit: (admitted) => this.#submit(admitted),
@@ -170,7 +170,7 @@ export class LockSession {
     });
   }
 
-  #refusal({ isReentrant, key, mode, signal, waitEndMs }: AcquireRequest): LockError | null {
+  #checkRequest({ isReentrant, key, mode, signal, waitEndMs }: AcquireRequest): LockError | null {
     if (this.#isStopping) return new LockError('Closed', 'the client is closed');
     if (signal?.aborted === true) {
       return new LockError('Cancelled', `${key}: aborted`, signal.reason);

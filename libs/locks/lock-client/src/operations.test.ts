@@ -485,10 +485,10 @@ describe('limits', () => {
     for (let index = 0; index < operationsMax; index += 1) {
       void watched(client.acquire(`k${index}`));
     }
-    const refused = watched(client.acquire('one too many'));
+    const rejected = watched(client.acquire('one too many'));
     await world.turn();
-    expect(refused.error()).toMatchObject({ code: 'ResourceExhausted' });
-    expect(String(refused.error())).toContain('operationsMax');
+    expect(rejected.error()).toMatchObject({ code: 'ResourceExhausted' });
+    expect(String(rejected.error())).toContain('operationsMax');
     await client.close();
   });
 });

@@ -108,18 +108,18 @@ describe('under mutual TLS the client', () => {
     ['with another authority', { ...own(app), ca: other.certificate }, 'certificate'],
   ])('is rejected %s, and gets the reason', async (_how, tls, message) => {
     const client = clientWith(tls);
-    const refused = { code: 'Untrusted', message: expect.stringContaining(message) };
-    await expect(client.acquire('a', { waitMs })).rejects.toMatchObject(refused);
-    await expect(client.get('a')).rejects.toMatchObject(refused);
+    const rejected = { code: 'Untrusted', message: expect.stringContaining(message) };
+    await expect(client.acquire('a', { waitMs })).rejects.toMatchObject(rejected);
+    await expect(client.get('a')).rejects.toMatchObject(rejected);
   });
 
   it('does not accept a node whose certificate is for another host', async () => {
     const addresses = cluster.addresses.map((address) => address.replace('127.0.0.1', '127.0.0.2'));
     const client = clientWith(app, addresses);
     const message = "IP: 127.0.0.2 is not in the cert's list: 127.0.0.1";
-    const refused = { code: 'Untrusted', message: expect.stringContaining(message) };
-    await expect(client.acquire('a', { waitMs })).rejects.toMatchObject(refused);
-    await expect(client.get('a')).rejects.toMatchObject(refused);
+    const rejected = { code: 'Untrusted', message: expect.stringContaining(message) };
+    await expect(client.acquire('a', { waitMs })).rejects.toMatchObject(rejected);
+    await expect(client.get('a')).rejects.toMatchObject(rejected);
     // One matching node is enough.
     const mixed = clientWith(app, [...addresses, ...cluster.addresses]);
     await using lock = await mixed.acquire('b');

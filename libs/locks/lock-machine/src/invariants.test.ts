@@ -255,17 +255,17 @@ describe('limits of the machine', () => {
     expect(take(2, 'b').code).toBe(LockCode.Ok);
     driver.give(1, 'b', 2);
     driver.apply({ kind: 'set-version', version: 2 });
-    const refusal = { code: LockCode.ResourceExhausted, message: 'locksMax' };
-    expect(take(4, 'b')).toMatchObject(refusal);
+    const rejection = { code: LockCode.ResourceExhausted, message: 'locksMax' };
+    expect(take(4, 'b')).toMatchObject(rejection);
     // 17 of 20 units are used. So there is room for 3 short holds or waits.
     expect(driver.take(1, 'c').code).toBe(LockCode.Ok);
     expect(driver.operate(2, acquire({ sequence: 1, key: 'c', waitMs: 9 })).code).toBe(
       LockCode.Queued,
     );
     const { token } = driver.take(1, 'd');
-    expect(driver.take(1, 'e')).toMatchObject(refusal);
+    expect(driver.take(1, 'e')).toMatchObject(rejection);
     const more = setMetadata({ sequence: 20, key: 'd', token, metadata: new Uint8Array(1) });
-    expect(driver.operate(1, more)).toMatchObject(refusal);
+    expect(driver.operate(1, more)).toMatchObject(rejection);
   });
 
   it('limits the count of re-entrant holds', () => {

@@ -62,10 +62,10 @@ export function writeHeader(writer: ByteWriter, header: Header): void {
 
 export function readHeader(reader: ByteReader): Header {
   if (reader.text() !== 'windlass-locks') {
-    reader.refuse("the snapshot isn't a snapshot of the lock manager");
+    reader.reject("the snapshot isn't a snapshot of the lock manager");
   }
   const format = reader.integer();
-  if (format !== formatVersion) reader.refuse(`the snapshot has the unknown format ${format}`);
+  if (format !== formatVersion) reader.reject(`the snapshot has the unknown format ${format}`);
   return {
     index: reader.integer(),
     lastToken: reader.integer(),
@@ -259,7 +259,7 @@ function begin(writer: ByteWriter, kind: RecordKind): number {
 function readMode(reader: ByteReader): LockMode {
   const mode = reader.byte();
   if (mode === 1 || mode === 2 || mode === 3) return mode;
-  return reader.refuse(`the snapshot has the unknown mode ${mode}`);
+  return reader.reject(`the snapshot has the unknown mode ${mode}`);
 }
 
 const codes: ReadonlySet<number> = new Set(Object.values(LockCode));
@@ -267,7 +267,7 @@ const codes: ReadonlySet<number> = new Set(Object.values(LockCode));
 function readCode(reader: ByteReader): LockCode {
   const code = reader.byte();
   if (isCode(code)) return code;
-  return reader.refuse(`the snapshot has the unknown code ${code}`);
+  return reader.reject(`the snapshot has the unknown code ${code}`);
 }
 
 function isCode(code: number): code is LockCode {

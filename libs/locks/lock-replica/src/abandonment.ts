@@ -18,9 +18,9 @@ export function abandon(
   for (const batch of leader.abandoned()) {
     for (const read of batch.reads) giveUpRead(read, outbox, leaderAddress);
     for (const waiter of batch.openWaiters.values()) {
-      if (waiter.kind === 'call') refuse(waiter.call, outbox, leaderAddress);
+      if (waiter.kind === 'call') reject(waiter.call, outbox, leaderAddress);
     }
-    for (const call of batch.forceReleases) refuse(call, outbox, leaderAddress);
+    for (const call of batch.forceReleases) reject(call, outbox, leaderAddress);
   }
   for (const reads of leader.reads.values()) {
     for (const read of reads) giveUpRead(read, outbox, leaderAddress);
@@ -30,17 +30,17 @@ export function abandon(
   const isSettled = term === leader.term && configuration.outgoing.length === 0;
   for (const { call, index } of leader.membershipCalls) {
     if (isSettled && index <= commit) outbox.answer(call, { kind: 'members', configuration });
-    else refuse(call, outbox, leaderAddress);
+    else reject(call, outbox, leaderAddress);
   }
-  for (const call of routes.takeCalls()) refuse(call, outbox, leaderAddress);
+  for (const call of routes.takeCalls()) reject(call, outbox, leaderAddress);
 }
 
 export function giveUpRead(read: ReadWaiter, outbox: Outbox, leaderAddress: string): void {
   // Renewals of a stream need no answer: they end with the stream.
-  if ('call' in read) refuse(read.call, outbox, leaderAddress);
+  if ('call' in read) reject(read.call, outbox, leaderAddress);
 }
 
-function refuse(call: CallId, outbox: Outbox, leaderAddress: string): void {
+function reject(call: CallId, outbox: Outbox, leaderAddress: string): void {
   const message = 'the leadership ended before the outcome was known';
-  outbox.refuse(call, LockCode.Unavailable, message, leaderAddress);
+  outbox.reject(call, LockCode.Unavailable, message, leaderAddress);
 }

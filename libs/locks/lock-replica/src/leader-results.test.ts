@@ -106,8 +106,8 @@ describe('a client that reaches a limit', () => {
     const { stream } = cluster.open(leader, 60_000);
     leader.replica.frame(stream, requestFrame(2, [lock(1, 'a'), lock(2, 'b')]));
     cluster.settle();
-    const refused = leader.frames.flatMap(({ frame }) => frame.results).at(-1);
-    expect(refused?.message).toMatch(/^holdsPerSessionMax: .*LOCK_HOLDS_PER_SESSION_MAX/);
+    const rejected = leader.frames.flatMap(({ frame }) => frame.results).at(-1);
+    expect(rejected?.message).toMatch(/^holdsPerSessionMax: .*LOCK_HOLDS_PER_SESSION_MAX/);
     const { answer } = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' });
     const message = expect.stringMatching(/^sessionsMax: .*LOCK_SESSIONS_MAX/);
     expect(answer()).toMatchObject({ kind: 'refused', message });

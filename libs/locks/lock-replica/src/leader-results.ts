@@ -56,8 +56,8 @@ function routeResults(context: ResultContext, batch: Batch | null, output: Apply
         leader.boundWait(wait, nowMs);
       }
     }
-    const isRefused = result.code === LockCode.ResourceExhausted;
-    const told = isRefused ? { ...result, message: explained(result.message) } : result;
+    const isRejected = result.code === LockCode.ResourceExhausted;
+    const told = isRejected ? { ...result, message: explained(result.message) } : result;
     deliverResult(context, sessionId, told);
   }
 }
@@ -95,7 +95,7 @@ function settle(context: ResultContext, outcome: CommandOutcome, batch: Batch | 
       welcome(context, outcome.sessionId, outcome.ttlMs, waiterOf(batch, outcome.sessionId));
       return;
     case 'not-opened':
-      refuse(context, waiterOf(batch, outcome.sessionId), outcome.code, outcome.message);
+      reject(context, waiterOf(batch, outcome.sessionId), outcome.code, outcome.message);
       return;
     case 'ended':
       ended(context, outcome.sessionId, outcome.expired);
@@ -149,7 +149,7 @@ function welcome(
   routes.touch(stream);
 }
 
-function refuse(
+function reject(
   context: ResultContext,
   waiter: OpenWaiter | null,
   code: LockCode,
@@ -157,7 +157,7 @@ function refuse(
 ): void {
   if (waiter === null) return;
   const told = explained(message);
-  if (waiter.kind === 'call') context.outbox.refuse(waiter.call, code, told);
+  if (waiter.kind === 'call') context.outbox.reject(waiter.call, code, told);
   else context.outbox.end(waiter.stream, code, told);
 }
 
@@ -168,7 +168,7 @@ function ended(context: ResultContext, sessionId: number, expired: boolean): voi
   const message = expired ? 'the session has expired' : 'the session is closed';
   // Its waits have ended too, and nothing else answers them.
   for (const call of routes.takeCallsOf(sessionId)) {
-    outbox.refuse(call, LockCode.SessionExpired, message);
+    outbox.reject(call, LockCode.SessionExpired, message);
   }
   const stream = routes.streamOf(sessionId);
   if (stream === null) return;
@@ -193,12 +193,12 @@ function confirmOne(context: ResultContext, read: ReadWaiter): void {
     case 'call-renewal': {
       const ttlMs = leader.clock.ttlMs(read.sessionId);
       if (ttlMs === null) {
-        outbox.refuse(read.call, LockCode.SessionExpired, 'the session has expired');
+        outbox.reject(read.call, LockCode.SessionExpired, 'the session has expired');
       } else if (leader.clock.mayAcknowledge(read.sessionId)) {
         outbox.answer(read.call, { kind: 'renewed', ttlMs });
       } else {
         // Its silence or expiry is on its way into the log. A retry gets the result.
-        outbox.refuse(read.call, LockCode.Unavailable, 'the renewal was confirmed too late; retry');
+        outbox.reject(read.call, LockCode.Unavailable, 'the renewal was confirmed too late; retry');
       }
       return;
     }

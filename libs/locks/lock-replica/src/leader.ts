@@ -125,7 +125,7 @@ export class Leader {
       this.#acknowledgeAnswers(sessionId, frame.acknowledgedSequence);
     for (const operation of frame.operations) {
       if (this.#isFull()) {
-        this.#refuseOperation(stream, operation);
+        this.#rejectOperation(stream, operation);
         continue;
       }
       this.#operate(sessionId, operation, frame.acknowledgedSequence, nowMs);
@@ -379,7 +379,7 @@ export class Leader {
   #callOperation(call: CallId, sessionId: number, operation: Operation, nowMs: number): void {
     const { outbox, routes } = this.#parts;
     if (this.#isFull()) {
-      outbox.refuse(call, LockCode.ResourceExhausted, inflightMessage);
+      outbox.reject(call, LockCode.ResourceExhausted, inflightMessage);
       return;
     }
     if (this.clock.heard(sessionId) === Renewal.Log) {
@@ -391,7 +391,7 @@ export class Leader {
     // It's unknown which of the two calls still has a client: a delayed one can arrive last.
     if (previous !== null) {
       const message = 'another call has the same sequence; retry if you still need the result';
-      outbox.refuse(previous, LockCode.Unavailable, message);
+      outbox.reject(previous, LockCode.Unavailable, message);
     }
     this.#operate(sessionId, numbered, forgottenOf(this.#machine, sessionId), nowMs);
   }
@@ -459,7 +459,7 @@ export class Leader {
     return this.#inflight >= this.#parts.settings.inflightOperationsMax;
   }
 
-  #refuseOperation(stream: StreamState, operation: Operation): void {
+  #rejectOperation(stream: StreamState, operation: Operation): void {
     stream.results.push({
       sequence: operation.sequence,
       code: LockCode.ResourceExhausted,

@@ -263,8 +263,8 @@ describe('a leader', () => {
     );
     leader.replica.frame(client.stream, requestFrame(2, operations));
     cluster.settle();
-    const refused = { code: LockCode.ResourceExhausted, sequence: atOnce + 1 };
-    expect(results(leader, client.stream)).toMatchObject([refused]);
+    const rejected = { code: LockCode.ResourceExhausted, sequence: atOnce + 1 };
+    expect(results(leader, client.stream)).toMatchObject([rejected]);
     for (const node of cluster.nodes.values()) node.holdsWrites = false;
     cluster.pass(100);
     expect(results(leader, client.stream)).toHaveLength(atOnce + 1);

@@ -474,7 +474,7 @@ export class LockReplica {
   }
 
   #notLeading(call: CallId): void {
-    this.#outbox.refuse(call, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
+    this.#outbox.reject(call, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
   }
 }
 

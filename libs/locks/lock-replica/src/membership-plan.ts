@@ -9,7 +9,7 @@ import {
   type Configuration,
   type ConfigurationChange,
   isQuorum,
-  ProposalRefusal,
+  ProposalRejection,
   type RaftStatus,
 } from '@windlass/raft';
 import type { CallAnswer, CallRequest } from './types.ts';
@@ -79,20 +79,20 @@ export type MemberRequest<Kind extends MemberKind = MemberKind> = Extract<
 >;
 
 /** The answer for an operator whose request Raft rejects. */
-export function refusalOf(request: MemberRequest, refusal: ProposalRefusal): CallAnswer {
-  if (refusal !== ProposalRefusal.InvalidConfiguration) {
-    return { kind: 'not-now', message: obstacles[refusal] };
+export function refusalOf(request: MemberRequest, rejection: ProposalRejection): CallAnswer {
+  if (rejection !== ProposalRejection.InvalidConfiguration) {
+    return { kind: 'not-now', message: obstacles[rejection] };
   }
   const message = whyInvalid(request);
   return { kind: 'refused', code: LockCode.Invalid, message, leaderAddress: '' };
 }
 
 const obstacles = {
-  [ProposalRefusal.ConfigurationPending]:
+  [ProposalRejection.ConfigurationPending]:
     'another change of the members is in progress; retry later',
-  [ProposalRefusal.NotLeader]: 'the leader has just changed; retry later',
-  [ProposalRefusal.TooMuchUncommitted]: 'too many changes are in progress; retry later',
-  [ProposalRefusal.Transferring]: 'the leadership is being transferred; retry later',
+  [ProposalRejection.NotLeader]: 'the leader has just changed; retry later',
+  [ProposalRejection.TooMuchUncommitted]: 'too many changes are in progress; retry later',
+  [ProposalRejection.Transferring]: 'the leadership is being transferred; retry later',
 } as const;
 
 function whyInvalid(request: MemberRequest): string {

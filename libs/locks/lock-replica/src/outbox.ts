@@ -13,7 +13,7 @@ export class Outbox {
     this.answers.push({ call, answer });
   }
 
-  refuse(call: CallId, code: LockCode, message: string, leaderAddress = ''): void {
+  reject(call: CallId, code: LockCode, message: string, leaderAddress = ''): void {
     this.answer(call, { kind: 'refused', code, message, leaderAddress });
   }
 

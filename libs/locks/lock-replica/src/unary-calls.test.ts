@@ -35,9 +35,9 @@ describe('a unary call', () => {
       [{ kind: 'remove-member', id: 9 }, "id: 9 isn't a member"],
       [{ kind: 'add-member', member, machineVersionMax: 99 }, 'id: 2 is already a member'],
     ] as const) {
-      const refused = { kind: 'refused', code: LockCode.Invalid };
+      const rejected = { kind: 'refused', code: LockCode.Invalid };
       const answer = cluster.call(leader, request).answer();
-      expect(answer).toMatchObject({ ...refused, message: expect.stringContaining(message) });
+      expect(answer).toMatchObject({ ...rejected, message: expect.stringContaining(message) });
     }
   });
 
@@ -297,8 +297,8 @@ describe('a unary call', () => {
     cluster.pass(100);
     const other = [...cluster.nodes.values()].find((node) => node !== leader);
     if (other === undefined) throw new Error('no other node');
-    const refused = cluster.call(other, { kind: 'get', key: 'k' });
-    expect(refused.answer()).toMatchObject({
+    const rejected = cluster.call(other, { kind: 'get', key: 'k' });
+    expect(rejected.answer()).toMatchObject({
       kind: 'refused',
       code: LockCode.NotLeader,
       leaderAddress: expect.stringMatching(/^node-[123]:9090$/),

@@ -84,22 +84,22 @@ function suite<Frame, Schema extends DescMessage>(name: string, codec: Codec<Fra
   });
 
   it('never throws for incomplete, changed or random bytes', () => {
-    const refused: number[] = [];
+    const rejected: number[] = [];
     const read: Result<Frame, BytesError>[] = [];
     const readAgain: Result<Frame, BytesError>[] = [];
     for (let round = 0; round < 2000; round += 1) {
       const bytes = damaged(encode(any(random)), random);
       const decoded = decode(bytes);
       if (!decoded.ok) {
-        refused.push(bytes.length - decoded.error.offset);
+        rejected.push(bytes.length - decoded.error.offset);
       } else if (codec.isWritable?.(decoded.value) !== false) {
         read.push(decoded);
         readAgain.push(decode(encode(decoded.value)));
       }
     }
-    expect(Math.min(...refused)).toBeGreaterThanOrEqual(0);
+    expect(Math.min(...rejected)).toBeGreaterThanOrEqual(0);
     expect(readAgain).toEqual(read);
-    expect(Math.min(refused.length, read.length)).toBeGreaterThan(200);
+    expect(Math.min(rejected.length, read.length)).toBeGreaterThan(200);
   });
 
   it('rejects an incomplete message, unless it ends between two fields of the frame', () => {

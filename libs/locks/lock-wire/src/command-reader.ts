@@ -59,7 +59,7 @@ function readCommand(reader: ByteReader): Command {
   if (operation !== null && isKnown(operation)) {
     return { kind: 'operation', sessionId, operation, acknowledgedSequence };
   }
-  if (control === null) return reader.refuse('a command is unknown to this version');
+  if (control === null) return reader.reject('a command is unknown to this version');
   if ('sessionId' in control) control.sessionId = sessionId;
   return control;
 }

@@ -128,7 +128,7 @@ function readEndWait(reader: ByteReader, tag: number, draft: DraftOf<'end-wait'>
   if (tag === 0x08) draft.sequence = reader.integer();
   else if (tag === 0x10) {
     const code = reader.uint32();
-    if (!isLockCode(code)) reader.refuse(`code ${code} is unknown to this version`);
+    if (!isLockCode(code)) reader.reject(`code ${code} is unknown to this version`);
     draft.code = code;
   } else return false;
   return true;

@@ -72,7 +72,7 @@ function readRequest(reader: ByteReader): SessionRequestFrame {
         break;
       case 0x12: {
         if (operations.length === operationsPerFrameMax) {
-          reader.refuse(`a frame has at most ${operationsPerFrameMax} operations`);
+          reader.reject(`a frame has at most ${operationsPerFrameMax} operations`);
         }
         const operation = newOperationDraft();
         readOperation(reader, operation);
@@ -88,7 +88,7 @@ function readRequest(reader: ByteReader): SessionRequestFrame {
       case 0x2a:
         held ??= [];
         if (held.length === heldPerFrameMax) {
-          reader.refuse(`a frame has at most ${heldPerFrameMax} holds`);
+          reader.reject(`a frame has at most ${heldPerFrameMax} holds`);
         }
         held.push(readHold(reader));
         break;

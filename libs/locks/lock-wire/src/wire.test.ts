@@ -11,7 +11,7 @@ import { LockCode, LockMode, LockScope } from './types.ts';
 const request = (...bytes: readonly number[]) => decodeSessionRequest(Uint8Array.from(bytes));
 const response = (...bytes: readonly number[]) => decodeSessionResponse(Uint8Array.from(bytes));
 const commands = (...bytes: readonly number[]) => decodeCommands(Uint8Array.from(bytes));
-const refused = (message: string, offset: number) => fail(new BytesError(message, offset));
+const decodeFailure = (message: string, offset: number) => fail(new BytesError(message, offset));
 
 describe('repeated fields, as in protobuf', () => {
   it('the last number wins', () => {
@@ -72,7 +72,7 @@ describe('refusals', () => {
     const largest = [255, 255, 255, 255, 255, 255, 255, 15];
     expect(request(0x20, ...largest)).toMatchObject({ value: { frame: 2 ** 53 - 1 } });
     expect(request(0x20, 128, 128, 128, 128, 128, 128, 128, 16)).toEqual(
-      refused('a number is larger than 2^53 - 1', 9),
+      decodeFailure('a number is larger than 2^53 - 1', 9),
     );
     const maxUint64 = [255, 255, 255, 255, 255, 255, 255, 255, 255, 1];
     expect(request(0x20, ...maxUint64)).toMatchObject({ ok: false });
@@ -81,7 +81,7 @@ describe('refusals', () => {
   it('rejects numbers above 32 bits in 32-bit fields', () => {
     expect(request(0x0a, 6, 0x10, 255, 255, 255, 255, 15)).toMatchObject({ ok: true });
     expect(request(0x0a, 6, 0x10, 128, 128, 128, 128, 16)).toEqual(
-      refused('a number is larger than 32 bits', 8),
+      decodeFailure('a number is larger than 32 bits', 8),
     );
   });
 
@@ -89,39 +89,39 @@ describe('refusals', () => {
     const padding = [129, 128, 128, 128, 128, 128, 128, 128, 128];
     expect(request(0x20, ...padding, 0)).toMatchObject({ value: { frame: 1 } });
     expect(request(0x20, ...padding, 128, 0)).toEqual(
-      refused('a number has more than 10 bytes', 11),
+      decodeFailure('a number has more than 10 bytes', 11),
     );
     expect(request(0x78, ...padding, 128, 0)).toEqual(
-      refused('a number has more than 10 bytes', 11),
+      decodeFailure('a number has more than 10 bytes', 11),
     );
   });
 
   it('rejects wrong wire types, groups and field 0', () => {
-    expect(request(0x22, 1, 1)).toEqual(refused('field 4 has the wrong wire type 2', 1));
-    expect(request(0x7b, 0x7c)).toEqual(refused('unknown wire type 3', 1));
-    expect(request(0x7c)).toEqual(refused('unknown wire type 4', 1));
-    expect(request(0x7e)).toEqual(refused('unknown wire type 6', 1));
-    expect(request(0x00, 0x00)).toEqual(refused('a field number is 0', 1));
+    expect(request(0x22, 1, 1)).toEqual(decodeFailure('field 4 has the wrong wire type 2', 1));
+    expect(request(0x7b, 0x7c)).toEqual(decodeFailure('unknown wire type 3', 1));
+    expect(request(0x7c)).toEqual(decodeFailure('unknown wire type 4', 1));
+    expect(request(0x7e)).toEqual(decodeFailure('unknown wire type 6', 1));
+    expect(request(0x00, 0x00)).toEqual(decodeFailure('a field number is 0', 1));
   });
 
   it('rejects a field that is longer than its message', () => {
     expect(request(0x12, 3, 0x12, 2, 0x10, 1)).toEqual(
-      refused('incomplete field: 2 bytes expected, 1 left', 4),
+      decodeFailure('incomplete field: 2 bytes expected, 1 left', 4),
     );
     expect(request(0x7a, 255, 255, 255, 255, 15)).toEqual(
-      refused('incomplete field: 4294967295 bytes expected, 0 left', 6),
+      decodeFailure('incomplete field: 4294967295 bytes expected, 0 left', 6),
     );
   });
 
   it('rejects a number that continues in the next message', () => {
-    expect(request(0x12, 2, 0x08, 128, 1)).toEqual(refused('a number is incomplete', 4));
+    expect(request(0x12, 2, 0x08, 128, 1)).toEqual(decodeFailure('a number is incomplete', 4));
   });
 
   it('rejects invalid UTF-8: overlong, incomplete, a lone surrogate', () => {
     for (const text of [[0xc0, 0x80], [0xe2, 0x82], [0xed, 0xa0, 0x80], [0xff]]) {
       const key = [0x0a, text.length, ...text];
       const bytes = [0x12, key.length + 2, 0x12, key.length, ...key];
-      expect(request(...bytes)).toEqual(refused('a string is not valid UTF-8', 6));
+      expect(request(...bytes)).toEqual(decodeFailure('a string is not valid UTF-8', 6));
     }
   });
 
@@ -180,12 +180,12 @@ describe('numbers of a newer version', () => {
 
   it('rejects them in the log, because all nodes must have the same state', () => {
     const unknown = 'a command is unknown to this version';
-    expect(commands(0x0a, 0)).toEqual(refused(unknown, 2));
+    expect(commands(0x0a, 0)).toEqual(decodeFailure(unknown, 2));
     expect(commands(0x0a, 3, 0x08, 1, 0x7a)).toMatchObject({ ok: false });
-    expect(commands(0x0a, 2, 0x7a, 0)).toEqual(refused(unknown, 4));
-    expect(commands(0x0a, 6, 0x12, 4, 0x12, 2, 0x10, 9)).toEqual(refused(unknown, 8));
+    expect(commands(0x0a, 2, 0x7a, 0)).toEqual(decodeFailure(unknown, 4));
+    expect(commands(0x0a, 6, 0x12, 4, 0x12, 2, 0x10, 9)).toEqual(decodeFailure(unknown, 8));
     expect(commands(0x0a, 4, 0x3a, 2, 0x10, 99)).toEqual(
-      refused('code 99 is unknown to this version', 6),
+      decodeFailure('code 99 is unknown to this version', 6),
     );
   });
 });

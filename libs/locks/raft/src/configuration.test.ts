@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ConfigurationHistory, changeConfiguration, leaveJoint } from './configuration.ts';
-import { type ConfigurationChange, ProposalRefusal } from './index.ts';
+import { type ConfigurationChange, ProposalRejection } from './index.ts';
 import { configurationOf } from './node.test-support.ts';
 
 const three = configurationOf([1, 2, 3], [4]);
@@ -47,7 +47,7 @@ describe('changeConfiguration', () => {
       ],
     ],
   ])('refuses %s', (_name, changes) => {
-    const error = ProposalRefusal.InvalidConfiguration;
+    const error = ProposalRejection.InvalidConfiguration;
     expect(changeConfiguration(three, changes)).toEqual({ ok: false, error });
   });
 });

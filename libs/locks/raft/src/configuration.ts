@@ -11,7 +11,7 @@ import {
   type ConfigurationChange,
   type Member,
   type NodeId,
-  ProposalRefusal,
+  ProposalRejection,
 } from './types.ts';
 
 export const emptyConfiguration: Configuration = {
@@ -46,19 +46,19 @@ export function memberIds(configuration: Configuration): readonly NodeId[] {
 export function changeConfiguration(
   current: Configuration,
   changes: readonly ConfigurationChange[],
-): Result<Configuration, ProposalRefusal> {
+): Result<Configuration, ProposalRejection> {
   assert(!isJoint(current), 'a joint configuration must be complete before the next change');
   const voters = new Set(current.voters);
   const learners = new Set(current.learners);
   const members = new Map(current.members.map((member) => [member.id, member]));
   for (const change of changes) {
     if (!applyChange(change, voters, learners, members)) {
-      return fail(ProposalRefusal.InvalidConfiguration);
+      return fail(ProposalRejection.InvalidConfiguration);
     }
   }
   const demoted = current.voters.some((id) => learners.has(id));
   if (changes.length === 0 || voters.size === 0 || demoted) {
-    return fail(ProposalRefusal.InvalidConfiguration);
+    return fail(ProposalRejection.InvalidConfiguration);
   }
   const moved = differenceCount(current.voters, voters);
   const outgoing = moved > 1 ? current.voters : [];

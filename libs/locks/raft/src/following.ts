@@ -31,7 +31,7 @@ export function handleAppend(node: NodeState, message: Message): void {
     return;
   }
   if (log.termAt(message.index) !== message.logTerm) {
-    refuse(node, message);
+    reject(node, message);
     return;
   }
   const { entries } = message;
@@ -88,7 +88,7 @@ function acknowledge(node: NodeState, message: Message, index: number): void {
  * isn't higher than the leader's term there. This skips whole terms. A rejection doesn't depend on
  * the disk.
  */
-function refuse(node: NodeState, message: Message): void {
+function reject(node: NodeState, message: Message): void {
   const { log } = node;
   const answer = node.draft(MessageKind.AppendResponse, message.from);
   answer.reject = true;

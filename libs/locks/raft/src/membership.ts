@@ -18,23 +18,23 @@ import {
   type Configuration,
   type ConfigurationChange,
   EntryKind,
-  ProposalRefusal,
+  ProposalRejection,
 } from './types.ts';
 import { encodeConfiguration } from './wire-configuration.ts';
 
 export function proposeConfiguration(
   node: NodeState,
   changes: readonly ConfigurationChange[],
-): Result<{ readonly index: number; readonly term: number }, ProposalRefusal> {
-  if (!node.isLeader) return fail(ProposalRefusal.NotLeader);
-  if (node.transferee !== 0) return fail(ProposalRefusal.Transferring);
+): Result<{ readonly index: number; readonly term: number }, ProposalRejection> {
+  if (!node.isLeader) return fail(ProposalRejection.NotLeader);
+  if (node.transferee !== 0) return fail(ProposalRejection.Transferring);
   // Before an entry of its own term is committed, a leader can't know whether an older change is
   // still in progress (Ongaro's correction of single-server changes, 2015).
   const pending =
     isJoint(node.configuration) ||
     node.configurations.currentIndex > node.log.commit ||
     !node.hasCommittedInTerm;
-  if (pending) return fail(ProposalRefusal.ConfigurationPending);
+  if (pending) return fail(ProposalRejection.ConfigurationPending);
   const changed = changeConfiguration(node.configuration, changes);
   if (!changed.ok) return changed;
   const isAtOnce = node.bugs.skipJoint === true;

@@ -5,7 +5,7 @@ import {
   EntryKind,
   type Message,
   MessageKind,
-  ProposalRefusal,
+  ProposalRejection,
   Raft,
   RaftRole,
   type RaftStart,
@@ -258,7 +258,7 @@ describe('section 6, for a new leader', () => {
   it('no change is accepted before an entry of its own term is committed', () => {
     const node = elected();
     const change = [{ kind: 'remove', id: 3 }] as const;
-    const error = ProposalRefusal.ConfigurationPending;
+    const error = ProposalRejection.ConfigurationPending;
     expect(node.proposeConfiguration(change)).toEqual({ ok: false, error });
     node.step({ ...newMessage(MessageKind.AppendResponse, 2, 1, 1), index: 1 });
     expect(node.proposeConfiguration(change)).toMatchObject({ ok: true });
@@ -352,11 +352,11 @@ describe('the caller', () => {
 
   it('gets an error for operations that need a leader', () => {
     const node = start({});
-    const refused = { ok: false, error: ProposalRefusal.NotLeader };
-    expect(node.propose([new Uint8Array(1)])).toEqual(refused);
-    expect(node.readIndex()).toEqual(refused);
-    expect(node.transferLeadership(0)).toEqual(refused);
-    expect(node.proposeConfiguration([])).toEqual(refused);
+    const rejected = { ok: false, error: ProposalRejection.NotLeader };
+    expect(node.propose([new Uint8Array(1)])).toEqual(rejected);
+    expect(node.readIndex()).toEqual(rejected);
+    expect(node.transferLeadership(0)).toEqual(rejected);
+    expect(node.proposeConfiguration([])).toEqual(rejected);
   });
 
   it('gets a large backlog in several parts', () => {

@@ -131,14 +131,14 @@ function regionsOutcome(regions: Regions, voteOf: ValueOf, needed: Majority): Vo
 
 function regionOutcome(ids: readonly NodeId[], voteOf: ValueOf, majority: number): VoteOutcome {
   let granted = 0;
-  let refused = 0;
+  let rejected = 0;
   for (const id of ids) {
     const vote = voteOf(id);
     if (vote > 0) granted += 1;
-    if (vote < 0) refused += 1;
+    if (vote < 0) rejected += 1;
   }
   if (granted >= majority) return 'won';
-  return ids.length - refused < majority ? 'lost' : 'pending';
+  return ids.length - rejected < majority ? 'lost' : 'pending';
 }
 
 function reachedBy(ids: readonly NodeId[], valueOf: ValueOf, value: number): number {

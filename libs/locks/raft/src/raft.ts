@@ -35,7 +35,7 @@ import {
   EntryKind,
   type NodeId,
   type ProgressView,
-  ProposalRefusal,
+  ProposalRejection,
   RaftRole,
   type RaftSettings,
   type RaftStart,
@@ -81,16 +81,16 @@ export class Raft {
    * Adds one Command entry for each item: all or none. The bytes aren't copied, so don't change
    * them later.
    */
-  propose(data: readonly Uint8Array[]): Result<Proposed, ProposalRefusal> {
+  propose(data: readonly Uint8Array[]): Result<Proposed, ProposalRejection> {
     const node = this.#node;
-    if (!node.isLeader) return fail(ProposalRefusal.NotLeader);
-    if (node.transferee !== 0) return fail(ProposalRefusal.Transferring);
+    if (!node.isLeader) return fail(ProposalRejection.NotLeader);
+    if (node.transferee !== 0) return fail(ProposalRejection.Transferring);
     assert(data.length > 0, 'a proposal has at least one item');
     let bytes = 0;
     for (const item of data) bytes += item.length;
     const limit = node.settings.uncommittedBytesMax;
     if (node.uncommittedBytes > 0 && node.uncommittedBytes + bytes > limit) {
-      return fail(ProposalRefusal.TooMuchUncommitted);
+      return fail(ProposalRejection.TooMuchUncommitted);
     }
     const firstIndex = node.log.lastIndex + 1;
     for (const item of data) appendOwn(node, EntryKind.Command, item);
@@ -103,17 +103,17 @@ export class Raft {
    */
   proposeConfiguration(
     changes: readonly ConfigurationChange[],
-  ): Result<{ readonly index: number; readonly term: number }, ProposalRefusal> {
+  ): Result<{ readonly index: number; readonly term: number }, ProposalRejection> {
     return proposeConfiguration(this.#node, changes);
   }
 
   /** Returns the ID of the read. The result is in a later ready(): `reads` or `readsLost`. */
-  readIndex(): Result<number, ProposalRefusal> {
+  readIndex(): Result<number, ProposalRejection> {
     return readIndex(this.#node);
   }
 
   /** Transfers the leadership to a voter, or with 0 to the most up-to-date one. Returns its ID. */
-  transferLeadership(to: NodeId): Result<NodeId, ProposalRefusal> {
+  transferLeadership(to: NodeId): Result<NodeId, ProposalRejection> {
     return transferLeadership(this.#node, to);
   }
 

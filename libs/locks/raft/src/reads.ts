@@ -7,10 +7,10 @@
 import { fail, ok, type Result } from '@windlass/base';
 import type { NodeState } from './node-state.ts';
 import { quorumValue } from './quorum.ts';
-import { ProposalRefusal } from './types.ts';
+import { ProposalRejection } from './types.ts';
 
-export function readIndex(node: NodeState): Result<number, ProposalRefusal> {
-  return node.isLeader ? ok(node.reads.ask()) : fail(ProposalRefusal.NotLeader);
+export function readIndex(node: NodeState): Result<number, ProposalRejection> {
+  return node.isLeader ? ok(node.reads.ask()) : fail(ProposalRejection.NotLeader);
 }
 
 /** Returns true if a new round has begun. Then all members need a message with its number. */

@@ -100,8 +100,8 @@ describe('quorums of regions', () => {
   });
 
   it('detect a lost election as soon as no majority of regions can be won', () => {
-    const refused = [1, 2, 4, 5];
-    expect(voteOutcome(regional([3, 3, 3]), (id) => (refused.includes(id) ? -1 : 0))).toBe('lost');
+    const rejected = [1, 2, 4, 5];
+    expect(voteOutcome(regional([3, 3, 3]), (id) => (rejected.includes(id) ? -1 : 0))).toBe('lost');
     expect(voteOutcome(regional([3, 3, 3]), (id) => (id < 4 ? -1 : 0))).toBe('pending');
   });
 });

@@ -56,7 +56,7 @@ export function handleAppendResponse(node: NodeState, message: Message): void {
   const peer = node.peer(message.from);
   if (peer === undefined) return;
   noteActivity(node, peer, message);
-  if (message.reject) handleRefusal(node, peer, message);
+  if (message.reject) handleRejection(node, peer, message);
   else handleMatch(node, peer, message.index);
 }
 
@@ -123,7 +123,7 @@ function handleMatch(node: NodeState, peer: Progress, index: number): void {
   continueTransfer(node, peer);
 }
 
-function handleRefusal(node: NodeState, peer: Progress, message: Message): void {
+function handleRejection(node: NodeState, peer: Progress, message: Message): void {
   if (peer.state === 'snapshot' || message.index <= peer.match) return;
   if (peer.state === 'probe' && message.index !== peer.next - 1) return;
   const agreed = node.log.lastIndexOfTermAtMost(message.hintIndex, message.hintTerm);

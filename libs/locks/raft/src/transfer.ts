@@ -7,17 +7,17 @@ import { fail, ok, type Result } from '@windlass/base';
 import { MessageKind } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import type { Progress } from './progress.ts';
-import { type NodeId, ProposalRefusal } from './types.ts';
+import { type NodeId, ProposalRejection } from './types.ts';
 
 /** @param to 0 for the voter with the most complete log */
-export function transferLeadership(node: NodeState, to: NodeId): Result<NodeId, ProposalRefusal> {
-  if (!node.isLeader) return fail(ProposalRefusal.NotLeader);
+export function transferLeadership(node: NodeState, to: NodeId): Result<NodeId, ProposalRejection> {
+  if (!node.isLeader) return fail(ProposalRejection.NotLeader);
   if (node.transferee !== 0) {
     const same = to === 0 || to === node.transferee;
-    return same ? ok(node.transferee) : fail(ProposalRefusal.Transferring);
+    return same ? ok(node.transferee) : fail(ProposalRejection.Transferring);
   }
   const target = to === 0 ? mostAdvancedVoter(node) : votingPeer(node, to);
-  if (target === null) return fail(ProposalRefusal.InvalidConfiguration);
+  if (target === null) return fail(ProposalRejection.InvalidConfiguration);
   node.transferee = target.id;
   node.transferElapsed = 0;
   continueTransfer(node, target);

@@ -111,7 +111,7 @@ export type ReadReady = {
   readonly index: number;
 };
 
-export const ProposalRefusal = {
+export const ProposalRejection = {
   NotLeader: 'not-leader',
   /** A leadership transfer is in progress. */
   Transferring: 'transferring',
@@ -122,7 +122,7 @@ export const ProposalRefusal = {
   /** The change isn't possible: for example, the member is unknown, or no voter would be left. */
   InvalidConfiguration: 'invalid-configuration',
 } as const;
-export type ProposalRefusal = (typeof ProposalRefusal)[keyof typeof ProposalRefusal];
+export type ProposalRejection = (typeof ProposalRejection)[keyof typeof ProposalRejection];
 
 /** One step of a membership change. Several steps at once can need a joint configuration. */
 export type ConfigurationChange =

@@ -55,8 +55,8 @@ export function readSnapshotDescription(reader: ByteReader): SnapshotDescription
     } else reader.skip(tag, snapshotFieldMax);
   }
   reader.leave(outer);
-  if (index === 0) reader.refuse('a snapshot has no index');
-  if (configuration === null) return reader.refuse('a snapshot has no configuration');
+  if (index === 0) reader.reject('a snapshot has no index');
+  if (configuration === null) return reader.reject('a snapshot has no configuration');
   return { index, term, configuration };
 }
 
@@ -99,7 +99,7 @@ export function readConfiguration(reader: ByteReader): Configuration {
     else reader.skip(tag, configurationFieldMax);
   }
   const configuration = { voters, outgoing, learners, members };
-  if (!isSound(configuration)) reader.refuse('a configuration is inconsistent');
+  if (!isSound(configuration)) reader.reject('a configuration is inconsistent');
   return configuration;
 }
 

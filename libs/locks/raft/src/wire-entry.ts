@@ -43,5 +43,5 @@ function readKind(reader: ByteReader): EntryKind {
   if (kind === EntryKind.Empty || kind === EntryKind.Command || kind === EntryKind.Configuration) {
     return kind;
   }
-  return reader.refuse(`unknown entry kind ${kind}`);
+  return reader.reject(`unknown entry kind ${kind}`);
 }

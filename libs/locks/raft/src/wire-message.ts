@@ -112,7 +112,7 @@ function readMessage(reader: ByteReader): Message {
   }
   if (entries.length > 0) message.entries = entries;
   const known = messageKinds.find((each) => each === kind);
-  if (known === undefined) return reader.refuse(`unknown message kind ${kind}`);
+  if (known === undefined) return reader.reject(`unknown message kind ${kind}`);
   message.kind = known;
   checkForm(reader, message);
   return message;
@@ -161,19 +161,19 @@ function readPlainField(reader: ByteReader, tag: number, message: MessageDraft):
 /** The engine asserts these properties of its log, so invalid bytes must not get there. */
 function checkForm(reader: ByteReader, message: Message): void {
   if (message.from === 0 || message.to === 0)
-    reader.refuse('a message has no sender or no receiver');
+    reader.reject('a message has no sender or no receiver');
   let { index, logTerm: term } = message;
   for (const entry of message.entries) {
     index += 1;
-    if (entry.index !== index) reader.refuse('the indexes of the entries are not consecutive');
+    if (entry.index !== index) reader.reject('the indexes of the entries are not consecutive');
     if (entry.term < term || entry.term > message.term)
-      reader.refuse('an entry has an invalid term');
+      reader.reject('an entry has an invalid term');
     term = entry.term;
   }
   if (message.entries.length > 0 && message.kind !== MessageKind.Append) {
-    reader.refuse('a message other than Append has entries');
+    reader.reject('a message other than Append has entries');
   }
   if ((message.snapshot !== null) !== (message.kind === MessageKind.Snapshot)) {
-    reader.refuse('a Snapshot message has no snapshot, or another message has one');
+    reader.reject('a Snapshot message has no snapshot, or another message has one');
   }
 }

@@ -176,14 +176,14 @@ describe('files', () => {
   it('reports read errors of the disk', async () => {
     const disk = await written(3);
     const files = disk.files();
-    const refusing = {
+    const failing = {
       ...files,
       open: async (...args: Parameters<typeof files.open>) => ({
         ...(await files.open(...args)),
         read: () => Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' })),
       }),
     };
-    const result = await openWal(folder, { ...options(disk), files: refusing });
+    const result = await openWal(folder, { ...options(disk), files: failing });
     expect(result).toMatchObject({ ok: false, error: { kind: 'unreadable', file: 'mark' } });
   });
 });

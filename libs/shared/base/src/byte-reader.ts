@@ -60,20 +60,20 @@ export class ByteReader {
     return this.#offset < this.#end;
   }
 
-  refuse(message: string): never {
+  reject(message: string): never {
     throw new BytesError(message, this.#offset);
   }
 
   /** Field number × 8 + wire type. */
   tag(): number {
     const tag = this.uint32();
-    if (tag < 8) this.refuse('a field number is 0');
+    if (tag < 8) this.reject('a field number is 0');
     return tag;
   }
 
   byte(): number {
     const byte = this.#bytes[this.#offset];
-    if (byte === undefined || this.#offset >= this.#end) this.refuse('a number is incomplete');
+    if (byte === undefined || this.#offset >= this.#end) this.reject('a number is incomplete');
     this.#offset += 1;
     return byte;
   }
@@ -91,7 +91,7 @@ export class ByteReader {
   /** uint32 or an enum. */
   uint32(): number {
     const value = this.integer();
-    if (value > uint32Max) this.refuse('a number is larger than 32 bits');
+    if (value > uint32Max) this.reject('a number is larger than 32 bits');
     return value;
   }
 
@@ -111,7 +111,7 @@ export class ByteReader {
       this.#offset = end;
       return value;
     } catch {
-      return this.refuse('a string is not valid UTF-8');
+      return this.reject('a string is not valid UTF-8');
     }
   }
 
@@ -150,7 +150,7 @@ export class ByteReader {
   skip(tag: number, knownMax: number): void {
     const field = tag >>> 3;
     const wireType = tag & 7;
-    if (field <= knownMax) this.refuse(`field ${field} has the wrong wire type ${wireType}`);
+    if (field <= knownMax) this.reject(`field ${field} has the wrong wire type ${wireType}`);
     switch (wireType) {
       case WireType.Varint:
         this.#skipVarint();
@@ -166,7 +166,7 @@ export class ByteReader {
         return;
       default:
         // Groups (3 and 4) don't exist in proto3, so newer versions don't send them either.
-        this.refuse(`unknown wire type ${wireType}`);
+        this.reject(`unknown wire type ${wireType}`);
     }
   }
 
@@ -174,12 +174,12 @@ export class ByteReader {
   #delimited(): number {
     const length = this.uint32();
     const left = this.#end - this.#offset;
-    if (length > left) this.refuse(`incomplete field: ${length} bytes expected, ${left} left`);
+    if (length > left) this.reject(`incomplete field: ${length} bytes expected, ${left} left`);
     return length;
   }
 
   #advance(count: number): void {
-    if (count > this.#end - this.#offset) this.refuse('a field is incomplete');
+    if (count > this.#end - this.#offset) this.reject('a field is incomplete');
     this.#offset += count;
   }
 
@@ -190,19 +190,19 @@ export class ByteReader {
       const byte = this.byte();
       const digits = (byte & 0x7f) * scale;
       // This is exact: value < scale <= 2^49, or the digits are 0.
-      if (digits > integerMax - value) this.refuse('a number is larger than 2^53 - 1');
+      if (digits > integerMax - value) this.reject('a number is larger than 2^53 - 1');
       value += digits;
       if (byte < 0x80) return value;
       scale *= 0x80;
     }
-    return this.refuse('a number has more than 10 bytes');
+    return this.reject('a number has more than 10 bytes');
   }
 
   #skipVarint(): void {
     for (let index = 0; index < varintBytesMax; index += 1) {
       if (this.byte() < 0x80) return;
     }
-    this.refuse('a number has more than 10 bytes');
+    this.reject('a number has more than 10 bytes');
   }
 }
 

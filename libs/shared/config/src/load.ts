@@ -28,13 +28,13 @@ export function settleSettings<const Map extends AnySettings>(
     return fail({ exitCode: 0, stream: 'stdout', text: settingsHelp(definition) });
   }
   const settings = parseSettings(definition, env);
-  const refused: SettingProblem[] = argv.map((argument) => ({
+  const rejected: SettingProblem[] = argv.map((argument) => ({
     env: argument.replace(/=.*$/s, '=…'),
     message:
       'is not a valid argument: the only one is --help, and settings come from the environment',
   }));
-  if (settings.ok && refused.length === 0) return ok(settings.value);
-  const problems = [...refused, ...(settings.ok ? [] : settings.error)];
+  if (settings.ok && rejected.length === 0) return ok(settings.value);
+  const problems = [...rejected, ...(settings.ok ? [] : settings.error)];
   return fail({ exitCode: 1, stream: 'stderr', text: problemsText(definition.app, problems) });
 }
 

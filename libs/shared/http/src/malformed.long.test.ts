@@ -56,7 +56,7 @@ describe('known kinds of malformed requests', () => {
     ['CONNECT', 'CONNECT x:443 HTTP/1.1\r\nHost: x\r\n\r\n', 405],
   ])('%s', async (_, bytes, status) => {
     const received = await sendRaw(demo.port, Buffer.from(bytes, 'latin1'));
-    expect(answerIn(received)).toEqual(refusal(status));
+    expect(answerIn(received)).toEqual(rejection(status));
   });
 
   it('responds to a valid request, and refuses the invalid one after it', async () => {
@@ -78,7 +78,7 @@ describe('requests that are never completed', () => {
     const impatient = await startDemoServer({
       limits: { requestTimeoutMs: 200, headersTimeoutMs: 100, timeoutCheckIntervalMs: 20 },
     });
-    expect(answerIn(await sendRaw(impatient.port, bytes))).toEqual(refusal(408));
+    expect(answerIn(await sendRaw(impatient.port, bytes))).toEqual(rejection(408));
     await closeHttpServer(impatient.server, 1_000);
   });
 });
@@ -90,7 +90,7 @@ function answerIn(received: string) {
   return { statuses: statusesIn(received), isProblem, problem };
 }
 
-function refusal(status: number) {
+function rejection(status: number) {
   const problem = expect.objectContaining({ status, type: expect.stringMatching(/^https:/) });
   return { statuses: [status], isProblem: true, problem };
 }

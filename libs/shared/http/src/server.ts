@@ -60,7 +60,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
 
   const methodsOf = followRoutes(server);
   observeRequests(server, options.log, options.metrics);
-  refuseEarly(server, limits, methodsOf);
+  rejectEarly(server, limits, methodsOf);
   readBodies(server);
   endJsonWithNewline(server);
   server.setErrorHandler((error, request, reply) => {
@@ -93,7 +93,7 @@ export async function listen(
 
 /** Fastify with our limits, and our own responses for cases where it has no reply object yet. */
 function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInstance {
-  const refusals = options.metrics.counter(
+  const rejections = options.metrics.counter(
     'http_refusals_total',
     'Connections that were lost or sent invalid HTTP, by the code of the response.',
     ['code'],
@@ -114,7 +114,7 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     http: {
       maxHeaderSize: limits.headersBytesMax,
       connectionsCheckingInterval: limits.timeoutCheckIntervalMs,
-      // Checked in refuseEarly, because Node's own response has no body.
+      // Checked in rejectEarly, because Node's own response has no body.
       requireHostHeader: false,
     },
     schemaController: {
@@ -125,19 +125,19 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     },
     clientErrorHandler: (error, socket) => {
       const problem = connectionProblem(error, limits);
-      refusals.inc({ code: problem?.code ?? 'gone' });
+      rejections.inc({ code: problem?.code ?? 'gone' });
       answerOnSocket(socket, problem);
     },
     frameworkErrors: (error, request, reply) => {
       const problem = knownError(error, null, limits);
-      refusals.inc({ code: problem.code });
+      rejections.inc({ code: problem.code });
       answerOnResponse(request.raw, reply.raw, problem);
     },
   });
 }
 
 /** Refuses invalid requests before their body is read. */
-function refuseEarly(
+function rejectEarly(
   server: FastifyInstance,
   limits: HttpLimits,
   methodsOf: (path: string) => readonly string[],

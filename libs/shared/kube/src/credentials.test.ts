@@ -188,7 +188,7 @@ describe('credentials that change', () => {
     await writeFile(tokenFile, 'first');
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
     await writeFile(tokenFile, 'second');
-    credentials.refused();
+    credentials.invalidate();
     expect(await tokenOf(credentials)).toBe('Bearer second');
   });
 
@@ -222,10 +222,10 @@ describe('credentials that change', () => {
     const credentials = await open(await writeConfig({ user: { exec } }));
     nowMs += 10_000;
     expect(await tokenOf(credentials)).toBe('Bearer token-1');
-    credentials.refused();
+    credentials.invalidate();
     expect(await tokenOf(credentials)).toBe('Bearer token-2');
     nowMs += 4_999;
-    credentials.refused();
+    credentials.invalidate();
     expect(await tokenOf(credentials)).toBe('Bearer token-2');
     nowMs += 1;
     expect(await tokenOf(credentials)).toBe('Bearer token-3');

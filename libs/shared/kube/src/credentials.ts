@@ -21,7 +21,7 @@ export type Credentials = {
   /** Settles within credentialsDeadlineMs. */
   readonly access: () => Access | Promise<Access>;
   /** The API server refused the credentials: loads them again before the next call. */
-  readonly refused: () => void;
+  readonly invalidate: () => void;
   /** They use the certificates of the last `access`. */
   readonly connections: Connections;
 };
@@ -40,17 +40,17 @@ export async function openCredentials(
   let loginAtMs = clock.monotonicMs();
   let loaded: { readonly access: Access; readonly atMs: number } | null = null;
   let loading: Promise<Access> | null = null;
-  let wasRefused = false;
+  let wasRejected = false;
 
   const load = async (): Promise<Access> => {
     const nowMs = clock.monotonicMs();
     // The login caches the result of a plugin or token endpoint, so it is only replaced after a
     // refusal. Plain files are cheap to read again, and may have been replaced.
-    const reloadDue = wasRefused && nowMs - loginAtMs >= credentialsReloadMs;
+    const reloadDue = wasRejected && nowMs - loginAtMs >= credentialsReloadMs;
     if (reloadDue || !login.keepsState) {
       login = loadLogin({ ...source, context }, podRoot);
       loginAtMs = nowMs;
-      wasRefused = false;
+      wasRejected = false;
     }
     const options = await authenticate(login);
     const { server, proxyUrl } = login.cluster;
@@ -64,7 +64,7 @@ export async function openCredentials(
   };
   const access = (): Access | Promise<Access> => {
     const fresh = loaded !== null && clock.monotonicMs() - loaded.atMs < credentialsMaxAgeMs;
-    if (loaded !== null && fresh && !wasRefused) return loaded.access;
+    if (loaded !== null && fresh && !wasRejected) return loaded.access;
     loading ??= load().finally(() => {
       loading = null;
     });
@@ -73,8 +73,8 @@ export async function openCredentials(
   await access();
   return {
     access,
-    refused: () => {
-      wasRefused = true;
+    invalidate: () => {
+      wasRejected = true;
     },
     connections,
   };

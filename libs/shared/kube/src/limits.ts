@@ -19,7 +19,7 @@ export const callDeadlineDefaultMs = 15_000;
 /** Maximum size of a response. 500 Deployments with their managed fields have about 3 MiB. */
 export const answerBytesMax = 64 * 1024 * 1024;
 /** Maximum size of the error response to a watch or a log. */
-export const refusalBytesMax = 64 * 1024;
+export const errorBodyBytesMax = 64 * 1024;
 /** Maximum length of a message from Kubernetes or a proxy. It is stored, and sent to users. */
 export const errorMessageCharactersMax = 2_048;
 /** Maximum number of causes of an error. An invalid object rarely has more invalid fields. */

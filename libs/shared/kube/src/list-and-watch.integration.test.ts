@@ -224,11 +224,11 @@ describe('list and watch, through faults', () => {
   it('respects Retry-After', async () => {
     const watching = await watchingMirror();
     const headers = { 'retry-after': '2' };
-    let refusedAtMs = 0;
+    let rejectedAtMs = 0;
     let backAtMs = 0;
     proxy.fault = () => {
-      if (refusedAtMs === 0) {
-        refusedAtMs = performance.now();
+      if (rejectedAtMs === 0) {
+        rejectedAtMs = performance.now();
         return { kind: 'answer', status: 429, body: status(429, 'TooManyRequests'), headers };
       }
       backAtMs ||= performance.now();
@@ -237,7 +237,7 @@ describe('list and watch, through faults', () => {
     proxy.resetAll();
     await churn(direct, namespace, changes);
     await convergence(watching, direct, namespace, recoveryMs);
-    expect(backAtMs - refusedAtMs).toBeGreaterThanOrEqual(1_990);
+    expect(backAtMs - rejectedAtMs).toBeGreaterThanOrEqual(1_990);
   });
 
   it('finds changes and deletions during an outage of the API server', async () => {

@@ -250,7 +250,7 @@ async function listOnce(run: Run): Promise<void> {
     { deadlineMs: listDeadlineMs, signal },
     {
       begin: (listVersion) => {
-        refuseStale(run, seenBefore, listVersion);
+        rejectStale(run, seenBefore, listVersion);
         current.pass = known.beginList(listVersion);
       },
       page: (items) => {
@@ -269,7 +269,7 @@ async function listOnce(run: Run): Promise<void> {
  * Lists are always up to date, so a list that is older than the known state comes from a server
  * that lags behind. It is requested again. If all lists are older, etcd was restored from a backup.
  */
-function refuseStale(run: Run, seenBefore: string | null, listVersion: string): void {
+function rejectStale(run: Run, seenBefore: string | null, listVersion: string): void {
   const { client, resource } = run.options;
   if (seenBefore === null || compareResourceVersions(listVersion, seenBefore) >= 0) {
     run.staleLists = 0;

@@ -33,7 +33,7 @@ import {
   NoAnswer,
 } from './kube-error.ts';
 import type { KubeMetrics } from './kube-metrics.ts';
-import { answerBytesMax, refusalBytesMax } from './limits.ts';
+import { answerBytesMax, errorBodyBytesMax } from './limits.ts';
 
 export type Transport = {
   /** Returns the response if it is successful (2xx). Otherwise throws a KubeError. */
@@ -82,7 +82,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
   const fail = (attempt: Attempt, cause: unknown): KubeError => {
     const { subject, signal, pool } = attempt;
     const error = asKubeError(subject, signal.aborted ? signal.reason : cause);
-    if (attempt.status === 401) credentials.refused();
+    if (attempt.status === 401) credentials.invalidate();
     // The connection may have been dropped silently, and the idle ones too.
     if (error.reason === NoAnswer.DeadlineExceeded) connections.retire(pool);
     return error;
@@ -222,6 +222,6 @@ async function sendRequest(
   });
   attempt.status = statusCode;
   if (statusCode < 300) return body;
-  const text = String(await readBody(subject, body, request ? answerBytesMax : refusalBytesMax));
+  const text = String(await readBody(subject, body, request ? answerBytesMax : errorBodyBytesMax));
   throw errorFromAnswer(subject, statusCode, headers, text);
 }

@@ -25,7 +25,7 @@ const transientStates: ReadonlySet<string> = new Set([
 ]);
 
 /** At a login: the database doesn't accept connections. For a statement, it means a bug. */
-const refusedState = '55000';
+const notAcceptingState = '55000';
 
 /** Messages of `pg` and its pool that have no code. */
 const transientMessages: readonly RegExp[] = [
@@ -97,7 +97,7 @@ export function unstorableText(cause?: unknown): WindlassError {
 }
 
 function isTransientError(error: Error, state: string | null): boolean {
-  if (state === refusedState) return 'severity' in error && error.severity === 'FATAL';
+  if (state === notAcceptingState) return 'severity' in error && error.severity === 'FATAL';
   if (state !== null) return transientStates.has(state) || transientStates.has(state.slice(0, 2));
   if (isTransient(error)) return true;
   if (transientMessages.some((form) => form.test(error.message))) return true;

@@ -88,15 +88,15 @@ describe('a program with its own processor', () => {
   it('does not start with the tables of another stream', async () => {
     const [name, other] = [await newStream(), await newStream()];
     const first = await opened(name, 'worker-0');
-    const refused = await openKinesisConsumer({
+    const rejected = await openKinesisConsumer({
       ...optionsOf(name, 'worker-1'),
       streamName: other,
       processorOf: () => unused(),
       signal: new AbortController().signal,
     });
-    assert(refused.ok, 'the tables are there');
-    await expect(refused.value.consumer.start()).rejects.toThrow(`stream/${name}, not for`);
-    for (const { close, consumer } of [refused.value, first]) {
+    assert(rejected.ok, 'the tables are there');
+    await expect(rejected.value.consumer.start()).rejects.toThrow(`stream/${name}, not for`);
+    for (const { close, consumer } of [rejected.value, first]) {
       await consumer.stop();
       close();
     }
@@ -108,13 +108,13 @@ describe('a program with its own processor', () => {
     const tableName = `${name}-app`;
     await ensureTable(dynamodb, { tableName, keyName: 'somethingElse', index: null });
     dynamodb.close();
-    const refused = await openKinesisConsumer({
+    const rejected = await openKinesisConsumer({
       ...optionsOf(name, 'worker-0'),
       processorOf: () => unused(),
       signal: new AbortController().signal,
     });
     const state = expect.stringContaining('its key is somethingElse');
-    expect(refused).toEqual({ ok: false, error: { kind: 'table-not-ready', tableName, state } });
+    expect(rejected).toEqual({ ok: false, error: { kind: 'table-not-ready', tableName, state } });
   });
 });
 

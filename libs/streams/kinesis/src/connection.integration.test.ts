@@ -12,8 +12,8 @@ it('uses the new credentials when the old ones are rejected', async () => {
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization?.includes(`Credential=${accepted}/`) === true;
     response.writeHead(isKnown ? 200 : 400, { 'content-type': 'application/x-amz-json-1.1' });
-    const refusal = { __type: 'UnrecognizedClientException', message: 'by the test' };
-    response.end(JSON.stringify(isKnown ? { StreamNames: [accepted] } : refusal));
+    const rejection = { __type: 'UnrecognizedClientException', message: 'by the test' };
+    response.end(JSON.stringify(isKnown ? { StreamNames: [accepted] } : rejection));
   });
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
   const folder = mkdtempSync(join(tmpdir(), 'windlass-credentials-'));

@@ -21,9 +21,9 @@ describe('the options of databases', () => {
   });
 
   it('report all problems', () => {
-    const refused = databaseOptionsOf(['--parts=drift,dance', '--samples=0']);
-    expect(refused.ok).toBe(false);
-    const text = refused.ok ? '' : refused.error.join('\n');
+    const result = databaseOptionsOf(['--parts=drift,dance', '--samples=0']);
+    expect(result.ok).toBe(false);
+    const text = result.ok ? '' : result.error.join('\n');
     for (const part of ['dance is not one of', '--samples']) expect(text).toContain(part);
   });
 });

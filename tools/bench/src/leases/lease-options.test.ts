@@ -30,9 +30,9 @@ describe('the options of leases', () => {
   });
 
   it('report all problems', () => {
-    const refused = leaseOptionsOf(['--parts=drain,dance', '--shards=30,many', '--rate=0']);
-    expect(refused.ok).toBe(false);
-    const text = refused.ok ? '' : refused.error.join('\n');
+    const result = leaseOptionsOf(['--parts=drain,dance', '--shards=30,many', '--rate=0']);
+    expect(result.ok).toBe(false);
+    const text = result.ok ? '' : result.error.join('\n');
     for (const part of ['dance is not one of', '--shards', '30,many', '--rate'])
       expect(text).toContain(part);
   });

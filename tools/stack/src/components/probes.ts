@@ -5,7 +5,7 @@
 import { request } from 'node:https';
 import { connect } from 'node:net';
 import { loopbackHost } from '../ports/probe.ts';
-import { refusesConnections } from '../supervisor/component.ts';
+import { connectionRefused } from '../supervisor/component.ts';
 import { errorCode } from '../system-errors.ts';
 
 /** A ready component on loopback answers in milliseconds. A suspended one never does. */
@@ -84,5 +84,5 @@ function describe(error: unknown): string {
   if (error.name === 'TimeoutError') return 'gives no answer';
   // fetch has the connection error in its `cause`.
   const code = errorCode(error.cause) ?? errorCode(error);
-  return code === 'ECONNREFUSED' ? refusesConnections : `fails: ${code ?? error.message}`;
+  return code === 'ECONNREFUSED' ? connectionRefused : `fails: ${code ?? error.message}`;
 }

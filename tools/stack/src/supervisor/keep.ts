@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
 import type { Changes } from './changes.ts';
-import { type Component, type Exit, type Instance, refusesConnections } from './component.ts';
+import { type Component, connectionRefused, type Exit, type Instance } from './component.ts';
 import type { SuperviseOptions } from './options.ts';
 import { afterExit, noFailures } from './restart-policy.ts';
 
@@ -225,7 +225,7 @@ async function watch(
     while (!signal.aborted) {
       await sleep(context.probeIntervalMs, undefined, { signal });
       const reason = await component.probe(signal);
-      if (component.external || reason?.endsWith(refusesConnections) !== true) {
+      if (component.external || reason?.endsWith(connectionRefused) !== true) {
         heardMs = clock.monotonicMs();
       } else if (clock.monotonicMs() - heardMs >= deafMsMax) {
         return { clean: false, reason, isDeaf: true };

@@ -85,8 +85,8 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
         body: null,
         rollbackTo: null,
         plan: (current) => {
-          const refusal = checkUnadoption(deps, request.caller, current);
-          return refusal === null ? ok({ spec: current.spec, patch: {} }) : fail(refusal);
+          const rejection = checkUnadoption(deps, request.caller, current);
+          return rejection === null ? ok({ spec: current.spec, patch: {} }) : fail(rejection);
         },
       }),
   });

@@ -43,7 +43,7 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDependencies): voi
     onRequest: readMergePatchAsJson,
     handler: async (request, reply) => {
       const { body } = request;
-      const { filled, refusalIn } = await fillVariables(deps, request.caller, body);
+      const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
       const isShapedRight = request.compileValidationSchema(mergedSpecSchema, 'body');
       return carryOutChange(deps, request, reply, request.query, {
         target: { request: request.params.id },
@@ -52,10 +52,10 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDependencies): voi
         rollbackTo: null,
         secretsIn: () => filled,
         plan: (current, _rollbackSpec, admit) => {
-          const refusal = refusalIn(current.namespace);
-          return refusal === null
+          const rejection = checkNamespace(current.namespace);
+          return rejection === null
             ? patchedSpec(current, filled, isShapedRight, admit)
-            : fail(refusal);
+            : fail(rejection);
         },
       });
     },

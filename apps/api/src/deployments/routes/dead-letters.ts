@@ -12,7 +12,7 @@ import { emptyResponse, jsonResponse, problemResponses } from '../../http/schema
 import { sendRequest } from '../answer.ts';
 import { admitChange } from '../change.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
-import { adoptionNamespaceRefusal, checkUnadoption } from '../read-adoption.ts';
+import { checkAdoptionNamespace, checkUnadoption } from '../read-adoption.ts';
 import { presentDeadLetter, type ReplayCounts } from '../schemas/dead-letter.ts';
 import { deadLetterParams } from '../schemas/parameters.ts';
 import { acceptedHeaders } from '../schemas/responses.ts';
@@ -137,7 +137,7 @@ function replay(deps: DeploymentDependencies, caller: Caller, id: string): Promi
     if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);
     const owners = await deps.readDatabaseOwners(secretNames(change.spec), transaction);
     return (
-      (operation === Operation.Adopt ? adoptionNamespaceRefusal(deps, caller, namespace) : null) ??
+      (operation === Operation.Adopt ? checkAdoptionNamespace(deps, caller, namespace) : null) ??
       admitChange(deps, caller, current, change, owners)
     );
   };

@@ -105,8 +105,8 @@ function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDependencies
         const podsOnly = body?.revision === undefined;
         const change = operationChange('ROLLBACK', current.spec, { spec: rollbackSpec, podsOnly });
         // The policy may have changed since that revision.
-        const refusal = admit(change);
-        return refusal === null ? ok(change) : fail(refusal);
+        const rejection = admit(change);
+        return rejection === null ? ok(change) : fail(rejection);
       },
     }),
   });
@@ -116,8 +116,8 @@ function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDependencies
 function toPlan(operate: (spec: DeploymentSpec) => SpecChange): Change['plan'] {
   return (current, _rollbackSpec, admit) => {
     const change = operate(current.spec);
-    const refusal = current.isDeployed ? null : admit(change);
-    return refusal === null ? ok(change) : fail(refusal);
+    const rejection = current.isDeployed ? null : admit(change);
+    return rejection === null ? ok(change) : fail(rejection);
   };
 }
 

@@ -14,7 +14,7 @@ export {
 } from './operation-mark.ts';
 export {
   type PutPlan,
-  type PutRefusal,
+  type PutRejection,
   type PutTarget,
   planPut,
 } from './plan-put.ts';

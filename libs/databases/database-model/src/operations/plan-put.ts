@@ -56,7 +56,7 @@ export type PutPlan = {
   readonly operations: readonly Operation[];
 };
 
-export type PutRefusal =
+export type PutRejection =
   | { readonly kind: 'invalid'; readonly problems: readonly SpecProblem[] }
   | { readonly kind: 'halted' }
   /** It isn't known yet whether the operator can make backups. */
@@ -67,7 +67,7 @@ export function planPut(
   target: PutTarget,
   request: PutRequest,
   offers: readonly Offer[] | null,
-): Result<PutPlan, PutRefusal> {
+): Result<PutPlan, PutRejection> {
   const spec = target.open.reduce((sum, { change }) => ({ ...sum, ...change }), target.spec);
   const creation = creationFor(target);
   // The values of a failed creation may be the reason why it failed.

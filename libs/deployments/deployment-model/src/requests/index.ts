@@ -3,7 +3,7 @@ export {
   isDeleted,
   nextRequestState,
   operationType,
-  type Refusal,
+  type RequestRejection,
   type RequestState,
 } from './machine.ts';
 export * from './types.ts';

@@ -48,7 +48,7 @@ export type RequestEvent =
   | { readonly kind: 'dead-letter-dropped' };
 
 /** Why an event isn't possible now. Users and the cluster can cause events at the wrong time. */
-export type Refusal =
+export type RequestRejection =
   /** There is no request yet. */
   | { readonly reason: 'absent' }
   /** CREATE, but the request already exists. */
@@ -71,7 +71,7 @@ export type Refusal =
 export function nextRequestState(
   state: RequestState | null,
   event: RequestEvent,
-): Result<RequestState, Refusal> {
+): Result<RequestState, RequestRejection> {
   if (state !== null) assertInvariants(state);
   switch (event.kind) {
     case 'accepted':
@@ -98,7 +98,7 @@ function accept(
   state: RequestState | null,
   operation: Operation,
   openRevisionsMax: number,
-): Result<RequestState, Refusal> {
+): Result<RequestState, RequestRejection> {
   assert(openRevisionsMax >= 1, 'openRevisionsMax must be at least 1');
   if (state === null) {
     return operation === Operation.Create || operation === Operation.Adopt
@@ -121,7 +121,7 @@ export function isDeleted({ type, status }: Pick<RequestState, 'type' | 'status'
   return type === RequestType.Delete && status !== RequestStatus.Failure;
 }
 
-function reopen(state: RequestState | null): Result<RequestState, Refusal> {
+function reopen(state: RequestState | null): Result<RequestState, RequestRejection> {
   if (state === null) return fail({ reason: 'absent' });
   switch (state.status) {
     case RequestStatus.Created:

@@ -3,7 +3,7 @@
  * outbox row, audit and activity, all or nothing.
  *
  * Concurrent calls share one statement. It accepts only requests that certainly have no conflict.
- * For the others, `explainRefusal` finds the reason. If there is none any more, because the winner
+ * For the others, `explainRejection` finds the reason. If there is none any more, because the winner
  * of a race was rolled back, the request is tried again.
  */
 import { newUuid } from '@windlass/base';
@@ -21,7 +21,7 @@ import {
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
 import { adopterOf, creatorOf } from './adopted.ts';
-import { explainRefusal, firstOperation } from './explain-refusal.ts';
+import { explainRejection, firstOperation } from './explain-refusal.ts';
 import { type QuotaPart, quotaColumns, quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
 
@@ -49,8 +49,8 @@ export function createAcceptRequest(postgres: Postgres) {
       if (accepted !== null) {
         return { kind: 'accepted', request: acceptedRecord(input, accepted) };
       }
-      const refusal = await explainRefusal(postgres.prisma, input);
-      if (refusal !== null) return refusal;
+      const rejection = await explainRejection(postgres.prisma, input);
+      if (rejection !== null) return rejection;
     }
     throw new WindlassError(
       'unavailable',
@@ -89,7 +89,7 @@ async function acceptItems(
 function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
   return prisma.$transaction(async (client) => {
     const taken = await claimAddress(client, input.scope, input.id, input.spec);
-    // Also for a refusal: `explainRefusal` needs the user's row.
+    // Also for a refusal: `explainRejection` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;
     const [row] = await client.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, `[${json}]`);

@@ -30,7 +30,7 @@ afterAll(() => db.close());
 
 const outcomeOf = (input: ChangeInput) => db.store.changeRequest(input);
 
-const refuse: ChangeInput['plan'] = () => ({ ok: false, error: 'because' });
+const rejectingPlan: ChangeInput['plan'] = () => ({ ok: false, error: 'because' });
 
 describe('changeRequest', () => {
   it('makes a new revision, by the id, the request id or the identifier', async () => {
@@ -162,7 +162,7 @@ describe('changeRequest', () => {
 
   it('does nothing when the plan refuses', async () => {
     const created = await accept(db.store, 'plan');
-    expect(await outcomeOf(changing('plan', { plan: refuse, key: 'plan' }))).toEqual({
+    expect(await outcomeOf(changing('plan', { plan: rejectingPlan, key: 'plan' }))).toEqual({
       kind: 'refused',
       error: 'because',
     });

@@ -10,7 +10,7 @@ import {
   nextRequestState,
   Operation,
   operationType,
-  type Refusal,
+  type RequestRejection,
   RequestType,
   type RunningSpec,
   rollbackTarget,
@@ -64,7 +64,7 @@ export async function changeLocked(
   const { record, state } = locked;
   const { operation, openRevisionsMax } = input;
   const moved = nextRequestState(state, { kind: 'accepted', operation, openRevisionsMax });
-  if (!moved.ok) return refusalOutcome(moved.error, input, locked);
+  if (!moved.ok) return rejectionOutcome(moved.error, input, locked);
   const rollback = await rollbackSpec(client, input, locked);
   if (!rollback.found) {
     if (typeof input.rollbackTo === 'number') return { kind: 'revision-not-found' };
@@ -131,27 +131,27 @@ export async function findKey(
   });
 }
 
-function refusalOutcome(
-  refusal: Refusal,
+function rejectionOutcome(
+  rejection: RequestRejection,
   input: ChangeInput,
   { record }: LockedRequest,
 ): ChangeOutcome {
-  switch (refusal.reason) {
+  switch (rejection.reason) {
     case 'deleting':
       // A deletion is no answer to an unadoption, nor the reverse.
       return input.operation === record.operation
         ? { kind: 'replayed', request: record }
         : { kind: 'deleting' };
     case 'queue-full':
-      return { kind: 'queue-full', limit: refusal.limit };
+      return { kind: 'queue-full', limit: rejection.limit };
     case 'absent':
     case 'exists':
     case 'not-dead-lettered':
     case 'already-open':
     case 'failed':
-      return { kind: 'refused', error: refusal };
+      return { kind: 'refused', error: rejection };
     default:
-      return unreachable(refusal);
+      return unreachable(rejection);
   }
 }
 

@@ -13,14 +13,14 @@ export function firstOperation({ adopted }: AcceptInput): Operation {
 }
 
 /** The outcome, or null if there is no conflict any more. */
-export async function explainRefusal(
+export async function explainRejection(
   target: Queryable,
   input: AcceptInput,
 ): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
   const name = input.adopted?.name ?? input.identifier;
-  const found = await queryOne<RefusalRow>(
+  const found = await queryOne<RejectionRow>(
     target,
-    refusalStatement,
+    rejectionStatement,
     input.actor.userId,
     input.requestId,
     input.identifier,
@@ -54,7 +54,7 @@ export async function explainRefusal(
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
 }
 
-type RefusalRow = OuterJoined<
+type RejectionRow = OuterJoined<
   Pick<Model.IdempotencyKey, 'payloadHash'> &
     Pick<Model.Identifier, 'userId' | 'namespace' | 'requestId'> & {
       readonly keyRequest: string;
@@ -62,7 +62,7 @@ type RefusalRow = OuterJoined<
     }
 >;
 
-const refusalStatement = `
+const rejectionStatement = `
 SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
        coalesce(${adopterOf('$4', '$5')}, ${creatorOf('$4', '$5')}) AS managing,
        x.user_id AS "userId", x.namespace, x.request_id AS "requestId"

@@ -48,8 +48,8 @@ async function put(client: Queryable, input: PutInput): Promise<PutOutcome> {
     ...input,
     operation: Operation.Update,
     plan: (current, _rollbackSpec, owners) => {
-      const refusal = input.admit(current, change, owners);
-      return refusal === null ? ok(change) : fail(refusal);
+      const rejection = input.admit(current, change, owners);
+      return rejection === null ? ok(change) : fail(rejection);
     },
   });
 }

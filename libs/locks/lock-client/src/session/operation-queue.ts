@@ -11,7 +11,7 @@ export class OperationQueue {
   readonly #pending = new Map<number, SessionOperation>();
   /** To be sent, by rising sequence. Some may have been answered or abandoned since. */
   #outgoing: SessionOperation[] = [];
-  #refused: SessionOperation[] = [];
+  #rejected: SessionOperation[] = [];
   #lastSequence = 0;
 
   get size(): number {
@@ -40,21 +40,21 @@ export class OperationQueue {
     this.#pending.delete(operation.sequence);
   }
 
-  /** The node had no capacity. retryRefused() sends the operation again. */
-  refuse(operation: SessionOperation): void {
-    operation.stage = Stage.Refused;
-    this.#refused.push(operation);
+  /** The node had no capacity. retryRejected() sends the operation again. */
+  reject(operation: SessionOperation): void {
+    operation.stage = Stage.Rejected;
+    this.#rejected.push(operation);
   }
 
-  retryRefused(): void {
-    const refused = this.#refused;
-    this.#refused = [];
-    this.#outgoing = bySequence([...refused, ...this.#outgoing]);
+  retryRejected(): void {
+    const rejected = this.#rejected;
+    this.#rejected = [];
+    this.#outgoing = bySequence([...rejected, ...this.#outgoing]);
   }
 
   /** There is a new stream. Everything without an answer is sent again. */
   restart(): void {
-    this.#refused = [];
+    this.#rejected = [];
     this.#outgoing = [...this.#pending.values()];
     for (const operation of this.#outgoing) operation.stage = Stage.Unsent;
   }
@@ -64,7 +64,7 @@ export class OperationQueue {
     const all = [...this.#pending.values()];
     this.#pending.clear();
     this.#outgoing = [];
-    this.#refused = [];
+    this.#rejected = [];
     this.#lastSequence = 0;
     return all;
   }
@@ -110,7 +110,7 @@ export class OperationQueue {
   /** An abandoned acquire isn't sent again. If it never arrived, its Cancel finds nothing. */
   #isDue(operation: SessionOperation): boolean {
     const { fields, isAbandoned, sequence, stage } = operation;
-    if (stage !== Stage.Unsent && stage !== Stage.Refused) return false;
+    if (stage !== Stage.Unsent && stage !== Stage.Rejected) return false;
     if (this.#pending.get(sequence) !== operation) return false;
     return !(isAbandoned && fields.kind === OperationKind.Acquire);
   }

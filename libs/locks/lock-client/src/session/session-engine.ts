@@ -175,7 +175,7 @@ export class SessionEngine {
         this.#lose(errorOf(end), nowMs, delayMs);
         return;
       }
-      case StreamVerdict.Refused:
+      case StreamVerdict.Rejected:
         this.#giveUp(errorOf(end));
         return;
       case StreamVerdict.Barred:
@@ -206,7 +206,7 @@ export class SessionEngine {
     }
     if (nowMs >= this.#retryAtMs) {
       this.#retryAtMs = Number.POSITIVE_INFINITY;
-      this.#queue.retryRefused();
+      this.#queue.retryRejected();
       this.#sendOutgoing(nowMs);
     }
     if (this.#phase === Phase.Pausing && nowMs >= this.#resumeAtMs) this.#proceed(nowMs);
@@ -330,7 +330,7 @@ export class SessionEngine {
         break;
       default:
         if (isTransientRejection(result)) {
-          this.#queue.refuse(operation);
+          this.#queue.reject(operation);
           this.#retryAtMs = Math.min(this.#retryAtMs, nowMs + failureBackoff.initialMs);
           return true;
         }

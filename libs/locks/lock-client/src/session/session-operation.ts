@@ -21,7 +21,7 @@ export const Stage = {
   /** In the queue of the lock. Only for acquires. */
   Queued: 'queued',
   /** The node had no capacity. Sent again after a pause. */
-  Refused: 'refused',
+  Rejected: 'refused',
 } as const;
 export type Stage = (typeof Stage)[keyof typeof Stage];
 

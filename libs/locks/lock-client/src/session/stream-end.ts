@@ -19,7 +19,7 @@ export const StreamVerdict = {
   /** The session is lost. */
   Expired: 'expired',
   /** Another try would get the same answer. */
-  Refused: 'refused',
+  Rejected: 'refused',
   /**
    * TLS failed, or a proxy answered instead of the node. Another node may accept the client. If
    * none does, more tries are useless.
@@ -37,7 +37,7 @@ export function verdictOf({ code }: StreamEnd): StreamVerdict {
     case 'SessionExpired':
       return StreamVerdict.Expired;
     case 'Invalid':
-      return StreamVerdict.Refused;
+      return StreamVerdict.Rejected;
     case 'PermissionDenied':
     case 'Unimplemented':
     case 'Untrusted':

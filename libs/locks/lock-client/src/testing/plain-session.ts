@@ -73,7 +73,7 @@ class PlainSession implements LockSession {
   #reliableUntilMs: number;
   #isLost = false;
   /** A refused renewal, which the next operation reports. */
-  #renewalRefused: Unexpected | Lost | null = null;
+  #renewalRejected: Unexpected | Lost | null = null;
 
   constructor(options: PlainSessionOptions, session: SessionKey, openedMs: number) {
     this.ttlMs = options.ttlMs;
@@ -85,7 +85,7 @@ class PlainSession implements LockSession {
   }
 
   async acquire({ key, kind, waitMs }: Wish): Promise<AcquireOutcome> {
-    if (this.#renewalRefused !== null) return this.#renewalRefused;
+    if (this.#renewalRejected !== null) return this.#renewalRejected;
     const sequence = this.#next();
     const { mode, limit } = kind;
     const { scope, sessionId } = this.#session;
@@ -105,7 +105,7 @@ class PlainSession implements LockSession {
           ? { kind: 'not-granted' }
           : { kind: 'granted', held: this.#held(key, answer.value) };
       case 'refused':
-        return notGranted.has(answer.code) ? { kind: 'not-granted' } : this.#refused(answer);
+        return notGranted.has(answer.code) ? { kind: 'not-granted' } : this.#rejected(answer);
       default:
         return this.#withoutAnswer(answer);
     }
@@ -139,7 +139,7 @@ class PlainSession implements LockSession {
                 `after its only release, the lock is still held ${answer.value.holdCount} times`,
               );
         case 'refused':
-          return this.#refused(answer);
+          return this.#rejected(answer);
         default:
           return this.#withoutAnswer(answer);
       }
@@ -187,12 +187,12 @@ class PlainSession implements LockSession {
       if (answer.kind === 'answered') {
         this.#reliableUntilMs = Math.max(this.#reliableUntilMs, this.#deadlineFrom(answer.sentMs));
       }
-      if (answer.kind === 'refused') this.#renewalRefused = this.#refused(answer);
+      if (answer.kind === 'refused') this.#renewalRejected = this.#rejected(answer);
     }
   }
 
   /** An operation was refused. This is only right if the session may be over. */
-  #refused({ code, message }: Extract<LockAnswer<never>, { kind: 'refused' }>): Lost | Unexpected {
+  #rejected({ code, message }: Extract<LockAnswer<never>, { kind: 'refused' }>): Lost | Unexpected {
     const leftMs = this.#remainingMs();
     const isEnd = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
     if (isEnd && leftMs === 0) {

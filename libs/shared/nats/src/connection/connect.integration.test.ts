@@ -184,14 +184,14 @@ describe('credentials', () => {
     );
     await eventually(() => bus.ping());
     const wrong = { ...credentials, token: 'wrong', password: 'wrong' };
-    const refused = await openBus(server.url, { credentials: wrong }).catch((error) => error);
-    expect(refused).toMatchObject({ cause: { code: 'AUTHORIZATION_VIOLATION' } });
+    const rejected = await openBus(server.url, { credentials: wrong }).catch((error) => error);
+    expect(rejected).toMatchObject({ cause: { code: 'AUTHORIZATION_VIOLATION' } });
     const url = new URL(server.url);
     url.username = credentials.kind === 'token' ? credentials.token : credentials.user;
     if (credentials.kind === 'password') url.password = credentials.password;
     const byUrl = await openBus(url.toString());
     await byUrl.ping();
-    const told = JSON.stringify([bus.lines, byUrl.lines, String(refused), String(refused.cause)]);
+    const told = JSON.stringify([bus.lines, byUrl.lines, String(rejected), String(rejected.cause)]);
     expect(told).not.toMatch(/s3cret/);
   });
 
@@ -201,10 +201,10 @@ describe('credentials', () => {
     afterTest(() => rm(folder, { recursive: true, force: true }));
     const path = join(folder, 'worker.creds');
     const credentials = { kind: 'file', path } as const;
-    const refused: unknown = await openBus(server.url, { credentials }).catch(
+    const rejected: unknown = await openBus(server.url, { credentials }).catch(
       (error: unknown) => error,
     );
-    expect(refused).toMatchObject({ code: 'unavailable', cause: { code: 'ENOENT' } });
+    expect(rejected).toMatchObject({ code: 'unavailable', cause: { code: 'ENOENT' } });
     await writeFile(path, credentialsFile());
     const bus = await openBus(server.url, { credentials });
     await rm(path);

@@ -102,8 +102,8 @@ describe('migrate', { timeout }, () => {
 DROP TABLE first;
 `,
     });
-    const refused = run({ directory: path });
-    await expect(refused).rejects.toMatchObject({
+    const rejected = run({ directory: path });
+    await expect(rejected).rejects.toMatchObject({
       code: 'conflict',
       message: expect.stringMatching(/20260102000000_second is destructive \(nobody reads it\)/),
     });

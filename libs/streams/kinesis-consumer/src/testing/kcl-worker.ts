@@ -162,12 +162,12 @@ export class KclWorkerModel {
         (now) => ({ counter: now.counter + 1 }),
       );
       if (renewed !== null) this.#held.set(lease.leaseKey, renewed);
-      else this.#refused(lease);
+      else this.#onRenewalRejected(lease);
     }
   }
 
   /** A refused renewal can mean a requested handover. Then gives the lease to the next owner. */
-  #refused({ counter, leaseKey }: Lease): void {
+  #onRenewalRejected({ counter, leaseKey }: Lease): void {
     const { tables } = this.#options;
     const row = tables.leases.get(leaseKey);
     const isAsked = row?.checkpointOwner === this.name && row.counter === counter;

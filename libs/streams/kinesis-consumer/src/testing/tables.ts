@@ -233,8 +233,8 @@ export class TablesModel {
   }
 
   async #called<Value>(link: Link, work: () => Value): Promise<Result<Value, Unavailable>> {
-    const isRefused = () => this.isThrottled || this.isMissing;
-    const called = await link.call(() => (isRefused() ? null : { value: work() }));
+    const isRejected = () => this.isThrottled || this.isMissing;
+    const called = await link.call(() => (isRejected() ? null : { value: work() }));
     if (!called.ok) return fail({ kind: 'unavailable', reason: called.error });
     if (this.isMissing) return fail({ kind: 'unavailable', reason: 'missing', isMissing: true });
     if (called.value === null) return fail({ kind: 'unavailable', reason: 'throttled' });

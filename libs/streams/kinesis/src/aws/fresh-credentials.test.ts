@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { type CredentialsProvider, withFreshCredentials } from './fresh-credentials.ts';
 
-function refused(name: string): Error {
+function buildError(name: string): Error {
   return Object.assign(new Error('refused'), { name });
 }
 
@@ -10,7 +10,7 @@ it('refreshes outdated credentials once for all refused calls, and retries these
   const fresh = withFreshCredentials(provider);
   const callOf = () => {
     const call = vi.fn<() => Promise<string>>(() => Promise.resolve('done'));
-    return call.mockRejectedValueOnce(refused('ExpiredTokenException'));
+    return call.mockRejectedValueOnce(buildError('ExpiredTokenException'));
   };
   expect(await Promise.all([fresh(callOf()), fresh(callOf())])).toEqual(['done', 'done']);
   expect(provider.mock.calls).toEqual([[{ forceRefresh: true }]]);
@@ -18,7 +18,9 @@ it('refreshes outdated credentials once for all refused calls, and retries these
 
 it("doesn't retry calls that are refused for another reason", async () => {
   const provider = vi.fn<CredentialsProvider>(() => Promise.resolve({}));
-  const call = vi.fn<() => Promise<never>>(() => Promise.reject(refused('AccessDeniedException')));
+  const call = vi.fn<() => Promise<never>>(() =>
+    Promise.reject(buildError('AccessDeniedException')),
+  );
   await expect(withFreshCredentials(provider)(call)).rejects.toThrow('refused');
   expect([call, provider].map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
 });

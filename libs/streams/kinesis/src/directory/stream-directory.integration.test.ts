@@ -62,15 +62,15 @@ it('starts again when the token of a page has expired', async () => {
 it('retries while it is throttled, and reports this at the deadline', async () => {
   const { streamName } = await harness.createStream(1);
   const directory = streamDirectory(harness.proxied, { streamName });
-  let refusals = 0;
-  const refuse = { kind: 'refuse', status: 400, exception: 'LimitExceededException' } as const;
+  let rejections = 0;
+  const rejection = { kind: 'refuse', status: 400, exception: 'LimitExceededException' } as const;
   harness.proxy.setRule(() => {
-    refusals += 1;
-    return refusals > 3 ? null : refuse;
+    rejections += 1;
+    return rejections > 3 ? null : rejection;
   });
   expect(must(await directory.listShards(wait))).toHaveLength(1);
-  expect(refusals).toBe(4);
-  harness.proxy.setRule(() => refuse);
+  expect(rejections).toBe(4);
+  harness.proxy.setRule(() => rejection);
   // Every call is throttled, so only the deadline ends this.
   const failed = await directory.listShards({ ...wait, deadlineMs: 500 });
   expect(failed).toMatchObject({ ok: false, error: { kind: 'deadline' } });

@@ -20,7 +20,7 @@ import type { StreamDirectory } from '../directory/types.ts';
 import { childShardsOf, endRead, notEnded, recordOf, type ShardEnd } from '../reader/answers.ts';
 import { judgeMissing } from '../reader/missing-shard.ts';
 import { OneRead } from '../reader/one-read.ts';
-import { positionOnceAsked, positionOnceRefused } from '../reader/place.ts';
+import { positionAfterRejection, positionOnceAsked } from '../reader/place.ts';
 import type {
   ChildShard,
   OpenShard,
@@ -179,7 +179,7 @@ class FanOutReader implements ShardReader {
     const subscription = { consumerArn: arn.value, shardId, from };
     const opened = await subscribe(connection.client, subscription, signal);
     if (!opened.ok) {
-      if (opened.error.kind === 'invalid') this.#position = positionOnceRefused(this.#position);
+      if (opened.error.kind === 'invalid') this.#position = positionAfterRejection(this.#position);
       return this.#onFailure(opened.error, arn.value, signal);
     }
     this.#pacing.onSubscribed(this.#nowMs());
@@ -275,11 +275,11 @@ class FanOutReader implements ShardReader {
   ): Promise<ShardRead> {
     if (failure.kind === 'aborted') return { kind: 'aborted' };
     if (failure.kind === 'not-found') return this.#onMissing(failure, consumerArn, signal);
-    if (failure.kind === 'conflict') this.#pacing.onRefused();
+    if (failure.kind === 'conflict') this.#pacing.onRejected();
     else this.#pacing.onFailure(this.#nowMs());
     if (failure.kind !== 'throttled') return { kind: 'failed', failure };
-    const refusals = this.#pacing.failuresInRow;
-    return { kind: 'throttled', refusals, message: failure.message };
+    const rejections = this.#pacing.failuresInRow;
+    return { kind: 'throttled', refusals: rejections, message: failure.message };
   }
 
   /** The shard, the stream or the consumer is gone. Only a missing shard is an end. */

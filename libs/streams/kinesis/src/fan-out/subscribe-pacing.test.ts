@@ -48,7 +48,7 @@ describe('the next SubscribeToShard', () => {
       const nowMs = second * 1_000;
       expect(paced.waitMs(nowMs)).toBe(0);
       paced.onCall(nowMs);
-      paced.onRefused();
+      paced.onRejected();
       expect(paced.waitMs(nowMs)).toBe(1_000);
     }
     expect(paced.failuresInRow).toBe(10);

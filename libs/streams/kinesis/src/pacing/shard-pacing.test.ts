@@ -99,7 +99,7 @@ describe('pauses', () => {
     };
     expect(waitAfter(1_000)).toBe(200);
     const waits = [2_000, 4_000, 6_000, 8_000].map((nowMs) => {
-      pacing.onRefused(nowMs);
+      pacing.onRejected(nowMs);
       return waitAfter(nowMs);
     });
     expect(waits).toEqual([400, 800, 1_600, 1_600]);
@@ -136,15 +136,15 @@ describe('applications that read one shard', () => {
   function share(answers: readonly PacedAnswer[], durationMs: number) {
     const quota = new TokenBucket({ ratePerSecond: 5, capacity: 5 }, 0);
     const readers = answers.map((answer) => {
-      return { answer, pacing: new ShardPacing(defaultPacing, 0), reads: 0, refusals: 0 };
+      return { answer, pacing: new ShardPacing(defaultPacing, 0), reads: 0, rejections: 0 };
     });
     for (let nowMs = 0; nowMs < durationMs; nowMs += 10) {
       for (const reader of readers) {
         if (reader.pacing.waitMs(nowMs) > 0) continue;
         reader.pacing.onCall(nowMs);
         if (quota.waitMs(1, nowMs) > 0) {
-          reader.refusals += 1;
-          reader.pacing.onRefused(nowMs);
+          reader.rejections += 1;
+          reader.pacing.onRejected(nowMs);
           continue;
         }
         quota.take(1, nowMs);
@@ -152,7 +152,7 @@ describe('applications that read one shard', () => {
         reader.pacing.onAnswer(reader.answer, nowMs);
       }
     }
-    return readers.map(({ reads, refusals }) => ({ reads, refusals }));
+    return readers.map(({ reads, rejections }) => ({ reads, rejections }));
   }
 
   it('are never throttled if all five are up to date, even if the shard is busy', () => {
@@ -161,15 +161,15 @@ describe('applications that read one shard', () => {
       Array.from({ length: 5 }, () => busy),
       60_000,
     );
-    expect(shares).toEqual(Array.from({ length: 5 }, () => ({ reads: 60, refusals: 0 })));
+    expect(shares).toEqual(Array.from({ length: 5 }, () => ({ reads: 60, rejections: 0 })));
   });
 
   it('can still read if another one has a backlog', () => {
     const [backlog, ...others] = share([behind, quiet, quiet], 60_000);
     expect(backlog?.reads).toBeGreaterThan(60);
-    for (const { reads, refusals } of others) {
+    for (const { reads, rejections } of others) {
       expect(reads).toBeGreaterThan(50);
-      expect(refusals).toBeLessThan(6);
+      expect(rejections).toBeLessThan(6);
     }
   });
 });

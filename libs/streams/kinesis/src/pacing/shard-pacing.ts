@@ -59,8 +59,8 @@ const busyPauseMaxMs = 15_000;
  * If a call is throttled, other applications also read the shard. So the time between calls doubles
  * with each throttled call, until there was none for a minute.
  */
-const refusedPauseMs = { first: 400, max: 1_600 };
-const refusalLastsMs = 60_000;
+const throttledPauseMs = { first: 400, max: 1_600 };
+const throttleLastsMs = 60_000;
 
 export class ShardPacing {
   readonly #settings: PacingSettings;
@@ -68,7 +68,7 @@ export class ShardPacing {
   readonly #bytes: TokenBucket;
   #recordBytes = recordBytesAtFirst;
   #pauseMs = 0;
-  #refusal = { pauseMs: 0, untilMs: 0 };
+  #throttle = { pauseMs: 0, untilMs: 0 };
   #lastCallMs: number;
   /**
    * Duration of the last two calls, because a single slow call means nothing. 0 if a call returned
@@ -109,11 +109,11 @@ export class ShardPacing {
   }
 
   /** Call it when GetRecords was throttled. */
-  onRefused(nowMs: number): void {
-    const { max, first } = refusedPauseMs;
-    const wasRefused = nowMs < this.#refusal.untilMs;
-    const pauseMs = wasRefused ? Math.min(max, 2 * this.#refusal.pauseMs) : first;
-    this.#refusal = { pauseMs, untilMs: nowMs + refusalLastsMs };
+  onRejected(nowMs: number): void {
+    const { max, first } = throttledPauseMs;
+    const wasThrottled = nowMs < this.#throttle.untilMs;
+    const pauseMs = wasThrottled ? Math.min(max, 2 * this.#throttle.pauseMs) : first;
+    this.#throttle = { pauseMs, untilMs: nowMs + throttleLastsMs };
   }
 
   /** Call it after each response. Other errors need no call, because onCall() has counted them. */
@@ -129,8 +129,8 @@ export class ShardPacing {
   }
 
   #pauseAt(nowMs: number): number {
-    const refusedMs = nowMs < this.#refusal.untilMs ? this.#refusal.pauseMs : 0;
-    return Math.max(this.#pauseMs, this.#busyPauseMs(), refusedMs);
+    const throttledMs = nowMs < this.#throttle.untilMs ? this.#throttle.pauseMs : 0;
+    return Math.max(this.#pauseMs, this.#busyPauseMs(), throttledMs);
   }
 
   #busyPauseMs(): number {

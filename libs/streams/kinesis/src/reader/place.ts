@@ -87,13 +87,13 @@ export class Place {
     } else if (readUntilMs !== null && readUntilMs - lateMsMax > this.#sinceMs) {
       this.#position = { kind: 'at-timestamp', timestampMs: readUntilMs - lateMsMax };
     } else if (this.#stuckReads >= stuckReadsMax && isSequenceNumber(this.#position)) {
-      this.onRefused();
+      this.onRejected();
       this.loseIterator();
     }
   }
 
-  onRefused(): void {
-    this.#position = positionOnceRefused(this.#position);
+  onRejected(): void {
+    this.#position = positionAfterRejection(this.#position);
   }
 
   loseIterator(): void {
@@ -112,7 +112,7 @@ export function positionOnceAsked(position: Position, askedAtMs: number): Positi
  * TRIM_HORIZON, and the caller must skip records that it already has. A timestamp is rejected only
  * if it is in the future.
  */
-export function positionOnceRefused(position: Position): Position {
+export function positionAfterRejection(position: Position): Position {
   return isSequenceNumber(position) ? { kind: 'trim-horizon' } : position;
 }
 

@@ -202,15 +202,15 @@ describe('a reader during errors', () => {
   ])('tells %s at once and goes on by itself', async (exception) => {
     const { directory, expected, shardId } = await filledShard(3);
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
-    let refusals = 0;
+    let rejections = 0;
     harness.proxy.setRule((action) => {
-      if (action !== 'GetRecords' || refusals === 2) return null;
-      refusals += 1;
+      if (action !== 'GetRecords' || rejections === 2) return null;
+      rejections += 1;
       return { kind: 'refuse', status: 400, exception };
     });
     const reads = await firstRecords(reader);
     expect(reads.map(({ kind }) => kind)).toEqual(['throttled', 'throttled', 'records']);
-    expect(reads[1]).toMatchObject({ refusals: 2 });
+    expect(reads[1]).toMatchObject({ rejections: 2 });
     const last = reads.at(-1);
     expect(last?.kind === 'records' && textsOf(last.records)).toEqual(expected);
   });
@@ -262,8 +262,8 @@ describe('a position that Kinesis rejects', () => {
     const { directory, expected, shardId } = await filledShard(3);
     const expired = { kind: 'at-sequence', sequenceNumber: '1'.repeat(56) } as const;
     harness.proxy.setRule((action, body) => {
-      const isRefused = action === 'GetShardIterator' && body['StartingSequenceNumber'];
-      return isRefused
+      const isRejected = action === 'GetShardIterator' && body['StartingSequenceNumber'];
+      return isRejected
         ? { kind: 'refuse', status: 400, exception: 'InvalidArgumentException' }
         : null;
     });

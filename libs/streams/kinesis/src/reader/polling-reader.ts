@@ -140,7 +140,7 @@ class PollingReader implements ShardReader {
       signal,
     );
     if (!answer.ok) {
-      if (answer.error.kind === 'invalid') this.#place.onRefused();
+      if (answer.error.kind === 'invalid') this.#place.onRejected();
       return answer;
     }
     const { ShardIterator } = answer.value;
@@ -203,7 +203,7 @@ class PollingReader implements ShardReader {
     this.#backOff();
     switch (failure.kind) {
       case 'throttled':
-        this.#pacing.onRefused(this.#nowMs());
+        this.#pacing.onRejected(this.#nowMs());
         return { kind: 'throttled', refusals: this.#failuresInRow, message: failure.message };
       case 'unavailable':
         return isLastTry ? { kind: 'failed', failure } : null;

@@ -15,7 +15,7 @@ import type { Dynamodb, DynamodbOptions } from './dynamodb.ts';
 
 const server = testServer();
 const lost: Fault = { kind: 'lose-answer' };
-const throttled = refusal('ProvisionedThroughputExceededException');
+const throttled = rejection('ProvisionedThroughputExceededException');
 /** Longer than any test. */
 const hang: Fault = { kind: 'hold', ms: 3_600_000 };
 
@@ -91,9 +91,9 @@ describe('a lost answer', () => {
     const { direct, table, lease, faults } = await setUp();
     const other = await direct.take(lease, 'other');
     faults.push(lost);
-    const refused = await table.renew(lease);
+    const rejected = await table.renew(lease);
     const current = other.kind === 'done' && other.lease;
-    expect(refused).toEqual({ kind: 'conflict', current, mayHaveHappened: true });
+    expect(rejected).toEqual({ kind: 'conflict', current, mayHaveHappened: true });
   });
 });
 
@@ -112,7 +112,7 @@ describe('finishShard', () => {
             values?.[':childShardIds']?.SS ?? values?.[':checkpoint']?.S,
           ];
         });
-    faults.push(null, null, refusal('AccessDeniedException'));
+    faults.push(null, null, rejection('AccessDeniedException'));
     expect(await table.finishShard(lease, endPlan(children))).toMatchObject({
       kind: 'access-denied',
     });
@@ -154,9 +154,9 @@ describe('other failures', () => {
   it('returns the row of a failed condition, without another read', async () => {
     const { table, lease, proxy, faults } = await setUp();
     const item = { leaseKey: { S: 's' }, leaseCounter: { N: '9' }, checkpoint: { S: '1' } };
-    faults.push(refusal('ConditionalCheckFailedException', { Item: item }));
-    const refused = await table.renew(lease);
-    expect(refused).toMatchObject({ kind: 'conflict', current: { counter: 9, owner: null } });
+    faults.push(rejection('ConditionalCheckFailedException', { Item: item }));
+    const rejected = await table.renew(lease);
+    expect(rejected).toMatchObject({ kind: 'conflict', current: { counter: 9, owner: null } });
     expect(proxy.calls).toHaveLength(1);
     expect(proxy.calls[0]?.body).toMatchObject({
       ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
@@ -165,7 +165,7 @@ describe('other failures', () => {
 
   it('reports that access was denied', async () => {
     const { table, faults } = await setUp();
-    faults.push(refusal('AccessDeniedException'));
+    faults.push(rejection('AccessDeniedException'));
     expect(await table.scan()).toMatchObject({
       kind: 'access-denied',
       reason: 'AccessDeniedException',
@@ -215,7 +215,7 @@ describe('the connection', () => {
   });
 });
 
-function refusal(exception: string, fields: object = {}): Fault {
+function rejection(exception: string, fields: object = {}): Fault {
   return {
     kind: 'refuse',
     status: 400,

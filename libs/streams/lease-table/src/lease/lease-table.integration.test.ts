@@ -123,8 +123,8 @@ describe('a handover that a leader starts, as in KCL', () => {
     const { table, lease } = await setUp('A');
     const during = await leaderOf(table).askForHandover(lease, 'B');
     expect(during).toMatchObject({ owner: 'B', checkpointOwner: 'A', counter: lease.counter });
-    const refused = await table.renew(lease);
-    expect(refused).toEqual({ kind: 'conflict', current: during });
+    const rejected = await table.renew(lease);
+    expect(rejected).toEqual({ kind: 'conflict', current: during });
     const renewed = await done(table.renewDuringHandover(during));
     const drained = await done(table.checkpoint(renewed, at('77')));
     const handed = await done(table.completeHandover(drained));
@@ -151,8 +151,8 @@ describe('handOver', () => {
   it('fails if a leader has started a handover in between', async () => {
     const { table, lease } = await setUp('A');
     const during = await leaderOf(table).askForHandover(lease, 'C');
-    const refused = await table.handOver(lease, { nextOwner: 'B', checkpoint: at('5') });
-    expect(refused).toEqual({ kind: 'conflict', current: during });
+    const rejected = await table.handOver(lease, { nextOwner: 'B', checkpoint: at('5') });
+    expect(rejected).toEqual({ kind: 'conflict', current: during });
   });
 
   it('cannot succeed together with a concurrent take', async () => {
@@ -208,8 +208,8 @@ describe('finishShard and delete', () => {
   it('fails for a former owner before SHARD_END is written', async () => {
     const { table, lease: stale } = await setUp('A');
     await done(table.take(stale, 'B'));
-    const refused = await table.finishShard(stale, endPlan(children));
-    expect(refused).toMatchObject({
+    const rejected = await table.finishShard(stale, endPlan(children));
+    expect(rejected).toMatchObject({
       kind: 'conflict',
       current: { owner: 'B', checkpoint: at('TRIM_HORIZON') },
     });

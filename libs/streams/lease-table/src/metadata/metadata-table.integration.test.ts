@@ -71,8 +71,8 @@ describe('the coordinator row', () => {
       const table = await newMetadataTable(server.dynamodb());
       const current = coordinator(30, 3);
       await table.createCoordinator(current);
-      const refused = await table.updateCoordinator(coordinator(99, 9), seen);
-      expect(refused).toEqual({ kind: 'conflict', current });
+      const rejected = await table.updateCoordinator(coordinator(99, 9), seen);
+      expect(rejected).toEqual({ kind: 'conflict', current });
     },
   );
 

@@ -43,7 +43,7 @@ function lost({ promised }: Ledger, operations: readonly OperationRow[]): readon
 
 /** Finds operations of users that no answer has mentioned. */
 function doubled(
-  { promised, refusedLate, unanswered }: Ledger,
+  { promised, rejectedLate, unanswered }: Ledger,
   operations: readonly OperationRow[],
   databases: ReadonlyMap<string, DatabaseRow>,
 ): readonly Violation[] {
@@ -51,7 +51,7 @@ function doubled(
   const open = new Set([...unanswered.values()].map(({ database }) => database));
   return operations.flatMap((row) => {
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
-    const isKnown = answered.has(row.id) || open.has(subject) || refusedLate.has(row.key ?? '');
+    const isKnown = answered.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
     if (row.origin !== 'user' || isKnown) return [];
     const detail = `no accepted call requested this ${row.type}`;
     return [{ rule: 'doubled', subject, detail, fields: { ...row } }];

@@ -107,9 +107,9 @@ describe('the checks of the databases workload', () => {
     expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['doubled']);
     const repair = { ...again, origin: 'drift' };
     expect(operationsBrokenBy({ operations: [creation, scaling, repair] })).toEqual([]);
-    const refuseLate = (ledger: Ledger) => ledger.refusedLate.add('key-2');
+    const rejectLate = (ledger: Ledger) => ledger.rejectedLate.add('key-2');
     const late = { ...again, key: 'key-2' };
-    expect(operationsBrokenBy({ operations: [creation, scaling, late] }, refuseLate)).toEqual([]);
+    expect(operationsBrokenBy({ operations: [creation, scaling, late] }, rejectLate)).toEqual([]);
     const other = { ...request, name: `${resourceName}-0000000000ff` };
     expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['doubled']);
   });

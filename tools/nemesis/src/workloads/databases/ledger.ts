@@ -33,7 +33,7 @@ export type Ledger = {
    * Calls that were refused when they were repeated, by their X-Request-ID. A replica that was
    * frozen or cut off may still carry out the first attempt.
    */
-  readonly refusedLate: Set<string>;
+  readonly rejectedLate: Set<string>;
   /** Expected refusals by code, for example a change of a database that was just halted. */
   readonly refused: Map<string, number>;
   cancellations: number;
@@ -47,7 +47,7 @@ export function createLedger(): Ledger {
     incidents: [],
     meddlings: [],
     unanswered: new Map(),
-    refusedLate: new Set(),
+    rejectedLate: new Set(),
     refused: new Map(),
     cancellations: 0,
     retries: 0,

@@ -52,7 +52,7 @@ const retryProbability = 0.3;
 /** By then, the operator may or may not have started. */
 const cancelAfterMs = { min: 0, max: 1_500 };
 /** Another call was faster, or earlier operations aren't done yet. */
-const expectedRefusals: ReadonlySet<string> = new Set([
+const expectedRejections: ReadonlySet<string> = new Set([
   'conflict',
   'identifier-taken',
   'not-found',
@@ -143,7 +143,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     const answer = await ask(slot, 'POST', `/operations/${slot.lastOperationId}/cancel`);
     if (answer === null) return;
     if (answer.status === 202) ledger.cancellations += 1;
-    else noteRefusal(ledger, slot, 'cancel', answer);
+    else recordRejection(ledger, slot, 'cancel', answer);
   };
 
   return {
@@ -169,8 +169,8 @@ function note(
   answer: Answer,
 ): void {
   if (answer.status !== 202 && answer.status !== 200) {
-    if (answer.tries > 1) ledger.refusedLate.add(key);
-    noteRefusal(ledger, slot, type, answer);
+    if (answer.tries > 1) ledger.rejectedLate.add(key);
+    recordRejection(ledger, slot, type, answer);
     return;
   }
   const database = member(answer.body, 'database');
@@ -181,9 +181,9 @@ function note(
   ledger.promised.push({ database: slot.name, key, type, operationId });
 }
 
-function noteRefusal(ledger: Ledger, slot: Slot, what: string, { body, status }: Answer): void {
+function recordRejection(ledger: Ledger, slot: Slot, what: string, { body, status }: Answer): void {
   const code = String(member(body, 'code'));
-  if (expectedRefusals.has(code)) {
+  if (expectedRejections.has(code)) {
     ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);
     return;
   }

@@ -91,11 +91,11 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     },
     summary: () => {
       const counts = wakes.counts();
-      const refusals = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
+      const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
         ...(last === null ? [] : outcomes(last, ledger.promised)),
         { name: 'calls repeated until answered', value: String(ledger.repeatedCalls) },
-        { name: 'expected refusals', value: refusals === '' ? '0' : refusals },
+        { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
         { name: 'slowest answer', value: seconds(ledger.slowestAnswerMs) },
         {
           name: 'wakes published twice',

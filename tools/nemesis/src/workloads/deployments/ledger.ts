@@ -48,6 +48,6 @@ export function createLedger(): Ledger {
   };
 }
 
-export function countRefusal(ledger: Ledger, code: string): void {
+export function countRejection(ledger: Ledger, code: string): void {
   ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);
 }

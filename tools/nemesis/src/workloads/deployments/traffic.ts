@@ -6,7 +6,7 @@
 import type { Random } from '@windlass/base';
 import { type Answer, type Api, type Call, member } from '../api.ts';
 import { change, creation, type Intent, type Wish } from './intent.ts';
-import { countRefusal, type Ledger, type Promised } from './ledger.ts';
+import { countRejection, type Ledger, type Promised } from './ledger.ts';
 
 export type Slot = {
   readonly userId: string;
@@ -46,7 +46,7 @@ export type TrafficOptions = {
 /** Limits the calls in flight, because all of them wait during an outage. */
 const inFlightMax = 64;
 /** Other answers that valid calls can get, because deletions take some time. */
-const expectedRefusals: ReadonlySet<string> = new Set([
+const expectedRejections: ReadonlySet<string> = new Set([
   'identifier-taken',
   'deletion-in-progress',
   'queue-full',
@@ -156,8 +156,8 @@ async function carryOut(
   const code = String(member(answer.body, 'code'));
   const isCreation = operation === 'CREATE';
   // A creation can conflict with a deletion in progress. A change can only find the queue full.
-  if (expectedRefusals.has(code) && (isCreation || code === 'queue-full')) {
-    countRefusal(ledger, code);
+  if (expectedRejections.has(code) && (isCreation || code === 'queue-full')) {
+    countRejection(ledger, code);
     return;
   }
   ledger.incidents.push({

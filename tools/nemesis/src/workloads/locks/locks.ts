@@ -72,7 +72,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     notGranted: 0,
     releases: 0,
     lateWrites: 0,
-    lateWritesRefused: 0,
+    lateWritesRejected: 0,
   };
   const ending = new AbortController();
   const users = new Map<string, Promise<void>>();
@@ -185,7 +185,7 @@ function summary(counts: LockCounts, slowestMs: number): readonly SummaryRow[] {
     },
     {
       name: 'writes after the end of a session',
-      value: `${counts.lateWrites} (${counts.lateWritesRefused} refused by their token)`,
+      value: `${counts.lateWrites} (${counts.lateWritesRejected} refused by their token)`,
     },
     { name: 'slowest answer of a lock manager', value: `${(slowestMs / 1_000).toFixed(1)} s` },
   ];

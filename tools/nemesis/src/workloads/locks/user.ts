@@ -21,7 +21,7 @@ export type LockCounts = {
   notGranted: number;
   releases: number;
   lateWrites: number;
-  lateWritesRefused: number;
+  lateWritesRejected: number;
 };
 
 export type UserOptions = {
@@ -154,7 +154,7 @@ async function oversleep(
   // The library can't be paused, and still holds the lock.
   if (holding.kind.mode !== 'exclusive' || holding.remainingMs() > 0) return false;
   counts.lateWrites += 1;
-  if (!witness.writes(holding)) counts.lateWritesRefused += 1;
+  if (!witness.writes(holding)) counts.lateWritesRejected += 1;
   return false;
 }
 

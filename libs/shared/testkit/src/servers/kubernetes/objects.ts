@@ -26,14 +26,14 @@ export async function makeNodes(
     const { metadata, status } = JSON.parse((await requester.send('GET', path)).text);
     const daemonEndpoints = { kubeletEndpoint: { Port: kubeletPort } };
     const node = { metadata, status: { ...status, daemonEndpoints } };
-    refuseFailure(await requester.send('PUT', path, node));
+    throwIfFailed(await requester.send('PUT', path, node));
   }
 }
 
 /** True if pods can be scheduled on this many nodes. */
 export async function nodesAreReady(requester: KubeRequester, count: number): Promise<boolean> {
   const response = await requester.send('GET', '/api/v1/nodes');
-  refuseFailure(response);
+  throwIfFailed(response);
   const { items }: { items: readonly KubeNode[] } = JSON.parse(response.text);
   const ready = items.filter(
     ({ spec, status }) =>
@@ -51,7 +51,7 @@ export async function createNamespace(requester: KubeRequester, name: string): P
 /** Starts to delete the namespace. The cluster deletes its contents later. */
 export async function deleteNamespace(requester: KubeRequester, name: string): Promise<void> {
   const response = await requester.send('DELETE', `/api/v1/namespaces/${name}`);
-  if (response.status !== 404) refuseFailure(response);
+  if (response.status !== 404) throwIfFailed(response);
 }
 
 /** Pods can only be created in a namespace after this account exists. */
@@ -69,11 +69,11 @@ const conflict = 409;
 async function create(requester: KubeRequester, path: string, object: unknown): Promise<boolean> {
   const response = await requester.send('POST', path, object);
   if (response.status === conflict) return false;
-  refuseFailure(response);
+  throwIfFailed(response);
   return true;
 }
 
-function refuseFailure(response: KubeResponse): void {
+function throwIfFailed(response: KubeResponse): void {
   if (response.status < 300) return;
   throw new Error(`the API server answered ${response.status}: ${response.text}`);
 }
