@@ -13,7 +13,7 @@ import { createAnnouncer } from './announcer.ts';
 import type { WatcherDeps } from './deps.ts';
 
 /** An operator can be installed at any time. Each check is a small call per API group. */
-const lookForKindsMs = 10_000;
+const discoveryIntervalMs = 10_000;
 
 /** No delay: operators take seconds, so there are no writes of our own to wait for. */
 const leadMs = 0;
@@ -81,11 +81,13 @@ export function watchDatabases(deps: WatcherDeps): void {
     async (signal) => {
       while (!signal.aborted) {
         const missing = [...kinds].filter((kind) => !watched.has(kind));
-        const looks = await Promise.allSettled(missing.map((kind) => watchIfServed(kind, signal)));
+        const results = await Promise.allSettled(
+          missing.map((kind) => watchIfServed(kind, signal)),
+        );
         // The API service of one kind can be down while the others work.
-        const failed = looks.find((look) => look.status === 'rejected');
+        const failed = results.find((result) => result.status === 'rejected');
         if (failed !== undefined) throw failed.reason;
-        await pause(lookForKindsMs, signal);
+        await pause(discoveryIntervalMs, signal);
       }
     },
     { signal: scope.signal, log, backoff: publishBackoff },

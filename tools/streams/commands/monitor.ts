@@ -7,7 +7,7 @@ import type { Fleet } from '../fleet/scenarios.ts';
 import { withFleet } from './open.ts';
 import { runScript, say } from './print.ts';
 
-const lookMs = 1_000;
+const pollMs = 1_000;
 /** Ages and lag are shown this often, even if nothing else changes. */
 const refreshMs = 10_000;
 
@@ -18,7 +18,7 @@ await runScript(() =>
     let shown = '';
     let shownMs = Number.NEGATIVE_INFINITY;
     for (;;) {
-      const seen = await look(fleet);
+      const seen = await readFleet(fleet);
       const what = digest(seen);
       if (what !== shown || performance.now() - shownMs >= refreshMs) {
         shown = what;
@@ -26,12 +26,12 @@ await runScript(() =>
         show(seen, fleet.settings.place, isLive);
       }
       if (!isLive) return 0;
-      await sleep(lookMs);
+      await sleep(pollMs);
     }
   }),
 );
 
-async function look(fleet: Fleet): Promise<FleetSeen> {
+async function readFleet(fleet: Fleet): Promise<FleetSeen> {
   const { settings } = fleet;
   const consumers = readConsumers(settings.consumersFile);
   const [metadata, leases, pods] = await Promise.all([

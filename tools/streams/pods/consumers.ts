@@ -49,14 +49,14 @@ export class Consumers {
 
   sawPod(pod: PodSeen): void {
     this.#pods.set(pod.name, pod);
-    this.look();
+    this.reconcile();
   }
 
   podGone({ name, uid }: Pick<PodSeen, 'name' | 'uid'>): void {
     if (this.#pods.get(name)?.uid === uid) this.#pods.delete(name);
     this.#failures.delete(uid);
     this.#told.delete(uid);
-    this.look();
+    this.reconcile();
   }
 
   /** Null if each of these pods has a ready consumer, or had one until a moment ago. */
@@ -72,7 +72,7 @@ export class Consumers {
     return isNews ? null : `${ready} of ${replicas} consumers are ready`;
   }
 
-  look(): void {
+  reconcile(): void {
     if (this.#isStopping) return;
     const { isHeld } = this.#options;
     const names = [...this.#pods.keys()];
@@ -116,7 +116,7 @@ export class Consumers {
     note(`${pod}: ended, ${how}`);
     if (!started.isEnding) this.#failed(uid);
     this.#write();
-    this.look();
+    this.reconcile();
   }
 
   #end(pod: string, graceMs: number): void {
@@ -131,7 +131,7 @@ export class Consumers {
     const count = (this.#failures.get(uid)?.count ?? 0) + 1;
     const restMs = backoffDelayMs(count, restartBackoff, this.#options.random);
     this.#failures.set(uid, { count, restUntilMs: performance.now() + restMs });
-    setTimeout(() => this.look(), restMs + 1);
+    setTimeout(() => this.reconcile(), restMs + 1);
   }
 
   async #probe(running: ConsumerProcess): Promise<void> {

@@ -28,7 +28,7 @@ import { namespaceObject, podGraceMs, podLabels, statefulSetObject } from './sta
 
 const setupDeadlineMs = 60_000;
 /** How soon it notices that a terminal has disappeared, or that a restart delay is over. */
-const lookMs = 1_000;
+const pollMs = 1_000;
 /** Less than the time that the stack gives this process to stop. */
 const graceMs = 7_000;
 const fieldManager = 'windlass-stack';
@@ -102,9 +102,9 @@ const watch = listAndWatch({
   },
 });
 while (!ending.signal.aborted) {
-  consumers.look();
+  consumers.reconcile();
   problem = await whyUnready();
-  await new Promise((resolve) => setTimeout(resolve, problem === null ? lookMs : lookMs / 5));
+  await new Promise((resolve) => setTimeout(resolve, problem === null ? pollMs : pollMs / 5));
 }
 
 async function makeStream(): Promise<void> {

@@ -84,10 +84,10 @@ describe('a wait', () => {
   });
 
   it('survives a failover of PostgreSQL: an accepted request never gets a 503', async () => {
-    let looks = 0;
+    let checks = 0;
     const getRequest = async (): Promise<RequestRecord> => {
-      looks += 1;
-      if (looks === 1) throw new WindlassError('unavailable', 'a failover');
+      checks += 1;
+      if (checks === 1) throw new WindlassError('unavailable', 'a failover');
       return { ...accepted, status: 'SUCCESS' };
     };
     const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied);

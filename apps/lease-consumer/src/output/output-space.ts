@@ -11,7 +11,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { forecastOf, usedRatioOf } from './output-forecast.ts';
 
 /** 30 MB/s, more than most disks can sync, fills a seventh of the default space in this time. */
-const lookMs = 5_000;
+const pollMs = 5_000;
 /** Below this, records stay after they were read, so that they can be read again. */
 const purgeRatio = 0.5;
 /** Above this, an error is logged. Everything that can be deleted is deleted by then. */
@@ -56,7 +56,7 @@ export async function keepOutputSpace(parts: OutputSpaceParts): Promise<void> {
       } else if (isFilling && usedRatio < alarmRatio) log.info('output_has_room', used);
       isFilling = usedRatio >= alarmRatio;
     }
-    await pause(lookMs, signal);
+    await pause(pollMs, signal);
   }
 }
 

@@ -16,7 +16,7 @@ import { memberName } from '../regions/region-routes.ts';
 import { settingsOf } from '../regions/regions.ts';
 import { type Restored, restoreBackup } from './restore.ts';
 
-const lookEveryMs = 10_000;
+const pollIntervalMs = 10_000;
 /** The node runs next to this command. */
 const statusDeadlineMs = 5_000;
 
@@ -99,6 +99,6 @@ export async function waitForClients(parts: WaitParts): Promise<string | null> {
     const leftMs = untilMs - nowMs();
     if (leftMs <= 0) return null;
     say(`Clients may still hold locks for ${Math.ceil(leftMs / 1_000)} s. Waiting.`);
-    await pause(Math.min(leftMs, lookEveryMs));
+    await pause(Math.min(leftMs, pollIntervalMs));
   }
 }

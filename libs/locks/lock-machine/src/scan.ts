@@ -50,7 +50,7 @@ export class LockScan {
    */
   step(recordsMax: number): readonly LockView[] | null {
     let left = recordsMax;
-    while (left > 0 && this.#keys === null) left -= this.#lookAtPart();
+    while (left > 0 && this.#keys === null) left -= this.#scanPart();
     const keys = this.#keys;
     if (keys === null) return null;
     while (left > 0 && this.#next < keys.length) {
@@ -71,7 +71,7 @@ export class LockScan {
     return keys.length < this.#limit ? null : required(keys.at(-1), 'the last key');
   }
 
-  #lookAtPart(): number {
+  #scanPart(): number {
     const { locks } = this.#state;
     if (this.#part === locks.partCount) {
       this.#keys = this.#heap.toSorted();

@@ -11,7 +11,7 @@ const ROUND_SECONDS_MAX = 20;
 const ROUND_PAUSE_MS = 100;
 const WAIT_DEADLINE_MS_DEFAULT = 300_000;
 /** The API only waits in whole seconds. Later than this after the deadline, a call is cut. */
-const LAST_LOOK_GRACE_MS = 2_000;
+const LAST_POLL_GRACE_MS = 2_000;
 
 export type WaitOptions = {
   /** Default: five minutes. The last call may take up to two seconds longer. */
@@ -36,16 +36,16 @@ export async function longPoll<State>(
 ): Promise<State> {
   const over = new AbortController();
   const { deadlineMs = WAIT_DEADLINE_MS_DEFAULT } = options;
-  const timer = setTimeout(() => over.abort(), deadlineMs + LAST_LOOK_GRACE_MS);
+  const timer = setTimeout(() => over.abort(), deadlineMs + LAST_POLL_GRACE_MS);
   try {
     const endMs = surroundings.clock.monotonicMs() + deadlineMs;
-    return await lookUntil(surroundings, target, { ...options, endMs, over: over.signal });
+    return await pollUntil(surroundings, target, { ...options, endMs, over: over.signal });
   } finally {
     clearTimeout(timer);
   }
 }
 
-async function lookUntil<State>(
+async function pollUntil<State>(
   { clock, pause }: Surroundings,
   { read, isOpen }: Target<State>,
   wait: WaitOptions & { readonly endMs: number; readonly over: AbortSignal },
@@ -56,25 +56,28 @@ async function lookUntil<State>(
   for (;;) {
     const leftSeconds = Math.ceil((endMs - clock.monotonicMs()) / 1_000);
     const timeoutSeconds = Math.min(Math.max(leftSeconds, 1), ROUND_SECONDS_MAX);
-    const look = await lookOnce(read(timeoutSeconds, signal), over);
-    if (look.kind === 'seen') {
-      seen = look.state;
+    const poll = await pollOnce(read(timeoutSeconds, signal), over);
+    if (poll.kind === 'seen') {
+      seen = poll.state;
       if (!isOpen(seen)) return seen;
     }
     if (clock.monotonicMs() + ROUND_PAUSE_MS >= endMs) {
       if (seen !== null) return seen;
-      if (look.kind === 'failed') throw look.error;
+      if (poll.kind === 'failed') throw poll.error;
     }
     await pause(ROUND_PAUSE_MS, signal);
     wait.signal?.throwIfAborted();
   }
 }
 
-type Look<State> =
+type PollResult<State> =
   | { readonly kind: 'seen'; readonly state: State }
   | { readonly kind: 'failed'; readonly error: Error };
 
-async function lookOnce<State>(reading: Promise<State>, over: AbortSignal): Promise<Look<State>> {
+async function pollOnce<State>(
+  reading: Promise<State>,
+  over: AbortSignal,
+): Promise<PollResult<State>> {
   try {
     return { kind: 'seen', state: await reading };
   } catch (error) {

@@ -34,7 +34,7 @@ const buildDeadlineMs = 3_600_000;
 const buildGraceMs = 5_000;
 
 /** The supervisor writes only one or two lines in a row. */
-const linesLookedAt = 5;
+const tailLinesCount = 5;
 
 /** Log name for the launcher. Each component also has its own log. */
 const clusterLogName = 'kubernetes';
@@ -108,5 +108,5 @@ function build(folder: StackFolder): Component {
 
 /** The compiler's last line shows its progress. The supervisor writes to the same file. */
 function progressOf(logFile: string): string | null {
-  return tailOfFile(logFile, linesLookedAt).findLast((line) => !line.includes(noteMark)) ?? null;
+  return tailOfFile(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null;
 }

@@ -10,17 +10,17 @@ export function createChanges(): Changes {
   const waiting = new Set<() => void>();
   return {
     notify: () => {
-      for (const look of waiting) look();
+      for (const check of waiting) check();
     },
     until: (condition) =>
       new Promise((resolve) => {
-        const look = () => {
+        const check = () => {
           if (!condition()) return;
-          waiting.delete(look);
+          waiting.delete(check);
           resolve();
         };
-        waiting.add(look);
-        look();
+        waiting.add(check);
+        check();
       }),
   };
 }

@@ -65,20 +65,20 @@ function start(components: Component[]) {
     holdOf: () => null,
     onChange: (next) => {
       statuses = next;
-      for (const look of waiting) look();
+      for (const check of waiting) check();
     },
     note: (component, line) => notes.push(`${component.name}: ${line}`),
   });
   const until = (condition: (status: ComponentStatus) => boolean) =>
     new Promise<ComponentStatus>((resolve) => {
-      const look = () => {
+      const check = () => {
         const [status] = statuses;
         if (status === undefined || !condition(status)) return;
-        waiting.delete(look);
+        waiting.delete(check);
         resolve(status);
       };
-      waiting.add(look);
-      look();
+      waiting.add(check);
+      check();
     });
   return { supervision, notes, until };
 }

@@ -69,16 +69,16 @@ function start(components: Component[], holdOf: (name: string) => Hold | null = 
         if (before?.state !== status.state) trail.push(line);
       }
       statuses = next;
-      for (const look of waiting) look();
+      for (const check of waiting) check();
     },
     note: (component, line) => notes.push(`${component.name}: ${line}`),
   });
   const of = (name: string) => statuses.find((each) => each.name === name);
   const until = (condition: () => boolean) =>
     new Promise<void>((resolve) => {
-      const look = () => condition() && waiting.delete(look) && resolve();
-      waiting.add(look);
-      look();
+      const check = () => condition() && waiting.delete(check) && resolve();
+      waiting.add(check);
+      check();
     });
   const state = (name: string, wanted: ComponentState) => until(() => of(name)?.state === wanted);
   return { supervision, notes, trail, of, until, state };

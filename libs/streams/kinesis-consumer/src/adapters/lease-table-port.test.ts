@@ -68,9 +68,9 @@ async function scanned(
   };
   const kcl = { rows: () => Promise.resolve(noKclRows) };
   const port = leaseTablePort(table as LeaseTable, kcl, (reason) => told.push(reason));
-  const look = await port.scan();
-  if (!look.ok) throw new Error(look.error.reason);
-  return look.value.leases;
+  const scan = await port.scan();
+  if (!scan.ok) throw new Error(scan.error.reason);
+  return scan.value.leases;
 }
 
 function leaseOf(leaseKey: string, parentShardId: string): Lease {

@@ -14,7 +14,7 @@
  */
 
 import { currentOwner, type LeaderLock, type Lease } from '@windlass/stream-model';
-import type { KclRows, KclWorkerRow, TableLook } from '../ports/index.ts';
+import type { KclRows, KclWorkerRow, TableScan } from '../ports/index.ts';
 
 /** Three intervals of KCL's metrics (workerMetricsReporterFreqInMillis), or of lock renewals. */
 const rowsMs = 90_000;
@@ -43,7 +43,7 @@ type Counted = {
   readonly givenMs: number | null;
 };
 
-type KclLook = TableLook & {
+type KclScan = TableScan & {
   readonly isOurs: (worker: string) => boolean;
   readonly nowMs: number;
 };
@@ -165,7 +165,7 @@ export class KclPresence {
     return typeof givenMs === 'number' && nowMs - givenMs < firstRenewalAfter * this.#failoverMs;
   }
 
-  saw({ isOurs, kcl, leases, nowMs }: KclLook): void {
+  saw({ isOurs, kcl, leases, nowMs }: KclScan): void {
     this.#sawRows(kcl, nowMs);
     this.#sawLeases(leases, nowMs);
     if (this.#isFirst) this.#firstMs = nowMs;
@@ -216,7 +216,7 @@ export class KclPresence {
     for (const key of this.#versions.keys()) if (!present.has(key)) this.#versions.delete(key);
   }
 
-  #sawLeases(leases: KclLook['leases'], nowMs: number): void {
+  #sawLeases(leases: KclScan['leases'], nowMs: number): void {
     const moved = new Set<string>();
     const present = new Set<string>();
     for (const lease of leases) {

@@ -34,11 +34,11 @@ export type LeaseWrite =
   | Unavailable;
 
 /** The result of one scan of the lease table. */
-export type TableLook = { readonly leases: readonly Lease[]; readonly kcl: KclRows };
+export type TableScan = { readonly leases: readonly Lease[]; readonly kcl: KclRows };
 
 /** The lease table. A write only succeeds if the counter is still that of the given lease. */
 export type LeaseTable = {
-  readonly scan: () => Promise<Result<TableLook, Unavailable>>;
+  readonly scan: () => Promise<Result<TableScan, Unavailable>>;
   /** Creates the lease. Conflict if the row already exists. */
   readonly insert: (lease: NewLease) => Promise<LeaseWrite>;
   /** Adds 1 to the counter. Refused while a handover is requested. */

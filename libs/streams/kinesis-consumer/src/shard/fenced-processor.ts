@@ -65,7 +65,7 @@ export function fencedProcessor(
   /** The latest entry of the log, as far as this writer knows. */
   let newest: LastEntry | null = null;
 
-  async function look(): Promise<void> {
+  async function readLastEntry(): Promise<void> {
     newest = await log.last();
   }
 
@@ -94,7 +94,7 @@ export function fencedProcessor(
       }
       if (outcome.kind === 'failed') throw outcome.error;
       if (outcome.kind === 'stale') meters.overtaken();
-      await look();
+      await readLastEntry();
       const remaining = notStored(rest);
       if (outcome.kind !== 'unknown') meters.duplicates(rest.length - remaining.length);
       // The log knows the IDs, but doesn't have the records: another program used the same IDs.
@@ -105,7 +105,7 @@ export function fencedProcessor(
 
   return {
     start: async () => {
-      await look();
+      await readLastEntry();
       return newest?.place ?? null;
     },
     process,

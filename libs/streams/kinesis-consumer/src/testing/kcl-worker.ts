@@ -212,7 +212,7 @@ export class KclWorkerModel {
   }
 
   /** Updates what this worker has seen of each lease. Returns those that can be taken. */
-  #look(): readonly Lease[] {
+  #findFreeLeases(): readonly Lease[] {
     const { failoverMs, tables, time } = this.#options;
     const leases = runnable([...tables.leases.values()]);
     return leases.filter((lease) => {
@@ -230,7 +230,7 @@ export class KclWorkerModel {
   /** Like 2.x: takes leases up to its share, or steals one. */
   #take(): void {
     const { random, tables } = this.#options;
-    const free = this.#look();
+    const free = this.#findFreeLeases();
     this.#sync();
     const leases = runnable([...tables.leases.values()]);
     const counts = countsOf(leases, free);
@@ -276,7 +276,7 @@ export class KclWorkerModel {
     }
     const { tables, time } = this.#options;
     const live = [...this.#rows.metrics].filter(([, ms]) => time.nowMs - ms < staleMs);
-    const free = this.#look();
+    const free = this.#findFreeLeases();
     this.#sync();
     const leases = runnable([...tables.leases.values()]);
     const counts = countsOf(leases, free);

@@ -293,19 +293,19 @@ describe('a large fleet', () => {
   it('is planned without reading each lease too often', () => {
     const random = seededRandom('large');
     const workers = pods(100);
-    let looks = 0;
+    let reads = 0;
     const leases = Array.from({ length: 2_000 }, (_, number) => {
       const owner = random.chance(0.1) ? null : random.pick(workers.slice(0, 80)).workerId;
       const { leaseKey, ...fields } = lease(number, { owner });
-      const looked = () => {
-        looks += 1;
+      const readKey = () => {
+        reads += 1;
         return leaseKey;
       };
-      return Object.defineProperty({ ...fields, leaseKey }, 'leaseKey', { get: looked });
+      return Object.defineProperty({ ...fields, leaseKey }, 'leaseKey', { get: readKey });
     });
     planLeases({ leases, workers, replicas: 100 }, coverage);
-    expect(looks).toBeGreaterThan(leases.length);
+    expect(reads).toBeGreaterThan(leases.length);
     // One read for each character of the rank, and some for sorting. One for each worker would be at least 100.
-    expect(looks / leases.length).toBeLessThan(80);
+    expect(reads / leases.length).toBeLessThan(80);
   });
 });

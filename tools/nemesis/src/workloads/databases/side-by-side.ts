@@ -23,8 +23,8 @@ export type OperatorRequest = {
   readonly isOpen: boolean;
 };
 
-const lookMs = 700;
-const lookDeadlineMs = 3_000;
+const pollMs = 700;
+const pollDeadlineMs = 3_000;
 
 export function watchSideBySide(
   { kube, databaseUrl, prefix }: Source,
@@ -33,20 +33,20 @@ export function watchSideBySide(
   const ending = new AbortController();
   const { signal } = ending;
   const judge = createSideBySide(report);
-  const look = async () => {
+  const poll = async () => {
     const [rows = []] = await queryOnce<OpenOperations>(
       databaseUrl,
       [[openText, [`${prefix}%`]]],
-      lookDeadlineMs,
+      pollDeadlineMs,
     );
     judge.operations(rows);
-    judge.requests(await readRequests(kube, prefix, AbortSignal.timeout(lookDeadlineMs)));
+    judge.requests(await readRequests(kube, prefix, AbortSignal.timeout(pollDeadlineMs)));
   };
   const life = (async () => {
     while (!signal.aborted) {
       // A server is unavailable. The next poll after its return shows the same.
-      await look().catch(() => undefined);
-      await pause(lookMs, signal);
+      await poll().catch(() => undefined);
+      await pause(pollMs, signal);
     }
   })();
   return {

@@ -53,11 +53,11 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       counts.set(name, (counts.get(name) ?? 0) + 1);
       if (problem !== null) found.push(violation('refused', subject, problem, {}));
       await pause(own.integer(0, pauseMsMax), signal);
-      if (!signal.aborted) await look(subject);
+      if (!signal.aborted) await verify(subject);
     }
   }
 
-  async function look(subject: Subject): Promise<void> {
+  async function verify(subject: Subject): Promise<void> {
     const inCluster = await untilDone(signal, () => inTheCluster(hands, subject));
     if (inCluster !== null && !isAsSet(subject, inCluster)) {
       found.push(violation('undone', subject, 'the cluster has other values', inCluster));
