@@ -185,8 +185,8 @@ async function call(method: string, path: string, body?: object) {
 
 async function operate(method: string, path: string, body?: object): Promise<void> {
   const wait = `${path.includes('?') ? '&' : '?'}wait=ended`;
-  const { body: answer } = await call(method, `${path}${wait}`, body);
-  expect(answer).toMatchObject({ operation: { status: 'done' } });
+  const { body: response } = await call(method, `${path}${wait}`, body);
+  expect(response).toMatchObject({ operation: { status: 'done' } });
 }
 
 async function untilSuccess(id: unknown): Promise<void> {
@@ -203,8 +203,8 @@ describe('a release', { timeout: 300_000 }, () => {
   it.each(appCharts)('%s answers the probes of its chart', async (name) => {
     const { url, probes, container } = appOf(name);
     for (const path of [...probes, '/metrics']) {
-      const answered = async () => (await fetch(`${url}${path}`)).status === 200;
-      const outcome = await eventually(answered, { deadlineMs: settlingMs }).catch(() => false);
+      const responds = async () => (await fetch(`${url}${path}`)).status === 200;
+      const outcome = await eventually(responds, { deadlineMs: settlingMs }).catch(() => false);
       expect({ path, outcome, log: container.output() }).toMatchObject({ outcome: true });
     }
   });

@@ -236,9 +236,9 @@ describe('the image', () => {
     });
     const { livenessProbe, readinessProbe } = containerOf(set);
     for (const probe of [livenessProbe, readinessProbe]) {
-      const answered = async () =>
+      const responds = async () =>
         (await fetch(`http://127.0.0.1:${port}${probe?.httpGet?.path}`)).status === 200;
-      const outcome = await eventually(answered, { deadlineMs: 60_000 }).catch(() => false);
+      const outcome = await eventually(responds, { deadlineMs: 60_000 }).catch(() => false);
       expect({ outcome, log: container.output() }).toMatchObject({ outcome: true });
     }
     const urls = [`http://127.0.0.1:${port}`];

@@ -110,11 +110,11 @@ it('form one cluster in each region, and answer the probes of the chart', async 
   const { livenessProbe } = containerOf(set);
   for (const node of nodes) {
     const { container, url } = node;
-    const answered = async () => {
+    const responds = async () => {
       const live = await fetch(`${url}${livenessProbe?.httpGet?.path}`);
       return live.status === 200 && (await isReady(node));
     };
-    const outcome = await eventually(answered, patiently).catch(() => false);
+    const outcome = await eventually(responds, patiently).catch(() => false);
     expect({ outcome, log: container.output() }).toMatchObject({ outcome: true });
   }
   const infos = await Promise.all(

@@ -26,12 +26,12 @@ describe('one request per (user, request id)', () => {
   it('with 50 concurrent clients', async () => {
     const headers = { 'x-request-id': 'raced' };
     const body = { identifier: 'raced', image: 'nginx:1.27' };
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 50 }, () => api.call('racer', 'POST', create, { body, headers })),
     );
-    const statuses = answers.map(({ status }) => status).sort((left, right) => left - right);
+    const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
     expect(statuses).toEqual([...Array.from({ length: 49 }, () => 200), 202]);
-    expect(new Set(answers.map((answer) => answer.body.id)).size).toBe(1);
+    expect(new Set(responses.map((response) => response.body.id)).size).toBe(1);
     expect((await api.call('racer', 'GET', requests)).body.items).toHaveLength(1);
     const history = await api.call('racer', 'GET', `${deployments}/raced/history`);
     expect(history.body.items).toHaveLength(1);
@@ -39,7 +39,7 @@ describe('one request per (user, request id)', () => {
 
   it('with 50 concurrent clients and different payloads: one wins, the others get an error', async () => {
     const headers = { 'x-request-id': 'raced-apart' };
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) =>
         api.call('racer', 'POST', create, {
           body: { identifier: `raced-apart-${index}`, image: 'nginx:1.27' },
@@ -47,17 +47,17 @@ describe('one request per (user, request id)', () => {
         }),
       ),
     );
-    expect(answers.filter(({ status }) => status === 202)).toHaveLength(1);
-    expect(answers.filter(({ status }) => status === 422)).toHaveLength(49);
+    expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
+    expect(responses.filter(({ status }) => status === 422)).toHaveLength(49);
   });
 
   it('with 50 concurrent users and one identifier: one gets it', async () => {
     const body = { identifier: 'wanted', image: 'nginx:1.27' };
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => api.call(`user-${index}`, 'POST', create, { body })),
     );
-    expect(answers.filter(({ status }) => status === 202)).toHaveLength(1);
-    expect(answers.filter(({ status }) => status === 409)).toHaveLength(49);
+    expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
+    expect(responses.filter(({ status }) => status === 409)).toHaveLength(49);
   });
 });
 
@@ -94,17 +94,17 @@ describe('nobody reads or changes what is out of the scope', () => {
     expect(await listsWith(user, routes, resources)).toEqual(routes.filter(isList));
     for (const route of routes.filter((each) => each.includes('{id}'))) {
       const [id = ''] = resources.names[kindOf(route)];
-      const answer = await answerFor(user, route, resources, id);
+      const response = await probeRoute(user, route, resources, id);
       // In a shared namespace, only admins can adopt and unadopt.
       if (route.endsWith('adopt') && namespace === 'default') continue;
       // And only they can unadopt what Windlass has created.
-      if (route.endsWith('unadopt') && answer.status === 403 && user !== 'root') continue;
+      if (route.endsWith('unadopt') && response.status === 403 && user !== 'root') continue;
       // 404: no revision to roll back to. 409: an earlier call has changed it. 503: no cluster.
       const statuses = route.startsWith('PUT ') ? [202] : [200, 202, 204, 404, 409, 503];
-      expect(answer).toMatchObject({ route, status: expect.toBeOneOf(statuses) });
-      if (answer.status !== 404) continue;
-      const missing = await answerFor(user, route, resources, missingNames[kindOf(route)]);
-      expect(answer).not.toEqual(missing);
+      expect(response).toMatchObject({ route, status: expect.toBeOneOf(statuses) });
+      if (response.status !== 404) continue;
+      const missing = await probeRoute(user, route, resources, missingNames[kindOf(route)]);
+      expect(response).not.toEqual(missing);
     }
   });
 
@@ -146,7 +146,7 @@ describe('nobody reads or changes what is out of the scope', () => {
     expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
     const withId = routes.filter((each) => each.includes('{id}'));
     const ask = (user: string, route: string) =>
-      answerFor(user, route, resources, resources.names[kindOf(route)][0] ?? '');
+      probeRoute(user, route, resources, resources.names[kindOf(route)][0] ?? '');
     const isRead = (route: string) => route.startsWith('GET ') && !route.endsWith('/credentials');
     for (const route of withId.filter(isRead)) {
       const { status } = await ask('root', route);
@@ -395,17 +395,17 @@ async function pastEvents(user: string, { name }: Resources) {
 }
 
 /** Without the ID, so that answers can be compared. */
-async function answerFor(user: string, route: string, resources: Resources, id: string) {
+async function probeRoute(user: string, route: string, resources: Resources, id: string) {
   const { status, body } = await callRoute(api, user, route, { ...resources, id });
   return { route, status, text: JSON.stringify(body).replaceAll(id, '{id}') };
 }
 
 async function expectMissing(user: string, route: string, resources: Resources): Promise<void> {
   const kind = kindOf(route);
-  const missing = await answerFor(user, route, resources, missingNames[kind]);
+  const missing = await probeRoute(user, route, resources, missingNames[kind]);
   expect(missing).toMatchObject({ route, status: 404 });
   for (const id of resources.names[kind]) {
-    expect(await answerFor(user, route, resources, id)).toEqual(missing);
+    expect(await probeRoute(user, route, resources, id)).toEqual(missing);
   }
 }
 
@@ -413,11 +413,11 @@ async function expectMissing(user: string, route: string, resources: Resources):
 async function expectNoRestore(user: string, { names }: Resources): Promise<void> {
   for (const database of names.databases) {
     const body = { engine: 'postgres', restore: { database, backup: 'nightly' } };
-    const answers = [
+    const responses = [
       await api.call(user, 'POST', '/api/v1/databases', { body: { ...body, name: 'copy' } }),
       await api.call(user, 'PUT', '/api/v1/databases/copy', { body }),
     ];
-    expect(answers.map(({ status }) => status)).toEqual([404, 404]);
+    expect(responses.map(({ status }) => status)).toEqual([404, 404]);
   }
 }
 

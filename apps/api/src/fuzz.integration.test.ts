@@ -78,13 +78,13 @@ it.each([1, 2, 3])(
           random.child(`${operation.method}${operation.path}${index}`),
         );
         const shown = `seed ${seed}: ${JSON.stringify({ ...call, body: call.body?.toString() })}`;
-        const answer = await send(api.url, call).catch((error: unknown) => {
+        const response = await send(api.url, call).catch((error: unknown) => {
           throw new Error(`no answer to ${shown}`, { cause: error });
         });
         calls += 1;
-        statuses.set(answer.status, (statuses.get(answer.status) ?? 0) + 1);
-        if (answer.text.includes(noCluster)) continue;
-        if (!isProper(answer)) throw new Error(`${shown}\n${answer.status} ${answer.text}`);
+        statuses.set(response.status, (statuses.get(response.status) ?? 0) + 1);
+        if (response.text.includes(noCluster)) continue;
+        if (!isProper(response)) throw new Error(`${shown}\n${response.status} ${response.text}`);
       }
     }
     expect(calls).toBe(operations.length * callsMax);
@@ -112,8 +112,8 @@ it('responds to invalid HTTP, and keeps running', async () => {
     'TRACE /api/v1/deployments HTTP/1.1\r\nHost: x\r\nX-User-ID: a\r\n\r\n',
   ];
   for (const head of heads) {
-    const answer = await sendRaw(api.url, head);
-    expect({ head, isRefused: /^HTTP\/1\.1 4\d\d /.test(answer) }).toEqual({
+    const response = await sendRaw(api.url, head);
+    expect({ head, isRefused: /^HTTP\/1\.1 4\d\d /.test(response) }).toEqual({
       head,
       isRefused: true,
     });

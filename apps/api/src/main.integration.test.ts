@@ -121,8 +121,8 @@ describe('the process', { timeout }, () => {
           const identifier = `kill-${(serial += 1)}`;
           tried.add(identifier);
           try {
-            const answer = await post(url, identifier);
-            if (answer.status === 202) promised.add(identifier);
+            const response = await post(url, identifier);
+            if (response.status === 202) promised.add(identifier);
           } catch {
             // The process is gone, so this request wasn't accepted.
             killed = true;

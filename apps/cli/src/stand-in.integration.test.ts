@@ -11,7 +11,7 @@ import { afterAll, expect, it } from 'vitest';
 import { runTokenCommand } from './connect.ts';
 import { mainFile, runWindlass } from './testing/run.ts';
 
-type Answer = readonly [status: number, body: unknown] | 'never' | 'cut';
+type StubResponse = readonly [status: number, body: unknown] | 'never' | 'cut';
 
 const folder = temporaryFolder();
 const servers: ReturnType<typeof createServer>[] = [];
@@ -23,12 +23,14 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Answers each ping, and the other calls in the order of `answers`. The last one is repeated. */
-async function standIn(answers: readonly Answer[], ping: Answer = [200, {}]) {
+/** Answers each ping, and the other calls in the order of `responses`. The last one is repeated. */
+async function standIn(responses: readonly StubResponse[], ping: StubResponse = [200, {}]) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
     const answer =
-      call.url === '/api/v1/ping' ? ping : answers[Math.min(calls.push(call), answers.length) - 1];
+      call.url === '/api/v1/ping'
+        ? ping
+        : responses[Math.min(calls.push(call), responses.length) - 1];
     if (answer === 'cut') call.socket.destroy();
     if (typeof answer !== 'object') return;
     response.writeHead(answer[0], { 'retry-after': '0' }).end(JSON.stringify(answer[1]));
@@ -64,7 +66,7 @@ it('names the deployment, and not its request, if a viewer tries to deploy', asy
 });
 
 it('names the address of an API that is gone, silent, or behind a broken proxy', async () => {
-  const pings: Answer[] = ['cut', 'never', [502, 'Bad Gateway']];
+  const pings: StubResponse[] = ['cut', 'never', [502, 'Bad Gateway']];
   await Promise.all(
     pings.map(async (ping) => {
       const api = await standIn([], ping);
@@ -153,7 +155,7 @@ it('only shows the message of a dead letter that has one', async () => {
 });
 
 it('runs the tokenCommand once, and again when the token expires in a watch', async () => {
-  const list: Answer = [200, { items: [], nextCursor: null }];
+  const list: StubResponse = [200, { items: [], nextCursor: null }];
   const api = await standIn([list, [401, { code: 'unauthenticated' }]]);
   const count = join(folder.path, 'count');
   const tokenCommand = `printf x >> ${count}; cat ${count}`;

@@ -96,7 +96,7 @@ async function startWorker(
     version: metrics.build.version,
     processorOf: (shardId) =>
       fencedProcessor(jetstreamLog(output, shardId), systemClock, meters.output),
-    reachesOutput: () => answers(bus.ping),
+    reachesOutput: () => isReachable(bus.ping),
     replicas,
     hints,
     observe: (event) => {
@@ -170,7 +170,7 @@ function tellLargeRecords(bus: Bus, bucket: string, log: Log): void {
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
 }
 
-async function answers(ping: () => Promise<void>): Promise<boolean> {
+async function isReachable(ping: () => Promise<void>): Promise<boolean> {
   try {
     await ping();
     return true;

@@ -17,13 +17,13 @@ export function watchAws(
   { applicationName, failoverMs }: Pick<LeaseConsumerSettings, 'applicationName' | 'failoverMs'>,
 ): AwsWatch {
   const startedMs = clock.monotonicMs();
-  const answeredMs = new Map([
+  const lastResponseMs = new Map([
     [applicationName, startedMs],
     [metadataTableName(applicationName), startedMs],
   ]);
   let isStreamAway = false;
   health.readiness('dynamodb', () => {
-    for (const [tableName, ms] of answeredMs) {
+    for (const [tableName, ms] of lastResponseMs) {
       if (clock.monotonicMs() - ms < failoverMs) continue;
       throw new Error(`no response from the table ${tableName} for ${failoverMs} ms`);
     }
@@ -33,8 +33,9 @@ export function watchAws(
   });
   return {
     dynamodb: ({ outcome, tableName }) => {
-      const isAnswer = outcome === 'done' || outcome === 'condition-failed';
-      if (isAnswer && answeredMs.has(tableName)) answeredMs.set(tableName, clock.monotonicMs());
+      const isResponse = outcome === 'done' || outcome === 'condition-failed';
+      if (isResponse && lastResponseMs.has(tableName))
+        lastResponseMs.set(tableName, clock.monotonicMs());
     },
     observe: (event) => {
       if (event.kind === 'ability-changed') isStreamAway = event.away.includes('stream');

@@ -128,10 +128,10 @@ async function residentMib(pid: number): Promise<number> {
   return Number(required(/VmRSS:\s+(\d+) kB/.exec(status)?.[1], 'VmRSS')) / 1_024;
 }
 
-type Answered = { readonly method: string; readonly kind: string; readonly code: status };
+type CallResult = { readonly method: string; readonly kind: string; readonly code: status };
 
 async function fuzz(channel: Client, known: KnownValues, random: Random, withHuge: boolean) {
-  const answers: Answered[] = [];
+  const results: CallResult[] = [];
   const waiting = methods.flatMap((method) =>
     workOf(method, known, random.child(method.name), withHuge),
   );
@@ -139,11 +139,11 @@ async function fuzz(channel: Client, known: KnownValues, random: Random, withHug
     for (let work = waiting.pop(); work !== undefined; work = waiting.pop()) {
       const { kind, messages, method } = work;
       const code = await callWith(channel, method, messages);
-      answers.push({ method: method.name, kind, code });
+      results.push({ method: method.name, kind, code });
     }
   };
   await Promise.all(Array.from({ length: inFlightMax }, worker));
-  return answers;
+  return results;
 }
 
 function workOf(method: DescMethod, known: KnownValues, random: Random, withHuge: boolean) {

@@ -23,20 +23,20 @@ async function reconcileWithout(isDown: (group: string) => boolean, rejected = '
     fixes: 0,
     lastFixAt: null,
   }));
-  const answer = <Value>(group: string, value: Value): Value => {
+  const respond = <Value>(group: string, value: Value): Value => {
     if (!isDown(group)) return value;
     throw new KubeError({ operation: 'list', status: 503, reason: '', message: 'unavailable' });
   };
   const kube = {
     serves: async ({ group, plural }: { group: string; plural: string }) =>
-      answer(group, ['postgreses', 'clusters'].includes(plural)),
+      respond(group, ['postgreses', 'clusters'].includes(plural)),
     list: async ({ group, plural }: { group: string; plural: string }) => {
       const metadata = { resourceVersion: '1' };
       const items = {
         postgreses: [{ metadata: { ...metadata, name: 'kubedb' }, spec: { replicas: 3 } }],
         clusters: [{ metadata: { ...metadata, name: 'cloudnative-pg' }, spec: { instances: 3 } }],
       }[plural];
-      return answer(group, { items: items ?? [], continue: null });
+      return respond(group, { items: items ?? [], continue: null });
     },
   };
   const fixed: string[] = [];

@@ -15,13 +15,13 @@ function snapshot(namespace: string, phase: string, day: number) {
 }
 
 /** What is written if the calls for backups return these pages, or fail with these statuses. */
-async function writtenFor(answers: (readonly object[] | number)[], hasOperator = true) {
+async function writtenFor(responses: (readonly object[] | number)[], hasOperator = true) {
   const written: unknown[] = [];
   const list = async () => {
-    const answer = answers.shift();
-    if (typeof answer === 'object')
-      return { items: answer, continue: answers.length ? 'on' : null };
-    throw new KubeError({ operation: 'list', status: answer ?? 404, reason: '', message: '' });
+    const response = responses.shift();
+    if (typeof response === 'object')
+      return { items: response, continue: responses.length ? 'on' : null };
+    throw new KubeError({ operation: 'list', status: response ?? 404, reason: '', message: '' });
   };
   const deps = {
     store: { recordBackups: async (...values: unknown[]) => written.push(values) },

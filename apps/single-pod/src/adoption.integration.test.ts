@@ -165,10 +165,10 @@ describe('a Deployment of kubectl', { timeout: 240_000 }, () => {
   it('has one identifier, which can differ from its name', async () => {
     const body = { namespace, name: 'web' };
     const ids = ['shop-a', 'shop-b', 'shop-c'];
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       ids.map((id) => call('POST', `${id}/adopt?wait=applied`, body)),
     );
-    const outcomes = answers.map((answer): string => answer.code ?? answer.status);
+    const outcomes = responses.map((response): string => response.code ?? response.status);
     expect(outcomes.toSorted()).toEqual(['SUCCESS', 'conflict', 'conflict']);
     await call('POST', `${ids[outcomes.indexOf('SUCCESS')]}/unadopt?wait=applied`);
 

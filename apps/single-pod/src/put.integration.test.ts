@@ -185,8 +185,8 @@ describe('invariant 6: 50 equal PUTs at once make one revision', { timeout: 240_
       return killed.ended;
     });
     // The API dies too, so all clients try again, without a request ID.
-    const answers = await Promise.all(Array.from({ length: 50 }, () => deploy('raced', body)));
-    expect(new Set(answers)).toEqual(new Set([`200 ${revision}`]));
+    const responses = await Promise.all(Array.from({ length: 50 }, () => deploy('raced', body)));
+    expect(new Set(responses)).toEqual(new Set([`200 ${revision}`]));
     const { items } = (await call('GET', 'raced/history')).body;
     expect(items).toHaveLength(revision);
     expect(items[0]).toMatchObject({ status: 'SUCCESS', attempts: 2 });

@@ -113,8 +113,8 @@ async function deploy(name: string, spec: object): Promise<Json> {
 const remove = (name: string) => call('DELETE', `deployments/${name}?wait=applied`);
 
 async function putDatabase(name: string, spec: object): Promise<void> {
-  const answer = await call('PUT', `databases/${name}`, { engine: 'postgres', ...spec });
-  expect(answer).toMatchObject({ operations: expect.any(Array) });
+  const response = await call('PUT', `databases/${name}`, { engine: 'postgres', ...spec });
+  expect(response).toMatchObject({ operations: expect.any(Array) });
   await settledOperations(name);
 }
 

@@ -64,8 +64,8 @@ async function call(method: string, path: string, body?: unknown, user = 'alice'
   });
   const text = await response.text();
   // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
-  const answer: any = text === '' ? null : JSON.parse(text);
-  return { status: response.status, body: answer, text };
+  const parsed: any = text === '' ? null : JSON.parse(text);
+  return { status: response.status, body: parsed, text };
 }
 
 const ended = new Set<Pod>();
@@ -269,10 +269,10 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect(changed.password).not.toBe(password);
 
     const paths = ['', '/orders', '/orders/connection', '/orders/operations', '/orders/events'];
-    const answers = await Promise.all(paths.map((path) => call('GET', `/databases${path}`)));
+    const responses = await Promise.all(paths.map((path) => call('GET', `/databases${path}`)));
     const audit = await call('GET', '/audit');
     const said = [
-      ...answers.map(({ text }) => text),
+      ...responses.map(({ text }) => text),
       audit.text,
       ...pods.map((pod) => pod.output()),
     ];

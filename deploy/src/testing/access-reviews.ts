@@ -31,8 +31,8 @@ export async function listDeniedRequests(
     return { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview', spec };
   });
   const form = 'jsonpath={.status.allowed}{"\\n"}';
-  const answers = await kubectl(['create', '-o', form, '-f', '-'], { items: reviews });
-  const allowed = answers.trimEnd().split('\n');
-  if (allowed.length !== questions.length) throw new Error(`not an answer each: ${answers}`);
+  const responses = await kubectl(['create', '-o', form, '-f', '-'], { items: reviews });
+  const allowed = responses.trimEnd().split('\n');
+  if (allowed.length !== questions.length) throw new Error(`not an answer each: ${responses}`);
   return questions.filter((_, index) => allowed[index] !== 'true');
 }

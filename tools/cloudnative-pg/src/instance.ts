@@ -77,12 +77,12 @@ async function listen(address: string, options: InstanceOptions): Promise<Instan
 
 function statusServer({ certificate, privateKey, status }: InstanceOptions): Server {
   return createHttpsServer({ cert: certificate, key: privateKey }, (request, response) => {
-    const answer = async (): Promise<void> => {
+    const respond = async (): Promise<void> => {
       const body = request.url === '/pg/status' ? await status() : null;
       response.writeHead(body === null ? 404 : 200, { 'content-type': 'application/json' });
       response.end(body === null ? '' : JSON.stringify(body));
     };
-    answer().catch((error: unknown) => {
+    respond().catch((error: unknown) => {
       response.writeHead(500).end(String(error));
     });
   });

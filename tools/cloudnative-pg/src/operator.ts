@@ -54,7 +54,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     stopDeadlineMs,
   });
   const authority = readFileSync(join(certificatesDir, 'ca.crt'), 'utf8');
-  const check = () => answers(webhookPort, authority);
+  const check = () => isReady(webhookPort, authority);
   await whenReady({ process: server, logOffset, deadlineMs: startDeadlineMs, signal, check });
   return { process: server, webhookPort, authority };
 }
@@ -71,7 +71,7 @@ function linkProgram(folder: string, manager: string): void {
   symlinkSync(manager, link);
 }
 
-function answers(port: number, ca: string): Promise<boolean> {
+function isReady(port: number, ca: string): Promise<boolean> {
   return new Promise((resolve) => {
     const request = get(
       { host: '127.0.0.1', port, path: '/readyz', ca, agent: false, timeout: probeDeadlineMs },

@@ -65,10 +65,10 @@ it('the images of the migrations and the single pod work', { timeout }, async ({
     const options = { method: 'POST', headers: user, body };
     return (await fetch(`${requests}/create?wait=rollout&timeoutSeconds=60`, options)).json();
   };
-  const answer = await eventually(create, { deadlineMs: 60_000 }).catch(() =>
+  const response = await eventually(create, { deadlineMs: 60_000 }).catch(() =>
     podman('logs', 'app'),
   );
-  expect(answer).toMatchObject({ waited: { outcome: 'healthy' } });
+  expect(response).toMatchObject({ waited: { outcome: 'healthy' } });
   await podman('stop', '--time=25', 'app');
   expect(await podman('inspect', '--format={{.State.ExitCode}}', 'app')).toBe('0\n');
 });

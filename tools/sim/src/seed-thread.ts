@@ -6,8 +6,8 @@ import { scenarios } from './scenarios.ts';
 import type { SeedRun } from './seed-runner.ts';
 
 const port = required(parentPort, 'this is a thread');
-port.on('message', (run: SeedRun) => void answer(run));
+port.on('message', (run: SeedRun) => void response(run));
 
-async function answer({ options, scenario, seed }: SeedRun): Promise<void> {
+async function response({ options, scenario, seed }: SeedRun): Promise<void> {
   port.postMessage(await runSeed(required(scenarios.get(scenario), scenario), seed, options));
 }

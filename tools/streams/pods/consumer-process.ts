@@ -75,9 +75,9 @@ export async function startConsumer(options: StartOptions): Promise<ConsumerProc
 export async function isConsumerReady({ port }: Pick<ConsumerProcess, 'port'>): Promise<boolean> {
   try {
     const signal = AbortSignal.timeout(probeDeadlineMs);
-    const answer = await fetch(`http://127.0.0.1:${port}/ready`, { signal });
-    await answer.body?.cancel();
-    return answer.ok;
+    const response = await fetch(`http://127.0.0.1:${port}/ready`, { signal });
+    await response.body?.cancel();
+    return response.ok;
   } catch {
     return false;
   }

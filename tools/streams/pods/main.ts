@@ -72,9 +72,9 @@ const consumers = new Consumers({
 });
 /** Why it isn't ready, or null. */
 let problem: string | null = 'the stream is being created';
-const server = createServer((_request, answer) => {
-  answer.statusCode = problem === null ? 200 : 503;
-  answer.end(problem ?? 'ok');
+const server = createServer((_request, response) => {
+  response.statusCode = problem === null ? 200 : 503;
+  response.end(problem ?? 'ok');
 });
 server.listen(Number(required(process.env['HTTP_PORT'], 'HTTP_PORT')), '127.0.0.1');
 process.once('SIGTERM', () => void end());

@@ -149,12 +149,12 @@ function rejectEverySecond({ client }: KinesisConnection): readonly number[] {
       const entries = given.Records ?? [];
       sizes.push(entries.length);
       const kept = { ...given, Records: entries.filter((_, index) => index % 2 === 0) };
-      const answer = await next({ ...args, input: kept });
-      const output = answer.output as PutRecordsCommandOutput;
+      const response = await next({ ...args, input: kept });
+      const output = response.output as PutRecordsCommandOutput;
       const stored = [...(output.Records ?? [])];
       const rejected = { ErrorCode: 'ProvisionedThroughputExceededException' };
       const Records = entries.map((_, index) => (index % 2 === 0 ? stored.shift() : rejected));
-      return { ...answer, output: Object.assign({}, output, { Records }) };
+      return { ...response, output: Object.assign({}, output, { Records }) };
     },
     { step: 'initialize', name: 'refuseEverySecond' },
   );

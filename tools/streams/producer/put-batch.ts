@@ -35,14 +35,14 @@ export async function putBatch(
   for (let rounds = 1; ; rounds += 1) {
     const deadlineMs = endMs - timing.clock.monotonicMs();
     const command = new PutRecordsCommand({ StreamName: streamName, Records: waiting });
-    const answer = await callRepeatedly((how) => client.send(command, how), {
+    const response = await callRepeatedly((how) => client.send(command, how), {
       tryTimeoutMs,
       deadlineMs,
       signal,
       timing,
     });
-    if (!answer.ok) return answer;
-    const results = answer.value.Records ?? [];
+    if (!response.ok) return response;
+    const results = response.value.Records ?? [];
     const failed = waiting.filter((_, index) => (results[index]?.SequenceNumber ?? '') === '');
     if (failed.length === 0) return ok({ repeated });
     repeated += failed.length;

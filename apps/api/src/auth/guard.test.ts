@@ -40,13 +40,13 @@ function guarded(env: Headers, nowMs = () => 0) {
     remoteAddress = '127.0.0.1',
     method: 'GET' | 'POST' = 'GET',
   ) => {
-    const answer = await server.inject({
+    const response = await server.inject({
       method,
       url: '/',
       remoteAddress,
       headers: { host: 'localhost:8000', 'x-user-id': 'alice', ...headers },
     });
-    return { status: answer.statusCode, ...answer.json() };
+    return { status: response.statusCode, ...response.json() };
   };
   return { call, lines, metrics };
 }
@@ -101,8 +101,8 @@ it('takes the client address from a trusted proxy, but no other text', async () 
     ['192.0.2.1:4711', '192.0.2.1:4711'],
     ['alice was here', '10.0.0.1'],
   ] as const) {
-    const answer = await call({ 'x-forwarded-for': forwarded }, '10.0.0.1');
-    expect({ forwarded, ...answer }).toMatchObject({ forwarded, remoteAddress });
+    const response = await call({ 'x-forwarded-for': forwarded }, '10.0.0.1');
+    expect({ forwarded, ...response }).toMatchObject({ forwarded, remoteAddress });
   }
   const direct = await guarded({ PROXY_SHARED_SECRET: 'correct horse battery staple' }).call(
     { 'x-forwarded-for': '192.0.2.1', 'x-proxy-secret': 'correct horse battery staple' },

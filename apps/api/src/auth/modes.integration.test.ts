@@ -36,11 +36,11 @@ describe('header mode on loopback', () => {
     expect(missing.body.code).toBe('unauthenticated');
     expect(missing.headers.get('www-authenticate')).toBeNull();
     for (const user of ['a b', 'ä', '-x', "o'brien", 'a'.repeat(255), 'a,b']) {
-      const answer = await api.call(null, 'GET', requests, {
+      const response = await api.call(null, 'GET', requests, {
         headers: { 'x-user-id': Buffer.from(user).toString('latin1') },
       });
-      expect({ user, status: answer.status }).toEqual({ user, status: 400 });
-      expect(answer.body.errors[0].field).toBe('header.x-user-id');
+      expect({ user, status: response.status }).toEqual({ user, status: 400 });
+      expect(response.body.errors[0].field).toBe('header.x-user-id');
     }
     for (const user of ['alice@example.com', 'urn:x:1', 'auth0|5f', 'a'.repeat(254)]) {
       const { status } = await api.call(user, 'GET', requests);
@@ -57,8 +57,8 @@ describe('header mode on loopback', () => {
       ['none', 404],
     ] as const) {
       const headers = { 'sec-fetch-site': site };
-      const answer = await api.call('alice', 'POST', restart, { headers });
-      expect({ site, status: answer.status }).toEqual({ site, status });
+      const response = await api.call('alice', 'POST', restart, { headers });
+      expect({ site, status: response.status }).toEqual({ site, status });
       expect((await api.call('alice', 'GET', requests, { headers })).status).toBe(200);
     }
     const { port, origin } = new URL(api.url);
@@ -68,8 +68,8 @@ describe('header mode on loopback', () => {
       ['http://evil.example', 403],
       ['null', 403],
     ] as const) {
-      const answer = await api.call('alice', 'POST', restart, { headers: { origin: from } });
-      expect({ from, status: answer.status }).toEqual({ from, status });
+      const response = await api.call('alice', 'POST', restart, { headers: { origin: from } });
+      expect({ from, status: response.status }).toEqual({ from, status });
     }
     for (const [host, status] of [
       [`localhost:${port}`, 200],
@@ -187,9 +187,9 @@ describe('jwt mode', () => {
       'signed with the public key as a secret': await keys.signSymmetric({}),
     };
     for (const [what, token] of Object.entries(tokens)) {
-      const answer = await get(token);
-      expect({ what, status: answer.status }).toEqual({ what, status: 401 });
-      expect(answer.headers.get('www-authenticate')).toMatch(/^Bearer /);
+      const response = await get(token);
+      expect({ what, status: response.status }).toEqual({ what, status: 401 });
+      expect(response.headers.get('www-authenticate')).toMatch(/^Bearer /);
     }
   });
 
@@ -239,37 +239,38 @@ describe('jwt mode', () => {
       env: jwtEnv(`${keys.url}/nowhere`),
     });
     const token = await keys.sign({});
-    const answer = await own.call(null, 'GET', requests, {
+    const response = await own.call(null, 'GET', requests, {
       headers: { authorization: `Bearer ${token}` },
     });
     await own.stop();
-    expect(answer.status).toBe(503);
-    expect(answer.headers.get('retry-after')).not.toBeNull();
+    expect(response.status).toBe(503);
+    expect(response.headers.get('retry-after')).not.toBeNull();
   });
 });
 
 describe('rate limits', () => {
   it('apply per user, and are shown in headers', async () => {
     const api = await startTestApi({ env: { RATE_LIMIT_MAX: '3', RATE_LIMIT_WINDOW_MS: '60000' } });
-    const answers = [];
-    for (let call = 0; call < 4; call += 1) answers.push(await api.call('alice', 'GET', requests));
+    const responses = [];
+    for (let call = 0; call < 4; call += 1)
+      responses.push(await api.call('alice', 'GET', requests));
     const bob = await api.call('bob', 'GET', requests);
     const ping = await api.call(null, 'GET', '/api/v1/ping');
     await api.stop();
-    expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 429]);
-    expect(answers[0]?.headers.get('ratelimit-limit')).toBe('3');
-    expect(answers[0]?.headers.get('ratelimit-remaining')).toBe('2');
-    expect(Number(answers[3]?.headers.get('retry-after'))).toBeGreaterThan(0);
-    expect(answers[3]?.body.code).toBe('rate-limited');
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 429]);
+    expect(responses[0]?.headers.get('ratelimit-limit')).toBe('3');
+    expect(responses[0]?.headers.get('ratelimit-remaining')).toBe('2');
+    expect(Number(responses[3]?.headers.get('retry-after'))).toBeGreaterThan(0);
+    expect(responses[3]?.body.code).toBe('rate-limited');
     expect([bob.status, ping.status]).toEqual([200, 200]);
   });
 
   it('are lower for endpoints that read the cluster, which all users share', async () => {
     const api = await startTestApi({ env: { RATE_LIMIT_MAX: '6000' } });
     const read = () => api.call('alice', 'GET', '/api/v1/deployments/web/pods');
-    const answers = await Promise.all(Array.from({ length: 200 }, read));
+    const responses = await Promise.all(Array.from({ length: 200 }, read));
     await api.stop();
-    expect(answers.map(({ status }) => status)).toContain(429);
+    expect(responses.map(({ status }) => status)).toContain(429);
   });
 });
 

@@ -73,9 +73,9 @@ it('says how to build the console if it is missing', async () => {
 
 it('lets the page call the provider, and nobody else', async () => {
   const provider = { issuer: 'https://id.example.com/realms/a', clientId: 'a', scope: 'openid' };
-  const answer = await (await serve({ provider })).inject('/console/settings.json');
-  expect(answer.json().signIn).toEqual({ kind: 'provider', ...provider });
-  expect(answer.headers['content-security-policy']).toContain(
+  const response = await (await serve({ provider })).inject('/console/settings.json');
+  expect(response.json().signIn).toEqual({ kind: 'provider', ...provider });
+  expect(response.headers['content-security-policy']).toContain(
     "connect-src 'self' https://id.example.com;",
   );
 });
@@ -88,11 +88,11 @@ it.each([
   ['proxy', ['127.0.0.1'], { 'x-forwarded-for': '192.0.2.9' }],
   ['proxy', ['127.0.0.1'], { host: 'windlass.example.com' }],
 ])('signs in by %s with the proxies %j and the headers %j', async (kind, proxies, headers) => {
-  const answer = await (await serve({ proxies })).inject({
+  const response = await (await serve({ proxies })).inject({
     url: '/console/settings.json',
     headers,
   });
-  expect(answer.json().signIn).toEqual({ kind });
+  expect(response.json().signIn).toEqual({ kind });
 });
 
 it('refuses settings with which the console cannot work', () => {

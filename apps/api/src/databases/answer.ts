@@ -23,7 +23,7 @@ export const operationsPath = '/api/v1/operations';
 const retryAfterSeconds = '2';
 
 /** @throws WindlassError if the outcome is a refusal */
-export async function answerAccepted(
+export async function sendAccepted(
   deps: DatabaseDependencies,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -58,7 +58,7 @@ export async function answerAccepted(
     });
 }
 
-export async function answerPut(
+export async function sendPut(
   deps: DatabaseDependencies,
   request: FastifyRequest,
   reply: FastifyReply,

@@ -7,7 +7,7 @@ import { actorOf, scopeOf } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { answerAccepted } from './answer.ts';
+import { sendAccepted } from './answer.ts';
 import type { DatabaseDependencies } from './dependencies.ts';
 import type { EndedQuery } from './schemas/parameters.ts';
 
@@ -52,7 +52,7 @@ export async function acceptOperation(
     openOperationsMax: deps.openOperationsMax,
     plan,
   });
-  return answerAccepted(deps, request, reply, { outcome, name: target, query });
+  return sendAccepted(deps, request, reply, { outcome, name: target, query });
 }
 
 export function ifVersionOf(request: FastifyRequest): number | null {

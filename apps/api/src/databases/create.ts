@@ -20,7 +20,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { namespaceContextOf } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
 import { scopeOf } from '../http/caller.ts';
-import { answerAccepted } from './answer.ts';
+import { sendAccepted } from './answer.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { acceptance } from './change.ts';
@@ -41,7 +41,7 @@ export async function createDatabase(
     ...acceptance(deps, request, 'CREATE DATABASE', body),
     ...creation,
   });
-  return answerAccepted(deps, request, reply, { outcome, name: body.name, query });
+  return sendAccepted(deps, request, reply, { outcome, name: body.name, query });
 }
 
 /** @throws WindlassError if the body is not valid, or not allowed */

@@ -57,8 +57,8 @@ describe('a database', () => {
     // A deployment may use the same request ID. The two don't conflict.
     const deployment = { identifier: 'once', image: 'nginx:1.27' };
     const requests = '/api/v1/deployments/requests/create';
-    const answer = await api.call('carol', 'POST', requests, { body: deployment, headers });
-    expect(answer.status).toBe(202);
+    const response = await api.call('carol', 'POST', requests, { body: deployment, headers });
+    expect(response.status).toBe(202);
   });
 
   it.each([

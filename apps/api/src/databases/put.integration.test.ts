@@ -5,7 +5,7 @@ import { connectPostgres, type Postgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Answer, startTestApi, type TestApi } from '../testing/test-api.ts';
+import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 
 const path = '/api/v1/databases';
 let api: TestApi;
@@ -52,7 +52,7 @@ function databaseOf(name: string) {
   };
 }
 
-const typesIn = ({ body }: Answer) => body.operations.map(({ type }: { type: string }) => type);
+const typesIn = ({ body }: Response) => body.operations.map(({ type }: { type: string }) => type);
 const several = { storage: '20Gi', cpu: '1', version: '18.0', config: { a: '1' }, replicas: 3 };
 const inOrder = ['grow', 'resize', 'update', 'reconfigure', 'scale'];
 
@@ -69,8 +69,8 @@ async function everythingWritten(): Promise<unknown> {
 it('50 equal calls at once create one database, or accept each operation once', async () => {
   const { put, get } = databaseOf('raced');
   for (const body of [{}, several]) {
-    const answers = await Promise.all(Array.from({ length: 50 }, () => put(body)));
-    const statuses = answers.map(({ status }) => status).sort((left, right) => left - right);
+    const responses = await Promise.all(Array.from({ length: 50 }, () => put(body)));
+    const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
     expect(statuses).toEqual([...Array.from({ length: 49 }, () => 200), 202]);
   }
   const { items } = (await get('/operations')).body;

@@ -6,7 +6,7 @@ import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { scopeOf } from '../http/caller.ts';
 import { dryRunProblemsOf } from '../http/dry-run.ts';
-import { answerPut } from './answer.ts';
+import { sendPut } from './answer.ts';
 import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
 import { acceptance, ifVersionOf } from './change.ts';
@@ -39,7 +39,7 @@ export async function putDatabase(
     return outcome;
   };
   if (query.dryRun !== undefined) return reply.send(await dryRunOf(put(true)));
-  return answerPut(deps, request, reply, await put(false), query);
+  return sendPut(deps, request, reply, await put(false), query);
 }
 
 /** Does the part that needs the cluster, so that no row is locked meanwhile. */

@@ -239,7 +239,7 @@ it('a rollback only blames the adoption if that can be the reason', async () => 
 it('returns 503 without a cluster', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   const body = { namespace: api.namespace };
-  const answer = await alone.call('root', 'POST', '/api/v1/deployments/away/adopt', { body });
+  const response = await alone.call('root', 'POST', '/api/v1/deployments/away/adopt', { body });
   await alone.stop();
-  expect(answer).toMatchObject({ status: 503, body: { code: 'unavailable' } });
+  expect(response).toMatchObject({ status: 503, body: { code: 'unavailable' } });
 });

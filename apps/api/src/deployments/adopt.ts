@@ -6,7 +6,7 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Caller, scopeOf } from '../http/caller.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { answerRequest, sendDryRun } from './answer.ts';
+import { respondWithRequest, sendDryRun } from './answer.ts';
 import { type Change, carryOutChange } from './change.ts';
 import { acceptCreation, tryCreation } from './create.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
@@ -51,7 +51,7 @@ export async function adoptDeployment(
     return sendDryRun(reply, await tryCreation(deps, caller, adoption));
   // The same hash as in `carryOutChange`, which gets the retries.
   const hash = payloadHash(`${Operation.Adopt} ${identifier}`, body);
-  return answerRequest(deps, request, reply, query, async () => {
+  return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, adoption, hash);
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

@@ -23,7 +23,7 @@ const retryAfterSeconds = '1';
  *
  * @param produce saves or reads the request. Its status is 202 if something was queued, 200 if not
  */
-export async function answerRequest(
+export async function respondWithRequest(
   deps: DeploymentDependencies,
   request: FastifyRequest,
   reply: FastifyReply,

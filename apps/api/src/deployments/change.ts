@@ -23,7 +23,7 @@ import { actorOf, type Caller, scopeOf } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { answerRequest, sendDryRun } from './answer.ts';
+import { respondWithRequest, sendDryRun } from './answer.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
 import { findRequest } from './find.ts';
@@ -83,7 +83,7 @@ export async function carryOutChange(
       ),
   };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryChange(deps, input));
-  return answerRequest(deps, request, reply, query, async () => {
+  return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await deps.requests.changeRequest(input);
     if (!('request' in outcome)) throw refusalOf(outcome, change.target);
     const record = outcome.request;

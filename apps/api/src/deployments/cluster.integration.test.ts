@@ -49,27 +49,27 @@ async function running(identifier: string, more: object = {}) {
   return made.body;
 }
 
-const pathsOf = (answer: {
+const pathsOf = (response: {
   readonly body: { readonly diff: readonly { readonly path: string }[] };
-}) => answer.body.diff.map(({ path }) => path);
+}) => response.body.diff.map(({ path }) => path);
 
 describe('?dryRun=server', () => {
   it('of a creation: shows the manifest and the new object, but queues nothing', async () => {
-    const answer = await api.call('alice', 'POST', `${create}?dryRun=server`, {
+    const response = await api.call('alice', 'POST', `${create}?dryRun=server`, {
       body: { identifier: 'tried', image: 'nginx:1.27', service: { ports: [{ port: 80 }] } },
     });
-    expect(answer.status).toBe(200);
-    expect(answer.body).toMatchObject({ valid: true, problems: [] });
-    expect(answer.body.manifest).toMatchObject({
+    expect(response.status).toBe(200);
+    expect(response.body).toMatchObject({ valid: true, problems: [] });
+    expect(response.body.manifest).toMatchObject({
       kind: 'Deployment',
       metadata: { name: 'tried', namespace: api.namespace },
     });
-    expect(answer.body.service.kind).toBe('Service');
-    expect(answer.body.diff.map((each: { object: string }) => each.object)).toEqual([
+    expect(response.body.service.kind).toBe('Service');
+    expect(response.body.diff.map((each: { object: string }) => each.object)).toEqual([
       'Deployment',
       'Service',
     ]);
-    expect(answer.body.diff[0]).toMatchObject({ path: '', before: null });
+    expect(response.body.diff[0]).toMatchObject({ path: '', before: null });
     expect((await api.call('alice', 'GET', `${requests}?identifier=tried`)).body.items).toEqual([]);
     await expect(
       api.kube().get(deployments, { namespace: api.namespace, name: 'tried' }),
@@ -85,7 +85,7 @@ describe('?dryRun=server', () => {
       ],
       minReadySeconds: 5,
     });
-    const answer = await api.call('alice', 'PATCH', `${requests}/${request.id}?dryRun=server`, {
+    const response = await api.call('alice', 'PATCH', `${requests}/${request.id}?dryRun=server`, {
       body: {
         image: 'nginx:1.28',
         replicas: 3,
@@ -93,14 +93,14 @@ describe('?dryRun=server', () => {
         minReadySeconds: null,
       },
     });
-    expect(answer.body).toMatchObject({ valid: true, problems: [] });
-    expect(pathsOf(answer)).toEqual([
+    expect(response.body).toMatchObject({ valid: true, problems: [] });
+    expect(pathsOf(response)).toEqual([
       'spec.minReadySeconds',
       'spec.replicas',
       'spec.template.spec.containers[name=changing].env[name=REMOVED]',
       'spec.template.spec.containers[name=changing].image',
     ]);
-    expect(answer.body.diff[1]).toMatchObject({ object: 'Deployment', before: 1, after: 3 });
+    expect(response.body.diff[1]).toMatchObject({ object: 'Deployment', before: 1, after: 3 });
     const scaled = await api.call(
       'alice',
       'POST',
@@ -128,15 +128,15 @@ describe('?dryRun=server', () => {
     const request = await running('kinds', {
       livenessProbe: { httpGet: { path: '/', port: 80 } },
     });
-    const answer = await api.call('alice', 'PATCH', `${requests}/${request.id}?dryRun=server`, {
+    const response = await api.call('alice', 'PATCH', `${requests}/${request.id}?dryRun=server`, {
       body: {
         livenessProbe: { httpGet: null, tcpSocket: { port: 80 } },
         strategy: { type: 'Recreate' },
       },
     });
-    expect(answer.body).toMatchObject({ valid: true, problems: [] });
+    expect(response.body).toMatchObject({ valid: true, problems: [] });
     const container = 'spec.template.spec.containers[name=kinds]';
-    expect(pathsOf(answer)).toEqual(
+    expect(pathsOf(response)).toEqual(
       expect.arrayContaining([
         'spec.strategy.type',
         `${container}.livenessProbe.httpGet`,
@@ -151,12 +151,12 @@ describe('?dryRun=server', () => {
       body: { image: 'nginx:1.28' },
     });
     await endOldest(api, 'rolling');
-    const answer = await api.call(
+    const response = await api.call(
       'alice',
       'POST',
       `${deploymentsPath}/rolling/rollback?dryRun=server`,
     );
-    expect(answer.body.manifest.spec.template.spec.containers[0].image).toBe('nginx:1.27');
+    expect(response.body.manifest.spec.template.spec.containers[0].image).toBe('nginx:1.27');
     const missing = await api.call(
       'alice',
       'POST',
@@ -257,7 +257,7 @@ describe('what the cluster shows of a deployment', () => {
   it('pods, with readiness and node', async () => {
     const request = await running('shown', { replicas: 2 });
     const path = `${deploymentsPath}/shown/pods`;
-    const answer = await eventually(
+    const response = await eventually(
       async () => {
         const list = await api.call('alice', 'GET', path);
         expect(list.body.items.map(({ ready }: { ready: boolean }) => ready)).toEqual([true, true]);
@@ -265,14 +265,14 @@ describe('what the cluster shows of a deployment', () => {
       },
       { deadlineMs: rolloutDeadlineMs },
     );
-    expect(answer.body.items[0]).toMatchObject({
+    expect(response.body.items[0]).toMatchObject({
       phase: 'Running',
       image: 'nginx:1.27',
       restarts: 0,
       node: expect.any(String),
       containers: [{ name: 'shown', ready: true, state: 'running' }],
     });
-    expect(answer.body.nextCursor).toBeNull();
+    expect(response.body.nextCursor).toBeNull();
     expect(request.identifier).toBe('shown');
   });
 
@@ -343,9 +343,9 @@ describe('what the cluster shows of a deployment', () => {
     );
     // KWOK's pods have no containers, so there is no log. The test only checks that the cluster was
     // asked.
-    const answer = await api.call('alice', 'GET', `${path}?pod=${own}&tailLines=5`);
-    expect([200, 404, 409, 503]).toContain(answer.status);
-    expect(answer.body.detail).not.toBe('There is no such pod or container.');
+    const response = await api.call('alice', 'GET', `${path}?pod=${own}&tailLines=5`);
+    expect([200, 404, 409, 503]).toContain(response.status);
+    expect(response.body.detail).not.toBe('There is no such pod or container.');
     const foreign = await api.call('alice', 'GET', `${path}?pod=another-pod`);
     expect(foreign.status).toBe(404);
     const container = await api.call('alice', 'GET', `${path}?pod=${own}&container=sidecar`);
@@ -443,9 +443,9 @@ describe('without a cluster', () => {
     await endOldest(own, 'alone');
     await showDeployment(own, made.body);
     for (const part of ['pods', 'events', 'logs']) {
-      const answer = await own.call('alice', 'GET', `${deploymentsPath}/alone/${part}`);
-      expect({ part, status: answer.status }).toEqual({ part, status: 503 });
-      expect(answer.headers.get('retry-after')).not.toBeNull();
+      const response = await own.call('alice', 'GET', `${deploymentsPath}/alone/${part}`);
+      expect({ part, status: response.status }).toEqual({ part, status: 503 });
+      expect(response.headers.get('retry-after')).not.toBeNull();
     }
     expect((await own.call('alice', 'POST', `${create}?dryRun=server`, { body })).status).toBe(503);
     const read = () => own.call('alice', 'GET', `${deploymentsPath}/alone`);
@@ -453,9 +453,9 @@ describe('without a cluster', () => {
     expect(before).toMatchObject({ status: 200, body: { health: 'Healthy' } });
     await own.observed.recordReading(1);
     const during = await eventually(async () => {
-      const answer = await read();
-      expect(answer.body).toMatchObject({ health: 'Unknown', healthReason: 'NotRead' });
-      return answer;
+      const response = await read();
+      expect(response.body).toMatchObject({ health: 'Unknown', healthReason: 'NotRead' });
+      return response;
     });
     const { parts } = (await own.call('alice', 'GET', '/api/v1/overview')).body;
     expect(parts).toContainEqual(expect.objectContaining({ summary: '1 in total, 1 unknown' }));

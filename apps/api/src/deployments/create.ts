@@ -9,7 +9,7 @@ import { namespaceContextOf } from '../auth/namespaces.ts';
 import { actorOf, type Caller, scopeOf } from '../http/caller.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { answerRequest, sendDryRun } from './answer.ts';
+import { respondWithRequest, sendDryRun } from './answer.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
 import { dryRunCreate } from './dry-run.ts';
@@ -36,7 +36,7 @@ export async function createDeployment(
   }
   const { identifier, rejection } = creation;
   if (rejection !== null && !(await isKeyUsed(deps, request))) throw rejection;
-  return answerRequest(deps, request, reply, query, async () => {
+  return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
     if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

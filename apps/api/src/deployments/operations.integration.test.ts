@@ -18,9 +18,9 @@ const name = (what: string) => `${what}-${(serial += 1)}`;
 
 async function created(user: string, identifier: string, more: object = {}) {
   const body = { identifier, image: 'nginx:1.27', ...more };
-  const answer = await api.call(user, 'POST', create, { body });
-  expect(answer.status).toBe(202);
-  return answer.body;
+  const response = await api.call(user, 'POST', create, { body });
+  expect(response.status).toBe(202);
+  return response.body;
 }
 
 /** Creates a deployment that was applied, and that the cluster shows. */
@@ -188,8 +188,8 @@ describe('operations', () => {
     const path = `${deployments}/${request.identifier}`;
     const deleted = await api.call('alice', 'DELETE', path);
     expect(deleted.body).toMatchObject({ id: request.id, type: 'DELETE' });
-    const answer = await api.call('alice', 'POST', `${path}/restart`);
-    expect(answer.status).toBe(409);
+    const response = await api.call('alice', 'POST', `${path}/restart`);
+    expect(response.status).toBe(409);
   });
 });
 
@@ -229,22 +229,22 @@ describe('quotas', () => {
 describe('?wait', () => {
   it('applied: responds when the request has ended', async () => {
     const identifier = name('web');
-    const answering = api.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
+    const pendingResponse = api.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
       body: { identifier, image: 'nginx:1.27' },
     });
     await endsSoon(identifier);
-    const answer = await answering;
-    expect(answer.status).toBe(202);
-    expect(answer.body).toMatchObject({ status: 'SUCCESS', waited: { outcome: 'applied' } });
-    expect(answer.headers.get('retry-after')).toBeNull();
-    const read = await api.call('alice', 'GET', `${requests}/${answer.body.id}`);
-    expect(read.headers.get('etag')).toBe(answer.headers.get('etag'));
+    const response = await pendingResponse;
+    expect(response.status).toBe(202);
+    expect(response.body).toMatchObject({ status: 'SUCCESS', waited: { outcome: 'applied' } });
+    expect(response.headers.get('retry-after')).toBeNull();
+    const read = await api.call('alice', 'GET', `${requests}/${response.body.id}`);
+    expect(read.headers.get('etag')).toBe(response.headers.get('etag'));
   });
 
   it('rollout: responds when the deployment has settled, with its health', async () => {
     const request = await created('alice', name('web'));
     const path = `${requests}/${request.id}?wait=rollout&timeoutSeconds=50`;
-    const answering = api.call('alice', 'GET', path);
+    const pendingResponse = api.call('alice', 'GET', path);
     await endOldest(api, request.identifier);
     await showDeployment(api, request, { health: 'Progressing' });
     await showDeployment(api, request, {
@@ -252,9 +252,9 @@ describe('?wait', () => {
       healthReason: 'CrashLoopBackOff',
       healthMessage: 'pod web-1 crashes',
     });
-    const answer = await answering;
-    expect(answer.status).toBe(200);
-    expect(answer.body.waited).toEqual({
+    const response = await pendingResponse;
+    expect(response.status).toBe(200);
+    expect(response.body.waited).toEqual({
       outcome: 'degraded',
       health: 'Degraded',
       reason: 'CrashLoopBackOff',
@@ -265,37 +265,37 @@ describe('?wait', () => {
   it('rollout: ignores the health of an older revision', async () => {
     const request = await running('alice');
     const path = `${deployments}/${request.identifier}/scale?wait=rollout&timeoutSeconds=50`;
-    const answering = api.call('alice', 'POST', path, { body: { replicas: 2 } });
+    const pendingResponse = api.call('alice', 'POST', path, { body: { replicas: 2 } });
     await endsSoon(request.identifier);
     await showDeployment(api, request, { revision: 1, health: 'Healthy' });
     await showDeployment(api, request, { observedGeneration: 1, health: 'Healthy' });
     await showDeployment(api, request, { health: 'Suspended' });
-    expect((await answering).body.waited.outcome).toBe('suspended');
+    expect((await pendingResponse).body.waited.outcome).toBe('suspended');
   });
 
   it('rollout of a deletion: responds when the deployment is gone', async () => {
     const request = await running('alice');
     const path = `${requests}/${request.id}?wait=rollout&timeoutSeconds=50`;
-    const answering = api.call('alice', 'DELETE', path);
+    const pendingResponse = api.call('alice', 'DELETE', path);
     await endsSoon(request.identifier);
     await hideDeployment(api, 'default', request.identifier);
-    expect((await answering).body.waited).toEqual({ outcome: 'deleted' });
+    expect((await pendingResponse).body.waited).toEqual({ outcome: 'deleted' });
   });
 
   it('returns the failure of a request', async () => {
     const request = await created('alice', name('web'));
     await endOldest(api, request.identifier, { kind: 'failure' });
-    const answer = await api.call('alice', 'GET', `${requests}/${request.id}?wait=rollout`);
-    expect(answer.body).toMatchObject({ status: 'FAILURE', waited: { outcome: 'failed' } });
+    const response = await api.call('alice', 'GET', `${requests}/${request.id}?wait=rollout`);
+    expect(response.body).toMatchObject({ status: 'FAILURE', waited: { outcome: 'failed' } });
   });
 
   it('returns the current state after the timeout', async () => {
     const body = { identifier: name('web'), image: 'nginx:1.27' };
     const path = `${create}?wait=applied&timeoutSeconds=1`;
-    const answer = await api.call('alice', 'POST', path, { body });
-    expect(answer.status).toBe(202);
-    expect(answer.body).toMatchObject({ status: 'CREATED', waited: { outcome: 'timeout' } });
-    expect(answer.headers.get('retry-after')).toBe('1');
+    const response = await api.call('alice', 'POST', path, { body });
+    expect(response.status).toBe(202);
+    expect(response.body).toMatchObject({ status: 'CREATED', waited: { outcome: 'timeout' } });
+    expect(response.headers.get('retry-after')).toBe('1');
   });
 
   it('refuses too many waits before anything is queued', async () => {
@@ -326,16 +326,16 @@ describe('?wait', () => {
 
   it('ends when the server stops, and still sends the response', async () => {
     const own = await startTestApi();
-    const answering = own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=60`, {
+    const pendingResponse = own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=60`, {
       body: { identifier: 'one', image: 'nginx:1' },
     });
     await eventually(
       async () => (await own.call('alice', 'GET', requests)).body.items.length === 1,
     );
     await own.stop();
-    const answer = await answering;
-    expect(answer.status).toBe(202);
-    expect(answer.body.waited.outcome).toBe('interrupted');
+    const response = await pendingResponse;
+    expect(response.status).toBe(202);
+    expect(response.body.waited.outcome).toBe('interrupted');
   });
 });
 
@@ -365,10 +365,10 @@ describe('a deployment from before a stricter policy', () => {
 
   async function createdBefore(more: object) {
     const body = { identifier: name('old'), image: 'nginx:1.27', namespace: 'elsewhere', ...more };
-    const answer = await former.call('alice', 'POST', create, { body });
-    expect(answer.status).toBe(202);
+    const response = await former.call('alice', 'POST', create, { body });
+    expect(response.status).toBe(202);
     await endOldest(api, body.identifier);
-    return answer.body;
+    return response.body;
   }
 
   it('keeps what it has, and can be changed', async () => {
@@ -419,8 +419,8 @@ describe('a deployment from before a stricter policy', () => {
       await api.call('root', 'PATCH', `${requests}/${id}`, { body: { env: null } });
       await endOldest(api, identifier);
       const path = `${deployments}/${identifier}/rollback`;
-      const answer = await api.call('alice', 'POST', path, { body: { revision: 1 } });
-      expect(answer.status).toBe(status);
+      const response = await api.call('alice', 'POST', path, { body: { revision: 1 } });
+      expect(response.status).toBe(status);
     }
   });
 });

@@ -3,7 +3,7 @@ import { newUuid } from '@windlass/base';
 import { readRunningFields } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Answer, startTestApi, type TestApi } from '../testing/test-api.ts';
+import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 import { endOldest, hideDeployment, showDeployment } from '../testing/worker-stand-in.ts';
 
 const deployments = '/api/v1/deployments';
@@ -20,16 +20,16 @@ function put(name: string, body: object, headers: Record<string, string> = {}, u
   return api.call(user, 'PUT', `${deployments}/${name}`, { body, headers });
 }
 
-function told({ status, body }: Answer): string {
+function told({ status, body }: Response): string {
   return `${status} ${body.code ?? `${body.operation} ${body.revision}`}`;
 }
 
 async function applied(name: string, body: object = web, headers: Record<string, string> = {}) {
-  const answer = await put(name, body, headers);
-  expect(answer.status).toBe(202);
+  const response = await put(name, body, headers);
+  expect(response.status).toBe(202);
   await endOldest(api, name);
-  await showDeployment(api, answer.body);
-  return answer.body;
+  await showDeployment(api, response.body);
+  return response.body;
 }
 
 async function remove(name: string): Promise<void> {
@@ -248,23 +248,25 @@ describe('PUT /deployments/:id', () => {
     ['a few request IDs', (index: number) => ({ 'x-request-id': `shared-${index % 5}` })],
   ])('makes one revision of 50 creations at once, with %s', async (_what, headersOf) => {
     const name = `raced-${Object.keys(headersOf(0)).length}`;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => put(name, web, headersOf(index))),
     );
     const repeated = Array.from({ length: 49 }, () => '200 CREATE 1');
-    expect(answers.map(told).toSorted()).toEqual([...repeated, '202 CREATE 1']);
+    expect(responses.map(told).toSorted()).toEqual([...repeated, '202 CREATE 1']);
   });
 
   it('makes one revision of 50 updates at once', async () => {
     await applied('raced-update', web);
-    const answers = await Promise.all(Array.from({ length: 50 }, () => put('raced-update', newer)));
+    const responses = await Promise.all(
+      Array.from({ length: 50 }, () => put('raced-update', newer)),
+    );
     const repeated = Array.from({ length: 49 }, () => '200 UPDATE 2');
-    expect(answers.map(told).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
+    expect(responses.map(told).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
   });
 
   it('applies both of two different creations at once', async () => {
-    const answers = await Promise.all([put('rivals', web), put('rivals', newer)]);
-    expect(answers.map(told).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
+    const responses = await Promise.all([put('rivals', web), put('rivals', newer)]);
+    expect(responses.map(told).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
   });
 });
 

@@ -8,7 +8,7 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { requireKube } from '../cluster/connection.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { answerRequest, sendDryRun } from './answer.ts';
+import { respondWithRequest, sendDryRun } from './answer.ts';
 import { admitChange, callOf, dryRunOutcome, noVersion } from './change.ts';
 import { acceptCreation, checkCreation, tryCreation } from './create.ts';
 import { fillVariables } from './database-variables.ts';
@@ -44,7 +44,7 @@ export async function putDeployment(
   };
   const put = { update, creation: { ...body, identifier } };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));
-  return answerRequest(deps, request, reply, query, async () => {
+  return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await updateOrCreate(deps, request, put);
     if (!('request' in outcome)) throw refusalOf(outcome, call.target);
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);

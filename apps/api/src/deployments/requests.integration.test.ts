@@ -23,22 +23,22 @@ const name = (what: string) => `${what}-${(serial += 1)}`;
 
 /** Creates a deployment, and returns the request from the response. */
 async function created(user: string, identifier: string, more: object = {}) {
-  const answer = await api.call(user, 'POST', create, {
+  const response = await api.call(user, 'POST', create, {
     body: { identifier, image: 'nginx:1.27', ...more },
   });
-  expect(answer.status).toBe(202);
-  return answer.body;
+  expect(response.status).toBe(202);
+  return response.body;
 }
 
 describe('POST /requests/create', () => {
   it('accepts the smallest body, and returns the complete request', async () => {
     const identifier = name('web');
-    const answer = await api.call('alice', 'POST', create, {
+    const response = await api.call('alice', 'POST', create, {
       body: { identifier, image: 'nginx:1.27' },
       headers: { 'x-request-id': `make-${identifier}` },
     });
-    expect(answer.status).toBe(202);
-    expect(answer.body).toMatchObject({
+    expect(response.status).toBe(202);
+    expect(response.body).toMatchObject({
       requestId: `make-${identifier}`,
       userId: 'alice',
       identifier,
@@ -53,21 +53,21 @@ describe('POST /requests/create', () => {
       attempts: 0,
       completedAt: null,
     });
-    expect(answer.location).toBe(`${requests}/${answer.body.id}`);
-    expect(answer.headers.get('retry-after')).toBe('1');
-    expect(answer.headers.get('etag')).toBe('"1"');
-    expect(answer.headers.get('x-request-id')).toBe(`make-${identifier}`);
-    const read = await api.call('alice', 'GET', answer.location ?? '');
-    expect(read.body).toEqual(answer.body);
+    expect(response.location).toBe(`${requests}/${response.body.id}`);
+    expect(response.headers.get('retry-after')).toBe('1');
+    expect(response.headers.get('etag')).toBe('"1"');
+    expect(response.headers.get('x-request-id')).toBe(`make-${identifier}`);
+    const read = await api.call('alice', 'GET', response.location ?? '');
+    expect(read.body).toEqual(response.body);
   });
 
   it('generates a request ID if the client sends none', async () => {
     const body = { identifier: name('web'), image: 'nginx:1.27' };
-    const answer = await api.call('alice', 'POST', create, { body });
-    const requestId = answer.headers.get('x-request-id') ?? '';
+    const response = await api.call('alice', 'POST', create, { body });
+    const requestId = response.headers.get('x-request-id') ?? '';
     expect(requestId).toMatch(/^[0-9a-f-]{36}$/);
     expect((await api.call('alice', 'GET', `${requests}/${requestId}`)).body.id).toBe(
-      answer.body.id,
+      response.body.id,
     );
   });
 
@@ -92,10 +92,10 @@ describe('POST /requests/create', () => {
     const body = { identifier, image: 'nginx:1.27' };
     await api.call('alice', 'POST', create, { body, headers });
     const other = { ...body, image: 'nginx:1.28' };
-    const answer = await api.call('alice', 'POST', create, { body: other, headers });
-    expect(answer.status).toBe(422);
-    expect(answer.body.code).toBe('idempotency-payload-mismatch');
-    expect(answer.headers.get('content-type')).toContain('application/problem+json');
+    const response = await api.call('alice', 'POST', create, { body: other, headers });
+    expect(response.status).toBe(422);
+    expect(response.body.code).toBe('idempotency-payload-mismatch');
+    expect(response.headers.get('content-type')).toContain('application/problem+json');
   });
 
   it('creates another request for the same ID from another user', async () => {
@@ -109,12 +109,12 @@ describe('POST /requests/create', () => {
   });
 
   it('refuses two different IDs (400)', async () => {
-    const answer = await api.call('alice', 'POST', create, {
+    const response = await api.call('alice', 'POST', create, {
       body: { identifier: name('web'), image: 'nginx:1.27' },
       headers: { 'x-request-id': 'a', 'idempotency-key': 'b' },
     });
-    expect(answer.status).toBe(400);
-    expect(answer.body.errors[0].field).toBe('header.idempotency-key');
+    expect(response.status).toBe(400);
+    expect(response.body.errors[0].field).toBe('header.idempotency-key');
   });
 
   it('refuses a taken identifier without showing its owner', async () => {
@@ -132,7 +132,7 @@ describe('POST /requests/create', () => {
   });
 
   it('lists all invalid fields in one response, including unknown ones', async () => {
-    const answer = await api.call('alice', 'POST', `${create}?colour=blue`, {
+    const response = await api.call('alice', 'POST', `${create}?colour=blue`, {
       body: {
         identifier: 'Not A Label',
         replicas: 1001,
@@ -140,9 +140,9 @@ describe('POST /requests/create', () => {
         ports: [{ containerPort: 0 }, { containerPort: 80, nmae: 'http' }],
       },
     });
-    expect(answer.status).toBe(400);
-    expect(answer.body.code).toBe('validation-failed');
-    expect(answer.body.errors.map(({ field }: { field: string }) => field).sort()).toEqual([
+    expect(response.status).toBe(400);
+    expect(response.body.code).toBe('validation-failed');
+    expect(response.body.errors.map(({ field }: { field: string }) => field).sort()).toEqual([
       'identifier',
       'image',
       'nodeName',
@@ -155,7 +155,7 @@ describe('POST /requests/create', () => {
 
   it('lists all violations of the policy in one 422, and queues nothing', async () => {
     const identifier = name('web');
-    const answer = await api.call('alice', 'POST', create, {
+    const response = await api.call('alice', 'POST', create, {
       body: {
         identifier,
         image: 'nginx:1.27',
@@ -164,9 +164,9 @@ describe('POST /requests/create', () => {
         ports: [{ containerPort: 80, hostPort: 80 }],
       },
     });
-    expect(answer.status).toBe(422);
-    expect(answer.body.code).toBe('policy-violation');
-    const fields = answer.body.errors.map(({ field }: { field: string }) => field);
+    expect(response.status).toBe(422);
+    expect(response.body.code).toBe('policy-violation');
+    const fields = response.body.errors.map(({ field }: { field: string }) => field);
     expect(fields).toEqual(
       expect.arrayContaining(['namespace', 'securityContext.privileged', 'ports[0].hostPort']),
     );
@@ -232,8 +232,8 @@ describe('GET /requests/:id', () => {
   it('shows why a request failed', async () => {
     const { id, identifier } = await created('alice', name('web'));
     await endOldest(api, identifier, { kind: 'failure', code: 'foreign-object' });
-    const answer = await api.call('alice', 'GET', `${requests}/${id}`);
-    expect(answer.body).toMatchObject({
+    const response = await api.call('alice', 'GET', `${requests}/${id}`);
+    expect(response.body).toMatchObject({
       status: 'FAILURE',
       error: { code: 'foreign-object', message: 'it did not work' },
     });
@@ -248,12 +248,12 @@ describe('PATCH /requests/:id', () => {
       minReadySeconds: 3,
     });
     await endOldest(api, before.identifier);
-    const answer = await api.call('alice', 'PATCH', `${requests}/${before.id}`, {
+    const response = await api.call('alice', 'PATCH', `${requests}/${before.id}`, {
       body: { image: 'nginx:1.28', labels: { b: null, c: '3' }, minReadySeconds: null },
       headers: { 'content-type': 'application/merge-patch+json; charset=utf-8' },
     });
-    expect(answer.status).toBe(202);
-    expect(answer.body).toMatchObject({
+    expect(response.status).toBe(202);
+    expect(response.body).toMatchObject({
       id: before.id,
       type: 'UPDATE',
       operation: 'UPDATE',
@@ -267,8 +267,8 @@ describe('PATCH /requests/:id', () => {
         env: [{ name: 'A', value: '1' }],
       },
     });
-    expect(answer.body.spec).not.toHaveProperty('minReadySeconds');
-    expect(answer.headers.get('etag')).not.toBe('"1"');
+    expect(response.body.spec).not.toHaveProperty('minReadySeconds');
+    expect(response.headers.get('etag')).not.toBe('"1"');
   });
 
   it('refuses immutable, unknown and invalid fields', async () => {
@@ -415,9 +415,9 @@ describe('GET /requests', () => {
       await api.call('somebody', 'GET', `${requests}?limit=1&type=CREATE&cursor=${cursor}`),
       await api.call('root', 'GET', `${requests}?limit=1&type=CREATE&cursor=${cursor}`),
     ];
-    for (const answer of rejections) {
-      expect(answer.status).toBe(400);
-      expect(answer.body.code).toBe('cursor-filter-mismatch');
+    for (const response of rejections) {
+      expect(response.status).toBe(400);
+      expect(response.body.code).toBe('cursor-filter-mismatch');
     }
     const madeUp = await api.call(user, 'GET', `${requests}?cursor=AAAA`);
     expect(madeUp.body.code).toBe('invalid-cursor');

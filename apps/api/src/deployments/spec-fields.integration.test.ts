@@ -1,7 +1,7 @@
 /** The rules for envFrom, init containers, tolerations, ingress and databases in env, on each way into a spec. */
 import { nobody, readRunningFields, toDeployment } from '@windlass/deployment-model';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Answer, startTestApi, type TestApi } from '../testing/test-api.ts';
+import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
 
 const requests = '/api/v1/deployments/requests';
@@ -20,7 +20,7 @@ const create = (body: object, query = '') =>
   api.call('mallory', 'POST', `${requests}/create${query}`, { body: { image, ...body } });
 const patch = (id: string, body: object) =>
   api.call('mallory', 'PATCH', `${requests}/${id}`, { body });
-const rejectedFields = ({ body }: Answer) =>
+const rejectedFields = ({ body }: Response) =>
   body.errors?.map(({ field }: { field: string }) => field);
 
 it("refuses another user's database, other images, privileges and the control plane", async () => {
@@ -91,13 +91,13 @@ describe('a variable that names a database', () => {
       const call = (method: string, path: string, body: object) =>
         api.call(user, method, path, { body });
       const own = await call('PUT', `${deployments}/${identifier}`, { image, namespace });
-      const answers = [
+      const responses = [
         await call('POST', `${requests}/create`, { identifier: 'no', image, namespace, env }),
         await call('PUT', `${deployments}/no`, { image, namespace, env }),
         await call('PUT', `${deployments}/${identifier}`, { image, env }),
         await call('PATCH', `${requests}/${own.body.id}`, { env }),
       ];
-      return [...new Set(answers.map((answer) => String(rejectedFields(answer))))];
+      return [...new Set(responses.map((response) => String(rejectedFields(response))))];
     };
     const [host, password] = ['env[0].database.name', 'env[1].database.name'];
     expect(await fieldsOf('bob', 'stranger', api.namespace)).toEqual([`${host},${password}`]);

@@ -24,9 +24,9 @@ const follow = (user: string, query = '', headers: Record<string, string> = {}, 
 
 async function created(user: string, identifier = name('web'), of = api) {
   const body = { identifier, image: 'nginx:1.27' };
-  const answer = await of.call(user, 'POST', create, { body });
-  expect(answer.status).toBe(202);
-  return answer.body;
+  const response = await of.call(user, 'POST', create, { body });
+  expect(response.status).toBe(202);
+  return response.body;
 }
 
 /** The events of a stream, without the first frame. */

@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 import type { ApiServer } from './api-server.ts';
 
-const answerSchema = Type.Object(
+const responseSchema = Type.Object(
   { status: Type.Literal('ok'), time: Type.String({ format: 'date-time' }) },
   { $id: 'Ping', description: 'The server responds.' },
 );
@@ -18,7 +18,7 @@ export function pingRoute(server: ApiServer, nowMs: () => number): void {
       description: 'Needs no user, and does not check other systems. For those, use /ready.',
       tags: ['health'],
       security: [],
-      response: { 200: answerSchema },
+      response: { 200: responseSchema },
     },
     handler: async () => ({ status: 'ok' as const, time: new Date(nowMs()).toISOString() }),
   });

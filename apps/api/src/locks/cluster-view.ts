@@ -107,11 +107,11 @@ function nodeOf(member: Member, { scope, region, all, best, leaderId }: Known): 
   const entriesBehind = logIndex === null ? null : Math.max(0, Number(best.commitIndex) - logIndex);
   const node = { name, isVoter: member.role === MemberRole.VOTER, logIndex, entriesBehind };
   const isAsked = scope === 'REGIONAL' || name.startsWith(`${region}/`);
-  const answers = member.active ?? (own !== undefined || (isAsked ? false : null));
+  const isUp = member.active ?? (own !== undefined || (isAsked ? false : null));
 
   if (id === leaderId) return { ...node, state: 'leading', summary: 'leads' };
-  if (answers === null) return { ...node, state: 'unknown', summary: 'unknown' };
-  if (!answers) return { ...node, state: 'lost', summary: 'no answer' };
+  if (isUp === null) return { ...node, state: 'unknown', summary: 'unknown' };
+  if (!isUp) return { ...node, state: 'lost', summary: 'no answer' };
   if (leaderId === 0n) return { ...node, state: 'waiting', summary: 'answers, has no leader' };
   if (entriesBehind === null) return { ...node, state: 'behind', summary: 'catching up' };
   return {
@@ -132,15 +132,15 @@ function quorumOfNodes(
   if (best.members.length === 0) {
     return { summary: 'the nodes have not formed a cluster yet', mayFail: 0 };
   }
-  const [answering, voters] = countVoters(nodes);
+  const [upCount, voters] = countVoters(nodes);
   const needed = majorityOf(voters);
-  const count = `${answering} of ${voters} ${answering === 1 ? 'answers' : 'answer'}`;
+  const count = `${upCount} of ${voters} ${upCount === 1 ? 'answers' : 'answer'}`;
   if (state !== 'working') {
-    const why = answering < needed ? `${needed} are needed` : 'but they have not elected one';
+    const why = upCount < needed ? `${needed} are needed` : 'but they have not elected one';
     return { summary: `no leader: ${count}, ${why}`, mayFail: 0 };
   }
-  const mayFail = Math.max(0, answering - needed);
-  const who = mayFail > 0 ? mayFail : answering < voters ? 'no other' : 'none';
+  const mayFail = Math.max(0, upCount - needed);
+  const who = mayFail > 0 ? mayFail : upCount < voters ? 'no other' : 'none';
   return { summary: `${count}, ${who} may fail`, mayFail };
 }
 
@@ -158,11 +158,11 @@ function quorumOfRegions(
   const available = regions.filter((each) => each.available).length;
   const mayFail = Math.max(0, available - majorityOf(regions.length));
   const rest = `${mayFail === 0 ? 'no other region' : formatCount(mayFail, 'more region')} may fail`;
-  const ifAllAnswer = mayFail === 0 ? 'no region may fail' : 'any region may fail';
+  const ifAllResponse = mayFail === 0 ? 'no region may fail' : 'any region may fail';
   return {
     summary:
       available === regions.length
-        ? ifAllAnswer
+        ? ifAllResponse
         : `${available} of ${regions.length} regions answer, ${rest}`,
     mayFail,
     regions: regions.map(({ id: name, available: isAvailable }) =>

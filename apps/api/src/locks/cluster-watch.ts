@@ -57,9 +57,9 @@ export function watchCluster(
   void watch();
 
   async function readReport(): Promise<PartReport> {
-    const answered = new AbortController();
-    void readBoth().then(() => answered.abort());
-    await pause(reportWaitMs, answered.signal);
+    const responded = new AbortController();
+    void readBoth().then(() => responded.abort());
+    await pause(reportWaitMs, responded.signal);
     // An earlier failure may be over by now.
     const regional = await (ended.get('REGIONAL')?.catch(() => null) ?? null);
     // The same nodes answer for both scopes, so one failure says enough.

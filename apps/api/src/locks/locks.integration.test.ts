@@ -63,11 +63,11 @@ function shown(path: string, expected: object, at = api) {
 /** Repeats the call during an election. */
 function release(body: object, at = api) {
   return eventually(async () => {
-    const answer = await at.call('root', 'POST', forceRelease, {
+    const response = await at.call('root', 'POST', forceRelease, {
       body: { scope: 'REGIONAL', reason: 'it hangs', ...body },
     });
-    expect(answer.body.detail ?? '').not.toMatch(/no leader|did not answer/);
-    return answer;
+    expect(response.body.detail ?? '').not.toMatch(/no leader|did not answer/);
+    return response;
   }, patiently);
 }
 

@@ -136,8 +136,8 @@ describe('the cluster', () => {
     [status(regions, 0, { role: 'leader', suspended: true }), /^critical GLOBAL.*two-groups$/],
     [status([], 0, { role: 'forming', name: 'east/lockmgr-0' }), /^critical .* work together yet/],
     [withThird(current), /^no GLOBAL locks/],
-  ])('says why there are no GLOBAL locks (%#)', (answer, expected) => {
-    expect(told(clusterViewOf('GLOBAL', [answer])).at(-1)).toMatch(expected);
+  ])('says why there are no GLOBAL locks (%#)', (response, expected) => {
+    expect(told(clusterViewOf('GLOBAL', [response])).at(-1)).toMatch(expected);
   });
 
   it('knows since when a problem exists, if the API has seen it begin', () => {

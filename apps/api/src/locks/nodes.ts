@@ -42,7 +42,7 @@ export class LockNodes {
   statuses(scope: ScopeName): Promise<readonly StatusResponse[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly StatusResponse[]>();
     const asked = new Set<string>();
-    const answers: StatusResponse[] = [];
+    const responses: StatusResponse[] = [];
     const failures: unknown[] = [];
     const askNew = () => {
       for (const address of this.#addresses()) if (!asked.has(address)) void ask(address);
@@ -51,15 +51,15 @@ export class LockNodes {
       asked.add(address);
       try {
         const status = await this.#status(address, scope);
-        answers.push(status);
-        if (isConclusive(scope, status)) resolve([...answers]);
+        responses.push(status);
+        if (isConclusive(scope, status)) resolve([...responses]);
         askNew();
       } catch (error) {
         failures.push(error);
       }
-      if (answers.length + failures.length < asked.size) return;
-      if (answers.length > 0) resolve(answers);
-      else reject(noAnswer(this.#configured, failures[0]));
+      if (responses.length + failures.length < asked.size) return;
+      if (responses.length > 0) resolve(responses);
+      else reject(toUnreachableError(this.#configured, failures[0]));
     };
     this.#forgetOldMembers();
     askNew();
@@ -72,9 +72,9 @@ export class LockNodes {
    */
   async call<Value>(work: (calls: Node['locks']['calls']) => Promise<Value>): Promise<Value> {
     const nodes = [...this.#nodes.values()]
-      .toSorted((left, right) => right.answeredMs - left.answeredMs)
+      .toSorted((left, right) => right.respondedMs - left.respondedMs)
       .slice(0, nodesTriedMax);
-    let failure: unknown = noAnswer(this.#configured, null);
+    let failure: unknown = toUnreachableError(this.#configured, null);
     for (const node of nodes) {
       try {
         return await work(node.locks.calls);
@@ -102,7 +102,7 @@ export class LockNodes {
     this.#nodes.set(address, node);
     const options = { deadlineMs: statusDeadlineMs, metadata: metadataByScope[scope] };
     const status = await node.cluster.calls.status({ withLeader: true }, options);
-    node.answeredMs = systemClock.monotonicMs();
+    node.respondedMs = systemClock.monotonicMs();
     const { members } = status.leader ?? status;
     // The members of the group for GLOBAL locks have no addresses.
     if (scope === 'REGIONAL' && members.length > 0) {
@@ -134,10 +134,10 @@ function connect(address: string, options: GrpcClientOptions) {
     locks.close();
     cluster.close();
   };
-  return { locks, cluster, close, answeredMs: 0 };
+  return { locks, cluster, close, respondedMs: 0 };
 }
 
-function noAnswer(addresses: readonly string[], cause: unknown): WindlassError {
+function toUnreachableError(addresses: readonly string[], cause: unknown): WindlassError {
   // grpc-js only passes on the text of a failed handshake.
   const isTls = cause instanceof GrpcError && /certificate|TLS|SSL routines/.test(cause.message);
   const hint = isTls ? ' The TLS handshake fails: check LOCKS_CA_FILE.' : '';

@@ -25,9 +25,9 @@ afterAll(() => api.stop());
 
 async function deploy(name: string, image: string, ending?: Parameters<typeof endOldest>[2]) {
   const body = { namespace: 'shop', image };
-  const answer = await api.call('owner', 'PUT', `/api/v1/deployments/${name}`, { body });
+  const response = await api.call('owner', 'PUT', `/api/v1/deployments/${name}`, { body });
   await endOldest(api, name, ending);
-  return answer.body;
+  return response.body;
 }
 
 async function failOperation(name: string): Promise<void> {

@@ -426,9 +426,9 @@ describe('a part that hangs', () => {
 
   it('gets 500 ms and one call, and only those who see everything get its last answer', async () => {
     vi.useFakeTimers();
-    const answers = [Promise.resolve('first'), new Promise<string>(() => undefined)];
+    const isUp = [Promise.resolve('first'), new Promise<string>(() => undefined)];
     const read = vi.fn<() => Promise<string>>(
-      () => answers.shift() ?? Promise.reject(new WindlassError('unavailable', 'down')),
+      () => isUp.shift() ?? Promise.reject(new WindlassError('unavailable', 'down')),
     );
     const log = createLog({ app: 'api', level: 'error', format: 'json' });
     const reader = timedReader(read, { nowMs: Date.now, log });

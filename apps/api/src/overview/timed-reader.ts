@@ -40,19 +40,19 @@ export function timedReader<Value>(
 
   const start = (scope: Scope) => ({
     value: Promise.resolve(scope).then(async () => {
-      const answer = await read(scope);
+      const value = await read(scope);
       // Also if it comes too late for its caller: a part that responds is slow, not down.
       failing = null;
-      return answer;
+      return value;
     }),
     startedAtMs: nowMs(),
   });
   const startShared = (scope: Scope) => {
     const call = start(scope);
     const value = call.value
-      .then((answer) => {
-        last = answer;
-        return answer;
+      .then((value) => {
+        last = value;
+        return value;
       })
       .finally(() => {
         shared = null;

@@ -64,8 +64,8 @@ it.each([
   const deployment = { identifier: name, namespace, image: 'nginx:1.27' };
   const database = { name, namespace, engine: 'postgres' };
   expect((await api.call(user, 'POST', createPath, { body: deployment })).status).toBe(status);
-  const answer = await api.call(user, 'POST', '/api/v1/databases', { body: database });
-  expect(answer.status).toBe(status);
+  const response = await api.call(user, 'POST', '/api/v1/databases', { body: database });
+  expect(response.status).toBe(status);
 });
 
 it("lists the caller's namespaces in a refusal", async () => {
@@ -190,8 +190,8 @@ describe('a right that was removed', () => {
       });
     }
     await setShop({ users: [] });
-    for (const answer of await Promise.all(waits)) {
-      expect(answer).toMatchObject({
+    for (const response of await Promise.all(waits)) {
+      expect(response).toMatchObject({
         status: 404,
         body: { detail: expect.stringContaining('lost access') },
       });

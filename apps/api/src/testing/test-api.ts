@@ -22,7 +22,7 @@ import { settings as definition } from '../config.ts';
 import { checkResponses } from './check-responses.ts';
 import { type TestTeam, teamNamespace } from './teams.ts';
 
-export type Answer = {
+export type Response = {
   readonly status: number;
   readonly headers: Headers;
   /** The path that the header Location leads to. */
@@ -56,7 +56,7 @@ export type TestApi = DeploymentStores & {
     method: string,
     path: string,
     options?: CallOptions,
-  ) => Promise<Answer>;
+  ) => Promise<Response>;
   /**
    * Saves these as all namespaces with a team's label, as a worker does. It takes effect at once.
    * Namespaces of an earlier call that are left out lose their label. For groups, send X-User-Groups.

@@ -10,7 +10,7 @@ import { type Change, finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
-type Answer = Request | Schemas['DryRun'];
+type ChangeResponse = Request | Schemas['DryRun'];
 
 export type DeployOptions = WaitOptions & {
   readonly image: string;
@@ -24,13 +24,17 @@ export type AdoptOptions = WaitOptions &
     readonly dryRun?: true;
   };
 
-function changeOf(answer: Answer): Change {
-  if ('valid' in answer) throw new Error('the API returned a dry run that was not requested');
-  return { request: answer, changed: true };
+function changeOf(response: ChangeResponse): Change {
+  if ('valid' in response) throw new Error('the API returned a dry run that was not requested');
+  return { request: response, changed: true };
 }
 
-async function report(session: Session, answer: Answer, options: WaitOptions): Promise<void> {
-  session.out.print(await finish(session, changeOf(answer), options));
+async function report(
+  session: Session,
+  response: ChangeResponse,
+  options: WaitOptions,
+): Promise<void> {
+  session.out.print(await finish(session, changeOf(response), options));
 }
 
 export async function deploy(session: Session, text: string, options: DeployOptions) {
@@ -68,13 +72,13 @@ async function setImage(
     request.type !== 'DELETE' &&
     request.status !== 'FAILURE';
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
-  const answer = await patchImage(session, request, body).catch((error: unknown) => {
+  const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
     // Viewers get this. They have named a deployment, and don't know the ID of its request.
     const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
     throw new Failure(error.code, detail);
   });
-  return changeOf(answer);
+  return changeOf(response);
 }
 
 /** Init containers with the same image, such as migrations, get the new one too. */
@@ -99,9 +103,9 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
     patch,
     moved.map(({ name }) => name),
   );
-  const answer = await bodyOf(api.PATCH(path, { params, body: patch }));
+  const response = await bodyOf(api.PATCH(path, { params, body: patch }));
   for (const { name } of moved) out.note(`The init container ${name} also gets ${body.image}.`);
-  return answer;
+  return response;
 }
 
 /** @throws Failure if the new list of init containers would undo edits with kubectl */
@@ -173,13 +177,13 @@ export async function rollback(
   const id = nameOf('deployment', name);
   const before = await requestOf(session, id);
   const init = { ...at(id), body: defined({ revision }) };
-  const answer = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
-  if ('spec' in answer && canonicalJson(answer.spec) === canonicalJson(before?.spec ?? null)) {
+  const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
+  if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
     session.out.note(
       'warning: The spec stays the same, so this only undoes edits with kubectl. To go further back, name an earlier revision.',
     );
   }
-  await report(session, answer, options);
+  await report(session, response, options);
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
@@ -198,15 +202,15 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
-  const answer = await bodyOf(call).catch((error: unknown) => {
+  const response = await bodyOf(call).catch((error: unknown) => {
     if (!isProblem(error, 'identifier-taken')) throw error;
     throw new Failure(error.code, error.detail, { notes: ['To choose its name, use --as.'] });
   });
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
   if (warning !== undefined) session.out.note(`warning: ${warning}`);
-  if ('valid' in answer) session.out.print(dryRunView(id, 'adopted', answer));
-  else await report(session, answer, options);
+  if ('valid' in response) session.out.print(dryRunView(id, 'adopted', response));
+  else await report(session, response, options);
 }
 
 /** @throws Failure if the API would refuse the change */

@@ -56,10 +56,10 @@ async function adopt(
     body: { namespace, name, installation },
   };
   try {
-    const answer = await bodyOf(api.POST('/api/v1/deployments/{id}/adopt', init));
-    if ('valid' in answer) return answer.problems[0]?.message ?? null;
-    if (answer.status === 'SUCCESS') return null;
-    return answer.error?.message ?? "It is accepted, but isn't applied yet.";
+    const response = await bodyOf(api.POST('/api/v1/deployments/{id}/adopt', init));
+    if ('valid' in response) return response.problems[0]?.message ?? null;
+    if (response.status === 'SUCCESS') return null;
+    return response.error?.message ?? "It is accepted, but isn't applied yet.";
   } catch (error) {
     // These would be the same for all the others.
     if (!(error instanceof ApiProblem) || [401, 403, 429, 503].includes(error.status)) throw error;

@@ -8,7 +8,7 @@ import * as rest from './locks-and-streams.ts';
  * By path after /api/v1. A change has its method first, unless it is a dry run.
  * A string is a log, and an object with a number as `status` an error.
  */
-export type Answers = Readonly<Record<string, object | string>>;
+export type Responses = Readonly<Record<string, object | string>>;
 
 type Part = Schemas['Overview']['parts'][number];
 
@@ -84,7 +84,7 @@ const overview: Schemas['Overview'] = {
   },
 };
 
-export const usualAnswers: Answers = {
+export const defaultResponses: Responses = {
   '/me': me,
   '/overview': overview,
   '/deployments': list(app.deployments),
@@ -122,7 +122,7 @@ export const usualAnswers: Answers = {
   '/streams': rest.streams,
 };
 
-export const empty: Answers = {
+export const empty: Responses = {
   '/me': { ...me, jobs: ['deployments', 'databases'] },
   '/deployments': list([]),
   '/dead-letters': list([]),
@@ -143,7 +143,7 @@ export const empty: Answers = {
 };
 
 const many = Array.from({ length: 100 }, (_, index) => app.deployment(index));
-export const large: Answers = {
+export const large: Responses = {
   '/deployments': list(many, 'next'),
   '/overview': {
     ...overview,
@@ -162,7 +162,7 @@ const longDeployment = {
   image: `registry.example.com/shop/checkout@sha256:${'9f86d081'.repeat(8)}`,
 };
 const longDiagnosis = { ...app.checkoutDiagnosis, name: longName };
-export const long: Answers = {
+export const long: Responses = {
   '/deployments': list([longDeployment, ...app.deployments]),
   [`/deployments/${longName}`]: longDeployment,
   [`/deployments/${longName}/history`]: list(app.history),
@@ -180,7 +180,7 @@ export const long: Answers = {
   },
 };
 
-export const paused: Answers = {
+export const paused: Responses = {
   '/deployments/checkout': { ...app.checkout, paused: true, health: 'Suspended' },
   '/why/checkout': list([
     {
@@ -194,12 +194,12 @@ export const paused: Answers = {
   ]),
 };
 
-export const missing: Answers = {
+export const missing: Responses = {
   '/databases/orders': { ...db.orders, healthStatus: 'missing' },
   '/databases/orders/operations': list([]),
 };
 
-export const halted: Answers = {
+export const halted: Responses = {
   '/databases/orders': {
     ...db.orders,
     healthStatus: 'halted',

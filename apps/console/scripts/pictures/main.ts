@@ -9,7 +9,7 @@ import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
 import type { ConsoleSettings } from '../../src/session/settings.ts';
 import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
-import { usualAnswers } from './answers.ts';
+import { defaultResponses } from './answers.ts';
 import { NOW_MS } from './deployments.ts';
 import { type Scene, scenes } from './scenes.ts';
 
@@ -24,23 +24,24 @@ const regions: ConsoleSettings['regions'] = [
   { name: 'us-west', url: 'https://us-west.example' },
 ];
 
-function answerFile(route: Route, { signIn: kind }: Scene): Promise<void> {
+function serveFile(route: Route, { signIn: kind }: Scene): Promise<void> {
   const path = new URL(route.request().url()).pathname.replace('/console', '');
   const settings: ConsoleSettings = { signIn: { kind: kind ?? 'proxy' }, regions };
   if (path === '/settings.json') return route.fulfill({ json: settings });
   return route.fulfill({ path: join(dist, path.startsWith('/assets/') ? path : 'index.html') });
 }
 
-function answerCall(route: Route, scene: Scene): Promise<void> {
+function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const { pathname, searchParams } = new URL(route.request().url());
   const method = route.request().method();
   const isChange = method !== 'GET' && !searchParams.has('dryRun');
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
-  const answer = scene.answers?.[key] ?? usualAnswers[key];
-  if (answer === undefined) throw new Error(`answers.ts has no answer for ${key}`);
-  if (typeof answer === 'string') return route.fulfill({ body: answer });
-  const status = 'status' in answer && typeof answer.status === 'number' ? answer.status : 200;
-  return route.fulfill({ status, json: answer, headers: { etag: '"1"' } });
+  const response = scene.responses?.[key] ?? defaultResponses[key];
+  if (response === undefined) throw new Error(`answers.ts has no answer for ${key}`);
+  if (typeof response === 'string') return route.fulfill({ body: response });
+  const status =
+    'status' in response && typeof response.status === 'number' ? response.status : 200;
+  return route.fulfill({ status, json: response, headers: { etag: '"1"' } });
 }
 
 const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
@@ -49,8 +50,8 @@ async function stage(page: Page, scene: Scene): Promise<void> {
   const { path, outage, steps = [], shows } = scene;
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
   await page.clock.setFixedTime(NOW_MS);
-  await page.route('**/console/**', (route) => answerFile(route, scene));
-  await page.route('**/api/v1/**', (route) => answerCall(route, scene));
+  await page.route('**/console/**', (route) => serveFile(route, scene));
+  await page.route('**/api/v1/**', (route) => serveApiRequest(route, scene));
   if (outage === 'hangs') await page.route(isData, () => undefined);
   if (outage === 'fails') await fail();
   await page.goto(`${ORIGIN}/console${path}`);

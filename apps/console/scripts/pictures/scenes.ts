@@ -1,6 +1,5 @@
 /** What is photographed: each page, tab and dialog. */
 import {
-  type Answers,
   empty,
   halted,
   large,
@@ -11,13 +10,14 @@ import {
   noUser,
   paused,
   problem,
+  type Responses,
 } from './answers.ts';
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 
 export type Scene = {
   readonly path: string;
-  readonly answers?: Answers;
+  readonly responses?: Responses;
   /** `late`: the API fails after the page is filled. */
   readonly outage?: 'hangs' | 'fails' | 'late';
   readonly signIn?: 'name';
@@ -30,9 +30,9 @@ export type Scene = {
 function statesOf(page: string, path: string): Record<string, Scene> {
   return {
     [page]: { path },
-    [`${page}-empty`]: { path, answers: empty },
-    [`${page}-large`]: { path, answers: large },
-    [`${page}-long`]: { path, answers: long },
+    [`${page}-empty`]: { path, responses: empty },
+    [`${page}-large`]: { path, responses: large },
+    [`${page}-long`]: { path, responses: long },
     [`${page}-loading`]: { path, outage: 'hangs' },
     [`${page}-failed`]: { path, outage: 'fails' },
     [`${page}-old`]: { path, outage: 'late' },
@@ -46,11 +46,11 @@ const rollBack = { path: checkout, steps: ['roll back to 40', 'Roll back'] };
 const deploymentScenes: Record<string, Scene> = {
   'deployments-more': {
     path: '/deployments',
-    answers: { '/deployments': list(deployments.slice(0, 3), 'next') },
+    responses: { '/deployments': list(deployments.slice(0, 3), 'next') },
   },
   deployment: { path: checkout },
-  'deployment-long': { path: `/deployments/${longName}`, answers: long },
-  'deployment-missing': { path: checkout, answers: { '/why/checkout': list([]) } },
+  'deployment-long': { path: `/deployments/${longName}`, responses: long },
+  'deployment-missing': { path: checkout, responses: { '/why/checkout': list([]) } },
   'deployment-logs': { path: `${checkout}?tab=logs&previous=true` },
   'deployment-events': { path: `${checkout}?tab=events` },
   'deployment-spec': { path: `${checkout}?tab=spec` },
@@ -59,10 +59,10 @@ const deploymentScenes: Record<string, Scene> = {
   'deployment-restart': { path: checkout, steps: ['Restart…'], shows: accepts },
   'deployment-scale': { path: checkout, steps: ['Scale…', ['Replicas', '5']], shows: accepts },
   'deployment-pause': { path: checkout, steps: ['Pause…'], shows: accepts },
-  'deployment-resume': { path: checkout, answers: paused, steps: ['Resume…'], shows: accepts },
+  'deployment-resume': { path: checkout, responses: paused, steps: ['Resume…'], shows: accepts },
   'deployment-refused': {
     path: checkout,
-    answers: {
+    responses: {
       [`${checkout}/scale`]: {
         ...rollback,
         valid: false,
@@ -75,12 +75,12 @@ const deploymentScenes: Record<string, Scene> = {
   },
   'deployment-outdated': {
     ...rollBack,
-    answers: { [`POST ${checkout}/rollback`]: problem(412, 'precondition-failed', '') },
+    responses: { [`POST ${checkout}/rollback`]: problem(412, 'precondition-failed', '') },
     shows: 'in the meantime',
   },
   'deployment-accepted': {
     ...rollBack,
-    answers: { [`POST ${checkout}/rollback`]: { revision: 42 } },
+    responses: { [`POST ${checkout}/rollback`]: { revision: 42 } },
     shows: 'accepted as revision 42',
   },
 };
@@ -109,8 +109,8 @@ const databaseScenes: Record<string, Scene> = {
     shows: 'must be at least',
   },
   'database-backup': { path: orders, steps: ['Back up now…'] },
-  'database-resume': { path: orders, answers: halted, steps: ['Resume…'] },
-  'database-recreate': { path: orders, answers: missing, steps: ['Recreate…'] },
+  'database-resume': { path: orders, responses: halted, steps: ['Resume…'] },
+  'database-recreate': { path: orders, responses: missing, steps: ['Recreate…'] },
   'database-retry': { path: orders, steps: ['Retry… backup'] },
   'database-cancel': { path: orders, steps: ['Cancel… restart'] },
 };
@@ -121,25 +121,25 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...deploymentScenes,
   ...databaseScenes,
   'dead-letters': { path: '/dead-letters' },
-  'dead-letters-empty': { path: '/dead-letters', answers: empty },
+  'dead-letters-empty': { path: '/dead-letters', responses: empty },
   'dead-letters-replay': { path: '/dead-letters', steps: ['Replay… cart'] },
   'dead-letters-replay-all': { path: '/dead-letters', steps: ['Replay 2 of the 4 shown…'] },
   'dead-letters-drop': { path: '/dead-letters', steps: ['Drop… unknown'] },
   locks: { path: '/locks' },
-  'locks-global': { path: '/locks?scope=GLOBAL', answers: { '/locks/cluster': globalCluster } },
+  'locks-global': { path: '/locks?scope=GLOBAL', responses: { '/locks/cluster': globalCluster } },
   'locks-release': { path: '/locks', steps: ['Force-release… invoice-42'] },
   'locks-release-shared': {
     path: '/locks',
-    answers: { '/locks': list([sharedLock]) },
+    responses: { '/locks': list([sharedLock]) },
     steps: ['Force-release… prices'],
   },
-  'locks-not-connected': { path: '/locks', answers: empty },
+  'locks-not-connected': { path: '/locks', responses: empty },
   streams: { path: '/streams' },
-  'streams-not-connected': { path: '/streams', answers: empty },
+  'streams-not-connected': { path: '/streams', responses: empty },
   audit: { path: '/audit' },
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
   'not-found': { path: '/nowhere' },
   'sign-in': { path: '/', signIn: 'name', steps: ['Sign in'], shows: 'Use 1 to 254' },
-  'sign-in-refused': { path: '/', answers: { '/me': noUser }, shows: "doesn't accept you" },
-  'session-ended': { path: '/', answers: { '/overview': noUser }, shows: 'session has ended' },
+  'sign-in-refused': { path: '/', responses: { '/me': noUser }, shows: "doesn't accept you" },
+  'session-ended': { path: '/', responses: { '/overview': noUser }, shows: 'session has ended' },
 };

@@ -3,7 +3,7 @@ import { useCallback, useSyncExternalStore } from 'react';
 import { isRejection } from './errors.ts';
 
 /** The oldest answer on the page whose renewal has failed. Null if all are current. */
-export function useOutage(): { readonly error: Error; readonly answeredAtMs: number } | null {
+export function useOutage(): { readonly error: Error; readonly updatedAtMs: number } | null {
   const cache = useQueryClient().getQueryCache();
   const subscribe = useCallback((listener: () => void) => cache.subscribe(listener), [cache]);
   const oldest = useSyncExternalStore(subscribe, () =>
@@ -14,5 +14,5 @@ export function useOutage(): { readonly error: Error; readonly answeredAtMs: num
       .toSorted((a, b) => a.dataUpdatedAt - b.dataUpdatedAt)
       .at(0),
   );
-  return oldest?.error ? { error: oldest.error, answeredAtMs: oldest.dataUpdatedAt } : null;
+  return oldest?.error ? { error: oldest.error, updatedAtMs: oldest.dataUpdatedAt } : null;
 }

@@ -23,9 +23,9 @@ type Key = readonly unknown[];
 type Read<Data> = (signal: AbortSignal) => Promise<Data>;
 
 /** After a failure, `data` is the last answer. Both are empty until the first call has ended. */
-export type Answer<Data> = { readonly data: Data | undefined; readonly error: Error | null };
+export type QueryResult<Data> = { readonly data: Data | undefined; readonly error: Error | null };
 
-export type PagedList<Item> = Answer<readonly Item[]> & {
+export type PagedList<Item> = QueryResult<readonly Item[]> & {
   /** Null at the end of the list. */
   readonly showMore: (() => void) | null;
   /** More rows would replace these. */
@@ -34,9 +34,9 @@ export type PagedList<Item> = Answer<readonly Item[]> & {
   readonly showEarlier: (() => void) | null;
 };
 
-function useAnswer<Data>(
+function useQueryResult<Data>(
   query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'errorUpdateCount'>,
-): Answer<Data> {
+): QueryResult<Data> {
   // A query without data forgets its error during each new try. The page would flicker.
   const [lastError, setLastError] = useState(query.error);
   if (query.error !== null && query.error !== lastError) setLastError(query.error);
@@ -60,12 +60,12 @@ function usePolledQuery<Data>(key: Key, read: Read<Data>) {
 }
 
 /** Asks again while the page is visible. */
-export function usePoll<Data>(key: Key, read: Read<Data>): Answer<Data> {
-  return useAnswer(usePolledQuery(key, read));
+export function usePoll<Data>(key: Key, read: Read<Data>): QueryResult<Data> {
+  return useQueryResult(usePolledQuery(key, read));
 }
 
 /** For what is audited, or must stay as the user saw it. Only a new key asks again. */
-export function useOnce<Data>(key: Key, read: Read<Data>): Answer<Data> {
+export function useOnce<Data>(key: Key, read: Read<Data>): QueryResult<Data> {
   const { data, error } = useQuery({
     queryKey: ['once', ...key],
     queryFn: ({ signal }) => read(signal),
@@ -88,7 +88,7 @@ export function usePagedList<Item>(
   const query = usePolledQuery([...key, range.cursors], (signal) =>
     readRange(range, firstRows, (position) => read(position, signal)),
   );
-  const { data, error } = useAnswer(query);
+  const { data, error } = useQueryResult(query);
   const { refetch } = query;
   const lacksPages = data !== undefined && data.range.pages < range.pages;
   useEffect(() => {

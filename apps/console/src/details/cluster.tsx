@@ -41,10 +41,10 @@ export function usePods({ kind, name }: Subject) {
 }
 
 function Pods({ kind, name }: Subject) {
-  const answer = usePods({ kind, name });
+  const result = usePods({ kind, name });
   const columns = podColumns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
   return (
-    <Loaded answer={answer}>
+    <Loaded result={result}>
       {({ items }) => (
         <DataTable
           label="Pods"
@@ -80,11 +80,11 @@ const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
 
 function Events({ kind, name }: Subject) {
   const { api } = useSession();
-  const answer = usePoll([kind, name, 'events'], (signal) =>
+  const result = usePoll([kind, name, 'events'], (signal) =>
     bodyOf(api.GET(`/api/v1/${kind}s/{id}/events`, { params: { path: { id: name } }, signal })),
   );
   return (
-    <Loaded answer={answer}>
+    <Loaded result={result}>
       {({ items }) => (
         <DataTable
           label="Kubernetes events"

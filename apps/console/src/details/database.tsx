@@ -27,13 +27,13 @@ function Values(props: { readonly label: string; readonly of: Record<string, str
 
 export function Connection({ name }: Named) {
   const { api } = useSession();
-  const answer = usePoll(['database', name, 'connection'], (signal) =>
+  const result = usePoll(['database', name, 'connection'], (signal) =>
     bodyOf(
       api.GET('/api/v1/databases/{id}/connection', { params: { path: { id: name } }, signal }),
     ),
   );
   return (
-    <Loaded answer={answer}>
+    <Loaded result={result}>
       {({ host, port, database, secret, external }) => (
         <Values
           label="Connection"
@@ -64,13 +64,13 @@ export function Credentials({ name }: Named) {
 
 function ShownCredentials({ name }: Named) {
   const { api } = useSession();
-  const answer = useOnce(['database', name, 'credentials'], (signal) =>
+  const result = useOnce(['database', name, 'credentials'], (signal) =>
     bodyOf(
       api.GET('/api/v1/databases/{id}/credentials', { params: { path: { id: name } }, signal }),
     ),
   );
   return (
-    <Loaded once answer={answer}>
+    <Loaded once result={result}>
       {(it) => <Values label="Credentials" of={{ User: it.username, Password: it.password }} />}
     </Loaded>
   );
@@ -85,11 +85,11 @@ const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] =
 
 export function Backups({ name }: Named) {
   const { api } = useSession();
-  const answer = usePoll(['database', name, 'backups'], (signal) =>
+  const result = usePoll(['database', name, 'backups'], (signal) =>
     bodyOf(api.GET('/api/v1/databases/{id}/backups', { params: { path: { id: name } }, signal })),
   );
   return (
-    <Loaded answer={answer}>
+    <Loaded result={result}>
       {({ items }) => (
         <>
           <Note>

@@ -53,14 +53,14 @@ export function Logs(subject: Subject) {
 
 function Log({ kind, name, allPods, previous, round }: LogProps & { readonly round: number }) {
   const { api } = useSession();
-  const answer = useOnce([kind, name, 'logs', allPods, previous, round], async (signal) => {
+  const result = useOnce([kind, name, 'logs', allPods, previous, round], async (signal) => {
     const params = { path: { id: name }, query: { allPods, previous } };
     const init = { params, signal, parseAs: 'text' } as const;
     const { data = '', response } = await api.GET(`/api/v1/${kind}s/{id}/logs`, init);
     return { text: data, pods: response.headers.get('x-pod')?.replaceAll(',', ', ') };
   });
   return (
-    <Loaded once answer={answer}>
+    <Loaded once result={result}>
       {({ text, pods }) => (
         <>
           <Note>

@@ -143,7 +143,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
           ))}
         </Group>
       )}
-      <Loaded once answer={seen}>
+      <Loaded once result={seen}>
         {(it) => (
           <>
             <NewestOperation of={it} />
@@ -188,14 +188,14 @@ export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
       change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
       onOutdated={seen.readAgain}
     >
-      <Loaded once answer={operation}>
+      <Loaded once result={operation}>
         {(it) => (
           <>
             <div>
               {operationText(it)} by {it.createdBy}, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
-            <Loaded once answer={seen}>
+            <Loaded once result={seen}>
               {(shown) =>
                 action === 'retry' && (
                   <>

@@ -10,10 +10,10 @@ import type { DialogOf } from './dialog.ts';
 export function DeadLetterDialog({ action, id }: DialogOf<'dead-letter'>) {
   const { api } = useSession();
   const params = { path: { id } };
-  const answer = useOnce(['dead-letter', id], (signal) =>
+  const result = useOnce(['dead-letter', id], (signal) =>
     bodyOf(api.GET('/api/v1/dead-letters/{id}', { params, signal })),
   );
-  const letter = answer.data;
+  const letter = result.data;
   const what = letter?.identifier
     ? `revision ${letter.revision} of ${letter.identifier}`
     : 'this dead letter';
@@ -33,7 +33,7 @@ export function DeadLetterDialog({ action, id }: DialogOf<'dead-letter'>) {
       verb={action === 'drop' ? 'Drop' : 'Replay'}
       change={isPossible ? { replay, drop }[action] : null}
     >
-      <Loaded once answer={answer}>
+      <Loaded once result={result}>
         {({ identifier, revision, attempts, reason, replayMessage }) => (
           <>
             <div>

@@ -100,7 +100,7 @@ export function DeploymentDialog(change: Change) {
         />
       )}
       {notes[action] && <div>{notes[action]}</div>}
-      <Loaded once answer={seen}>
+      <Loaded once result={seen}>
         {({ body }) => (
           <>
             <div data-tone="quiet">
@@ -111,7 +111,7 @@ export function DeploymentDialog(change: Change) {
             {body.paused && (action === 'rollback' || action === 'restart') && (
               <div data-tone="warning">It is paused. No pod is replaced until you resume it.</div>
             )}
-            <Loaded once answer={dryRun}>
+            <Loaded once result={dryRun}>
               {(result) =>
                 result ? <Consequences of={result} /> : <Note>Enter a number of pods.</Note>
               }
@@ -159,7 +159,7 @@ export function RevisionChanges({
   readonly revision: number;
 }) {
   const { api } = useSession();
-  const answer = useOnce(['revision', name, revision], async (signal) => {
+  const result = useOnce(['revision', name, revision], async (signal) => {
     const options = { path: { id: name }, signal };
     for await (const each of api.list('/api/v1/deployments/{id}/history', options)) {
       if (each.revision === revision) return each;
@@ -167,7 +167,7 @@ export function RevisionChanges({
     return null;
   });
   return (
-    <Loaded once answer={answer}>
+    <Loaded once result={result}>
       {(found) =>
         found === null ? (
           <Note>This revision is no longer in the history.</Note>

@@ -88,7 +88,7 @@ function OutageNotice() {
   return (
     <p data-tone="warning">
       {sentenceOf(outage.error)} This page shows the state of{' '}
-      <Time at={new Date(outage.answeredAtMs).toISOString()} seconds />, and keeps trying.
+      <Time at={new Date(outage.updatedAtMs).toISOString()} seconds />, and keeps trying.
     </p>
   );
 }

@@ -22,14 +22,14 @@ type Database = Schemas['Database'];
 export default function DatabasePage() {
   const name = useName();
   const { api, me } = useSession();
-  const answer = usePoll(['database', name], (signal) =>
+  const result = usePoll(['database', name], (signal) =>
     Promise.all([
       bodyOf(api.GET('/api/v1/databases/{id}', { params: { path: { id: name } }, signal })),
       readDiagnosis(api, 'database', name, signal),
     ]),
   );
   const operations = useOperations(name);
-  const database = answer.data?.[0];
+  const database = result.data?.[0];
   const canChange = database?.status === 'present' && mayChange(me, database);
   return (
     <Page
@@ -37,7 +37,7 @@ export default function DatabasePage() {
       state={database && <Facts of={database} />}
       actions={canChange && <Actions of={database} />}
     >
-      <Loaded answer={answer}>
+      <Loaded result={result}>
         {([it, diagnosis]) => (
           <>
             {diagnosis && (

@@ -23,7 +23,7 @@ const FIRST_REVISIONS = 5;
 function useDeployment(name: string) {
   const { api } = useSession();
   const path = { id: name };
-  const answer = usePoll(['deployment', name], async (signal) => {
+  const result = usePoll(['deployment', name], async (signal) => {
     const diagnosis = await readDiagnosis(api, 'deployment', name, signal);
     // Each read of a missing deployment would be in the audit trail.
     if (diagnosis === null) return { deployment: null, diagnosis };
@@ -39,7 +39,7 @@ function useDeployment(name: string) {
       bodyOf(api.GET('/api/v1/deployments/{id}/history', { params: { path, query }, signal })),
     FIRST_REVISIONS,
   );
-  return { answer, history };
+  return { answer: result, history };
 }
 
 export default function DeploymentPage() {
@@ -69,7 +69,7 @@ export default function DeploymentPage() {
       state={deployment && <Facts of={deployment} />}
       actions={canChange && <Actions of={deployment} />}
     >
-      <Loaded answer={answer}>
+      <Loaded result={answer}>
         {() =>
           deployment === null && diagnosis === null ? (
             <Note>There is no deployment with this name, or it is not yours.</Note>

@@ -37,7 +37,7 @@ function Locks() {
   const { api } = useSession();
   // Each scope has its own tokens, so the two are never in one list.
   const scope = useFilters('scope').scope === 'GLOBAL' ? 'GLOBAL' : 'REGIONAL';
-  const answer = usePoll(['locks', 'cluster', scope], (signal) =>
+  const result = usePoll(['locks', 'cluster', scope], (signal) =>
     bodyOf(api.GET('/api/v1/locks/cluster', { params: { query: { scope } }, signal })),
   );
   return (
@@ -47,7 +47,7 @@ function Locks() {
         <TextFilter name="prefix" label="Prefix" />
         <CheckFilter name="waited" label="Only those waited for" />
       </Filters>
-      <Loaded answer={answer}>
+      <Loaded result={result}>
         {(cluster) =>
           cluster.state === 'off' ? (
             <Note>{cluster.summary}</Note>

@@ -60,10 +60,10 @@ const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
 ];
 
 export function OverviewPage() {
-  const answer = useOverview();
+  const result = useOverview();
   return (
-    <Page title="Overview" heading={answer.data && capitalized(answer.data.summary)}>
-      <Loaded answer={answer}>
+    <Page title="Overview" heading={result.data && capitalized(result.data.summary)}>
+      <Loaded result={result}>
         {({ problems, problemCount, parts, changes }) => (
           <>
             <Problems of={problems} />

@@ -46,9 +46,9 @@ export default function StreamsPage() {
 function Streams() {
   const { api } = useSession();
   const { application } = useFilters('application');
-  const answer = usePoll(['streams'], (signal) => bodyOf(api.GET('/api/v1/streams', { signal })));
+  const result = usePoll(['streams'], (signal) => bodyOf(api.GET('/api/v1/streams', { signal })));
   return (
-    <Loaded answer={answer}>
+    <Loaded result={result}>
       {({ state, summary, applications }) => {
         const chosen = applications.filter(({ name }) => name === application);
         const shown = chosen.length > 0 ? chosen : applications;

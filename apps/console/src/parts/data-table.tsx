@@ -89,7 +89,7 @@ export function PagedTable<Item>(props: TableProps<Item> & { readonly list: Page
           Previous rows
         </Button>
       )}
-      <Loaded answer={list}>
+      <Loaded result={list}>
         {(items) => (
           <>
             <DataTable

@@ -81,7 +81,7 @@ function Clock() {
   if (outage === null) return <Time at={now} />;
   return (
     <b data-tone="warning" className="digits">
-      {formatAge(Date.parse(now) - outage.answeredAtMs)} old
+      {formatAge(Date.parse(now) - outage.updatedAtMs)} old
     </b>
   );
 }

@@ -2,7 +2,7 @@
 import { Group, Title } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
 import { hasStatus, isRejection, sentenceOf } from '../data/errors.ts';
-import type { Answer } from '../data/poll.ts';
+import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 
 type Children = { readonly children: ReactNode };
@@ -75,12 +75,12 @@ export function Failure({ children }: Children) {
 
 /** Shows the answer, or says in a sentence why there is none. */
 export function Loaded<Data>(props: {
-  readonly answer: Answer<Data>;
+  readonly result: QueryResult<Data>;
   /** The answer is from `useOnce`, so nothing tries again. */
   readonly once?: boolean;
   readonly children: (data: Data) => ReactNode;
 }) {
-  const { data, error } = props.answer;
+  const { data, error } = props.result;
   if (data !== undefined) return props.children(data);
   if (error === null) return <Note>Loading…</Note>;
   return (

@@ -25,14 +25,14 @@ const deadlineMs = 5_000;
 /** Null if the browser is leaving for the login page. The messages of errors are for the user. */
 export async function logIn(provider: Provider): Promise<Login | null> {
   if (!isSecureContext) throw new Error('Sign-in needs HTTPS. Open the console with https://.');
-  const answer = takeAnswer();
+  const callback = takeCallback();
   const server = await discover(provider);
-  if (answer === null) {
+  if (callback === null) {
     await visitProvider(server, provider);
     return null;
   }
   const client = { client_id: provider.clientId };
-  const first = await redeem(server, provider, answer).catch(explain);
+  const first = await redeem(server, provider, callback).catch(explain);
   const token = keepToken(tokensOf(first), {
     nowMs: () => Date.now(),
     refresh: async (refreshToken) => {
@@ -61,13 +61,13 @@ export async function logIn(provider: Provider): Promise<Login | null> {
   return { token, logOut };
 }
 
-type Answer = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
+type Callback = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
 
 /** If the provider sent the browser here: replaces the address by that of the user's page. */
-function takeAnswer(): Answer | null {
+function takeCallback(): Callback | null {
   const parameters = new URLSearchParams(location.search);
-  const isAnswer = parameters.has('code') || parameters.has('error');
-  if (location.pathname !== home || !isAnswer) return null;
+  const isCallback = parameters.has('code') || parameters.has('error');
+  if (location.pathname !== home || !isCallback) return null;
   const attempt: Attempt | null = JSON.parse(sessionStorage.getItem(attemptKey) ?? 'null');
   sessionStorage.removeItem(attemptKey);
   // The page never comes from the address, and replaceState can't leave this origin.
@@ -121,7 +121,7 @@ function visit(endpoint: string, parameters: Readonly<Record<string, string>>): 
 async function redeem(
   server: oauth.AuthorizationServer,
   provider: Provider,
-  { parameters, attempt }: Answer,
+  { parameters, attempt }: Callback,
 ): Promise<oauth.TokenEndpointResponse> {
   const client = { client_id: provider.clientId };
   const response = await oauth.authorizationCodeGrantRequest(

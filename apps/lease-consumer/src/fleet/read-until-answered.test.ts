@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { readUntilAnswered } from './read-until-answered.ts';
+import { createRefresher } from './read-until-answered.ts';
 
 it('retries a read until it gets a response, because a change is reported only once', async () => {
-  const answers = [false, false, true];
+  const outcomes = [false, false, true];
   let reads = 0;
-  const reader = readUntilAnswered(() => {
+  const reader = createRefresher(() => {
     reads += 1;
-    return Promise.resolve(answers.shift() ?? false);
+    return Promise.resolve(outcomes.shift() ?? false);
   }, new AbortController().signal);
   reader.wake();
   await reader.idle();
@@ -17,7 +17,7 @@ it('reads once more after changes during a read, so that results stay in order',
   let value = 1;
   const seen: number[] = [];
   const first = Promise.withResolvers<void>();
-  const reader = readUntilAnswered(async () => {
+  const reader = createRefresher(async () => {
     const read = value;
     if (seen.length === 0) await first.promise;
     seen.push(read);
@@ -33,7 +33,7 @@ it('reads once more after changes during a read, so that results stay in order',
 it('stops retrying when the signal aborts', async () => {
   const over = new AbortController();
   let reads = 0;
-  const reader = readUntilAnswered(() => {
+  const reader = createRefresher(() => {
     reads += 1;
     over.abort();
     return Promise.resolve(false);

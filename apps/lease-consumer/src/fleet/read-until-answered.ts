@@ -4,7 +4,7 @@ import { type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windla
 /** Short, so that the workers follow a change within seconds. */
 const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
 
-export type ReadUntilAnswered = {
+export type Refresher = {
   /** Call this when the value may have changed. Reads it now, or after the current read. */
   readonly wake: () => void;
   /** Resolves when no read is running. */
@@ -15,10 +15,7 @@ export type ReadUntilAnswered = {
  * @param read one attempt; false: no response
  * @param signal stops the retries
  */
-export function readUntilAnswered(
-  read: () => Promise<boolean>,
-  signal: AbortSignal,
-): ReadUntilAnswered {
+export function createRefresher(read: () => Promise<boolean>, signal: AbortSignal): Refresher {
   let isStale = false;
   let isReading = false;
   let reading: Promise<void> = Promise.resolve();

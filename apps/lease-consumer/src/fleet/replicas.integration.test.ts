@@ -9,13 +9,13 @@ import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Replicas, watchReplicas } from './replicas.ts';
 
-const noAnswer = null;
+const noResponse = null;
 
 it('the replicas are unknown until Kubernetes has responded', async () => {
-  const { answer, replicas } = await replicasBy(noAnswer);
+  const { respond, replicas } = await replicasBy(noResponse);
   expect(replicas.current()).toBeNull();
   const kind = { apiVersion: 'apps/v1', kind: 'StatefulSet' };
-  answer(200, { ...kind, metadata: { name: 'set' }, spec: { replicas: 3 } });
+  respond(200, { ...kind, metadata: { name: 'set' }, spec: { replicas: 3 } });
   await eventually(() => expect(replicas.current()).toBe(3));
 });
 
@@ -39,13 +39,13 @@ async function replicasBy(
   firstBody: object = {},
 ): Promise<{
   replicas: Replicas;
-  answer: (status: number, body: object) => void;
+  respond: (status: number, body: object) => void;
   /** The log. */
   lines: readonly string[];
 }> {
   let [status, body] = [firstStatus, firstBody];
   const server = createServer((request, response) => {
-    if (status === noAnswer) request.destroy();
+    if (status === noResponse) request.destroy();
     else
       response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
   });
@@ -78,8 +78,8 @@ async function replicasBy(
     server.close();
     folder.remove();
   });
-  const answer = (nextStatus: number, nextBody: object) => {
+  const respond = (nextStatus: number, nextBody: object) => {
     [status, body] = [nextStatus, nextBody];
   };
-  return { replicas, answer, lines };
+  return { replicas, respond, lines };
 }

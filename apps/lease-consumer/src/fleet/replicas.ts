@@ -6,7 +6,7 @@
 import type { ReplicaSource } from '@windlass/kinesis-consumer';
 import { findObject, type KubeClient, listAndWatch, statefulSets } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { readUntilAnswered } from './read-until-answered.ts';
+import { createRefresher } from './read-until-answered.ts';
 
 /** Timeout for reading a single object from a busy server. */
 const readDeadlineMs = 5_000;
@@ -60,9 +60,9 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
     }
   }
 
-  const isAnswered = await read();
-  const reader = readUntilAnswered(read, signal);
-  if (!isAnswered) reader.wake();
+  const hasResponded = await read();
+  const reader = createRefresher(read, signal);
+  if (!hasResponded) reader.wake();
   const watch = listAndWatch({
     client: kube,
     resource: statefulSets,

@@ -28,16 +28,16 @@ export type Row = Readonly<Record<string, AttributeValue>>;
 const testTimeoutMs = 600_000;
 
 /** On a busy machine, a response can take seconds. The timeout of the test is the limit. */
-const answerMsMax = 120_000;
+const responseMsMax = 120_000;
 
 /** For reads and writes by the test itself. */
 export function connectTables(endpoint: string): Dynamodb {
   return connectDynamodb({
     ...standInAws,
     endpoint,
-    connectDeadlineMs: answerMsMax,
-    tryDeadlineMs: answerMsMax,
-    retry: { callDeadlineMs: answerMsMax },
+    connectDeadlineMs: responseMsMax,
+    tryDeadlineMs: responseMsMax,
+    retry: { callDeadlineMs: responseMsMax },
   });
 }
 

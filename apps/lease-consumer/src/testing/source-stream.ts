@@ -71,7 +71,7 @@ export async function createSourceStream(
       });
       return { key, texts };
     });
-    const answer = await connection.client.send(
+    const response = await connection.client.send(
       new PutRecordsCommand({
         StreamName: name,
         Records: batch.map(({ key, texts }) => ({
@@ -81,7 +81,7 @@ export async function createSourceStream(
       }),
     );
     for (const [index, { texts }] of batch.entries()) {
-      const { SequenceNumber = '', ShardId = '' } = answer.Records?.[index] ?? {};
+      const { SequenceNumber = '', ShardId = '' } = response.Records?.[index] ?? {};
       assert(SequenceNumber !== '', 'the stand-in refuses nothing');
       for (const [subSequenceNumber, data] of texts.entries()) {
         const id = `${name}:${ShardId}:${SequenceNumber}:${subSequenceNumber}`;

@@ -25,7 +25,7 @@ import { tokenFloorAt } from './first-state.ts';
 const roundMs = 200;
 
 /** A running node answers at once. */
-const answerDeadlineMs = 1_000;
+const probeDeadlineMs = 1_000;
 
 /** The node writes its first state to the disk, with several syncs, before it answers. */
 const formDeadlineMs = 10_000;
@@ -79,7 +79,9 @@ export async function becomeMember(parts: BootstrapParts): Promise<void> {
     const others = await parts.others();
     const shouldLog = round % logEveryRounds === 0;
     const probed = await probeAll(parts, others, shouldLog);
-    parts.onLeader(probed.find(({ answer }) => answer?.leaderAddress)?.answer?.leaderAddress ?? '');
+    parts.onLeader(
+      probed.find(({ response }) => response?.leaderAddress)?.response?.leaderAddress ?? '',
+    );
     const step = nextBootstrapStep(parts.self.name, probed);
     if (shouldLog) logStep(log, step);
     // A member waits for the others of its cluster. Otherwise, it would create a second cluster.
@@ -112,20 +114,21 @@ async function probeAll(
   const request = create(ProbeRequestSchema, { name: self.name, memberId: BigInt(self.id) });
   return Promise.all(
     others.map(async ({ address, name }) => {
-      if (address === '') return { name, address, answer: null };
-      const probed = await calls.probe(address, request, answerDeadlineMs);
-      if (!probed.ok) return { name, address, answer: null };
+      if (address === '') return { name, address, response: null };
+      const probed = await calls.probe(address, request, probeDeadlineMs);
+      if (!probed.ok) return { name, address, response: null };
       // After a mistake in the settings or in DNS, one node would count as two.
-      const { name: answering } = probed.value;
-      if (answering !== name) {
-        if (shouldLog) log.warn('other_node_answers', { node: name, address, answering });
-        return { name, address, answer: null };
+      const { name: actualName } = probed.value;
+      if (actualName !== name) {
+        if (shouldLog)
+          log.warn('other_node_answers', { node: name, address, answering: actualName });
+        return { name, address, response: null };
       }
       const { advertisedAddress, clusterId, leaderAddress, listsAsker, memberId } = probed.value;
       return {
         name,
         address: advertisedAddress || address,
-        answer: {
+        response: {
           clusterId: Number(clusterId),
           memberId: Number(memberId),
           leaderAddress,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { nextBootstrapStep, type ProbedNode } from './decide.ts';
 
-type Answer = NonNullable<ProbedNode['answer']>;
+type Probed = NonNullable<ProbedNode['response']>;
 
-function node(name: string, answer: Partial<Answer> | null): ProbedNode {
+function node(name: string, response: Partial<Probed> | null): ProbedNode {
   const empty = { clusterId: 0, memberId: 7, leaderAddress: '', listsUs: false };
   return {
     name,
     address: `${name}:9090`,
-    answer: answer === null ? null : { ...empty, ...answer },
+    response: response === null ? null : { ...empty, ...response },
   };
 }
 

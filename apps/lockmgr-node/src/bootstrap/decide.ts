@@ -10,7 +10,7 @@
 export type ProbedNode = {
   readonly name: string;
   readonly address: string;
-  readonly answer: {
+  readonly response: {
     /** 0: empty. */
     readonly clusterId: number;
     readonly memberId: number;
@@ -44,21 +44,21 @@ export type BootstrapStep =
  * @param others all configured nodes but this one
  */
 export function nextBootstrapStep(self: string, others: readonly ProbedNode[]): BootstrapStep {
-  const members = others.filter(({ answer }) => answer !== null && answer.clusterId !== 0);
-  const formed = members.find(({ answer }) => answer?.listsUs === true);
-  if (formed?.answer) return { kind: 'start-empty', clusterId: formed.answer.clusterId };
-  const known = members.find(({ answer }) => answer?.leaderAddress !== '') ?? members[0];
-  if (known?.answer) {
-    const { clusterId, leaderAddress } = known.answer;
+  const members = others.filter(({ response }) => response !== null && response.clusterId !== 0);
+  const formed = members.find(({ response }) => response?.listsUs === true);
+  if (formed?.response) return { kind: 'start-empty', clusterId: formed.response.clusterId };
+  const known = members.find(({ response }) => response?.leaderAddress !== '') ?? members[0];
+  if (known?.response) {
+    const { clusterId, leaderAddress } = known.response;
     return { kind: 'join', clusterId, address: leaderAddress || known.address };
   }
-  const missing = others.filter(({ answer }) => answer === null).map(({ name }) => name);
+  const missing = others.filter(({ response }) => response === null).map(({ name }) => name);
   if (missing.length > 0) return { kind: 'wait', missing: missing.toSorted() };
   if (others.some(({ name }) => name < self)) return { kind: 'wait', missing: [] };
   return {
     kind: 'form',
-    others: others.map(({ address, answer, name }) => ({
-      id: answer?.memberId ?? 0,
+    others: others.map(({ address, response, name }) => ({
+      id: response?.memberId ?? 0,
       name,
       address,
     })),

@@ -4,7 +4,7 @@
  * until the leader is known.
  */
 import { pause } from '@windlass/base';
-import type { CallAnswer, CallRequest } from '@windlass/lock-replica';
+import type { CallRequest, CallResponse } from '@windlass/lock-replica';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
@@ -18,7 +18,7 @@ export type CallContext = {
 };
 
 /** For calls that must be carried out, even if nobody waits for the answer. */
-export const untilAnswered: CallContext = {
+export const uncancellable: CallContext = {
   signal: new AbortController().signal,
   onCancelled: () => undefined,
 };
@@ -57,15 +57,15 @@ export class LockCalls {
   }
 
   /** Asks this node. It refuses if it isn't the leader. */
-  ask(request: CallRequest, context: CallContext): Promise<CallAnswer> {
+  ask(request: CallRequest, context: CallContext): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#hasEnded) throw shuttingDown();
-      let isAnswered = false;
-      const cancel = this.runner().call(request, (answer) => {
-        isAnswered = true;
+      let isSettled = false;
+      const cancel = this.runner().call(request, (response) => {
+        isSettled = true;
         forget();
-        if (answer.kind === 'refused') reject(unexpected(answer));
-        else resolve(answer);
+        if (response.kind === 'refused') reject(unexpected(response));
+        else resolve(response);
       });
       const fail = (failure: LockFailure) => {
         cancel();
@@ -74,7 +74,7 @@ export class LockCalls {
       };
       const forget = this.onInterrupt(fail);
       context.onCancelled(() => {
-        if (!isAnswered) fail(new LockFailure(LockCode.Cancelled, 'the caller is gone'));
+        if (!isSettled) fail(new LockFailure(LockCode.Cancelled, 'the caller is gone'));
       });
     });
   }
@@ -162,12 +162,12 @@ export class LockCalls {
 }
 
 /** The failure for an answer that isn't the one that the caller has asked for. */
-export function unexpected(answer: CallAnswer): LockFailure {
-  if (answer.kind === 'refused') {
-    return new LockFailure(answer.code, answer.message, answer.leaderAddress);
+export function unexpected(response: CallResponse): LockFailure {
+  if (response.kind === 'refused') {
+    return new LockFailure(response.code, response.message, response.leaderAddress);
   }
-  if (answer.kind === 'not-now') return new LockFailure(LockCode.Unavailable, answer.message);
-  return new LockFailure(LockCode.Unavailable, `unexpected answer: ${answer.kind}`);
+  if (response.kind === 'not-now') return new LockFailure(LockCode.Unavailable, response.message);
+  return new LockFailure(LockCode.Unavailable, `unexpected answer: ${response.kind}`);
 }
 
 function shuttingDown(): LockFailure {

@@ -12,7 +12,7 @@ import type { PeerCalls } from '../peers/peer-calls.ts';
 /** Interval between two rounds. Other nodes may be offline, or have new addresses, too. */
 const roundMs = 1_000;
 
-const answerDeadlineMs = 1_000;
+const probeDeadlineMs = 1_000;
 
 /** In the node's identity: the address in the log follows the settings. */
 const followed = '';
@@ -54,7 +54,7 @@ export function announceAddress(parts: AnnouncementParts): () => void {
     replica.memberAddress(id, address);
     const addresses = new Set([...replica.members, ...configured].map((each) => each.address));
     addresses.delete(address);
-    for (const other of addresses) void calls.probe(other, request, answerDeadlineMs);
+    for (const other of addresses) void calls.probe(other, request, probeDeadlineMs);
   };
   tell();
   const timer = setInterval(tell, roundMs);

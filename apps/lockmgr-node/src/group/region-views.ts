@@ -19,15 +19,15 @@ export function regionViews({
 }: Pick<RaftStatus, 'configuration' | 'progress'>): readonly RegionView[] {
   if (progress.length === 0) return [];
   const regions = new Map(configuration.members.map((each) => [each.id, regionOfMember(each)]));
-  const answers = new Set(progress.flatMap((view) => (view.recentlyActive ? [view.id] : [])));
+  const active = new Set(progress.flatMap((view) => (view.recentlyActive ? [view.id] : [])));
   const isAvailable = (nodes: readonly NodeId[]) =>
-    2 * nodes.filter((node) => answers.has(node)).length > nodes.length;
+    2 * nodes.filter((node) => active.has(node)).length > nodes.length;
   return [...new Set(regions.values())]
     .filter((id) => id !== '')
     .toSorted()
     .map((id) => ({
       id,
       available: isAvailable(configuration.voters.filter((node) => regions.get(node) === id)),
-      mayBeLost: isQuorum(configuration, (node) => answers.has(node) && regions.get(node) !== id),
+      mayBeLost: isQuorum(configuration, (node) => active.has(node) && regions.get(node) !== id),
     }));
 }

@@ -17,7 +17,7 @@ import { isNotConnected } from './leader-connections.ts';
 import type { FindRoute } from './routes.ts';
 
 /** A running node answers at once. */
-const answerDeadlineMs = 2_000;
+const probeDeadlineMs = 2_000;
 
 /**
  * Behind the address of a region can be a node that can't reach the others. So its connection is
@@ -25,28 +25,28 @@ const answerDeadlineMs = 2_000;
  */
 const reconnectMs = 2_000;
 
-const unanswered: number = status.DEADLINE_EXCEEDED;
+const deadlineExceeded: number = status.DEADLINE_EXCEEDED;
 
-type Answer<Response> = Promise<Result<Response, GrpcError>>;
+type CallResult<Response> = Promise<Result<Response, GrpcError>>;
 
 export type PeerCalls = {
   readonly probe: (
     address: string,
     request: ProbeRequest,
     deadlineMs: number,
-  ) => Answer<ProbeResponse>;
+  ) => CallResult<ProbeResponse>;
   readonly form: (
     address: string,
     request: FormRequest,
     deadlineMs: number,
     signal: AbortSignal,
-  ) => Answer<FormResponse>;
+  ) => CallResult<FormResponse>;
   readonly join: (
     address: string,
     request: JoinRequest,
     deadlineMs: number,
     signal: AbortSignal,
-  ) => Answer<JoinResponse>;
+  ) => CallResult<JoinResponse>;
   readonly close: () => void;
 };
 
@@ -68,7 +68,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
    * After a timeout, the next call resolves the name again, and opens a new connection. The old one
    * could stay dead for minutes.
    */
-  async function settled<Response>(address: string, call: Promise<Response>): Answer<Response> {
+  async function settled<Response>(address: string, call: Promise<Response>): CallResult<Response> {
     try {
       return ok(await call);
     } catch (error) {
@@ -76,7 +76,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
       const { target } = findRoute(address);
       const client = clients.get(target);
       const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
-      if (error.code === unanswered || (isOld && isNotConnected(error.code, error.message))) {
+      if (error.code === deadlineExceeded || (isOld && isNotConnected(error.code, error.message))) {
         client?.close();
         clients.delete(target);
       }
@@ -116,7 +116,11 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
 }
 
 /** True if the node with this ID answers at the address. Others will then use this address. */
-export async function answersAt(calls: PeerCalls, address: string, id: number): Promise<boolean> {
-  const probed = await calls.probe(address, create(ProbeRequestSchema), answerDeadlineMs);
+export async function isReachableAt(
+  calls: PeerCalls,
+  address: string,
+  id: number,
+): Promise<boolean> {
+  const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
   return probed.ok && Number(probed.value.memberId) === id;
 }

@@ -31,7 +31,7 @@ const frameBytesMax = 1024 * 1024;
  * Answers go back on the stream of the other node, which has just worked. So a leader and a follower
  * use one connection, which costs less CPU time than two.
  */
-const answerKinds: ReadonlySet<MessageKind> = new Set([
+const responseKinds: ReadonlySet<MessageKind> = new Set([
   MessageKind.PreVoteResponse,
   MessageKind.VoteResponse,
   MessageKind.AppendResponse,
@@ -68,8 +68,8 @@ export class RaftTransport {
     }
     for (const [id, all] of byPeer) {
       const link = this.#outbound.get(id);
-      const isAnswer = all.every(({ kind }) => answerKinds.has(kind));
-      const usesLink = link?.isConnected === true && !isAnswer;
+      const isResponse = all.every(({ kind }) => responseKinds.has(kind));
+      const usesLink = link?.isConnected === true && !isResponse;
       const send = usesLink ? link.send : (this.#inbound.get(id) ?? link?.send);
       if (send === undefined) continue;
       const small = all.filter(({ kind }) => kind !== MessageKind.Snapshot);

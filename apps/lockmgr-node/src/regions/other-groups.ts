@@ -24,7 +24,7 @@ import { memberName } from './region-routes.ts';
 const roundMs = 2_000;
 
 /** Enough for distant regions. A running node answers at once. */
-const answerDeadlineMs = 3_000;
+const probeDeadlineMs = 3_000;
 
 /** A region, the other regions in its settings, and its groups as in GroupHistory. */
 type Claim = {
@@ -64,9 +64,9 @@ export function createOtherGroups(parts: OtherGroupsParts): OtherGroups {
   /** Any node of the other region can answer. Without an answer, nothing has changed. */
   async function isRivalNow(id: string, own: Claim): Promise<boolean> {
     const request = create(ProbeRequestSchema);
-    const probed = await peerCalls.probe(memberName(id, ''), request, answerDeadlineMs);
-    const answer = probed.ok ? probed.value.region : undefined;
-    return answer === undefined ? history.rivals.includes(id) : isRival(own, claimOf(answer));
+    const probed = await peerCalls.probe(memberName(id, ''), request, probeDeadlineMs);
+    const response = probed.ok ? probed.value.region : undefined;
+    return response === undefined ? history.rivals.includes(id) : isRival(own, claimOf(response));
   }
 
   async function findRivals(groups: readonly number[]): Promise<readonly string[]> {

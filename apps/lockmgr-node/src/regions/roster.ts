@@ -12,7 +12,7 @@ import type { PeerCalls } from '../peers/peer-calls.ts';
 import { memberName, nodesOfRegion, type RegionSettings } from './region-routes.ts';
 
 /** Enough for distant regions. A running node answers at once. */
-const answerDeadlineMs = 3_000;
+const probeDeadlineMs = 3_000;
 
 type RosterParts = {
   readonly settings: RegionSettings;
@@ -41,7 +41,7 @@ export function createRoster({ calls, log, settings }: RosterParts) {
 
   async function ask(region: string): Promise<void> {
     const address = memberName(region, '');
-    const probed = await calls.probe(address, create(ProbeRequestSchema), answerDeadlineMs);
+    const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
     const problem = probed.ok ? problemOf(own, region, probed.value.region) : whyNot(probed.error);
     if (problem === null && probed.ok) known.set(region, probed.value.region?.nodes ?? []);
     else logProblem(region, problem ?? '');
@@ -74,12 +74,12 @@ function whyNot({ code, message }: GrpcError): string {
 function problemOf(
   own: ReturnType<typeof describeRegion>,
   region: string,
-  answer: RegionDescription | undefined,
+  response: RegionDescription | undefined,
 ): string | null {
-  if (answer === undefined) return "REGION_PEERS isn't set on its nodes";
-  if (answer.id !== region) return `its REGION_ID is ${answer.id}`;
+  if (response === undefined) return "REGION_PEERS isn't set on its nodes";
+  if (response.id !== region) return `its REGION_ID is ${response.id}`;
   const wanted = [own.id, ...own.peers].toSorted().join(', ');
-  const listed = [answer.id, ...answer.peers].toSorted().join(', ');
+  const listed = [response.id, ...response.peers].toSorted().join(', ');
   return wanted === listed
     ? null
     : `it lists the regions ${listed}, but this region lists ${wanted}`;

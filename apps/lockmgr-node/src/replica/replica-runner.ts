@@ -18,8 +18,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@windlass/base';
 import type {
-  CallAnswer,
   CallRequest,
+  CallResponse,
   IndexedEvents,
   LockReplica,
   ReplicaNotice,
@@ -67,7 +67,7 @@ export class ReplicaRunner {
   readonly #fail: (error: unknown) => void;
 
   readonly #streams = new Map<number, StreamSink>();
-  readonly #calls = new Map<number, (answer: CallAnswer) => void>();
+  readonly #calls = new Map<number, (response: CallResponse) => void>();
   readonly #eventListeners = new Set<(events: IndexedEvents) => void>();
   readonly #noticeListeners = new Set<(notice: ReplicaNotice) => void>();
   /** The newest ID of a stream or call. */
@@ -125,9 +125,9 @@ export class ReplicaRunner {
   }
 
   /** Starts a call, which is answered in a later turn. Returns a function that cancels it. */
-  call(request: CallRequest, answered: (answer: CallAnswer) => void): () => void {
+  call(request: CallRequest, onResponse: (response: CallResponse) => void): () => void {
     const id = ++this.#lastId;
-    this.#calls.set(id, answered);
+    this.#calls.set(id, onResponse);
     this.replica.call(id, request);
     this.wake();
     return () => {
@@ -189,9 +189,9 @@ export class ReplicaRunner {
       sink.end(end);
     }
     for (const { answer, call } of output.answers) {
-      const answered = this.#calls.get(call);
+      const onResponse = this.#calls.get(call);
       this.#calls.delete(call);
-      answered?.(answer);
+      onResponse?.(answer);
     }
     for (const events of output.events) for (const listen of this.#eventListeners) listen(events);
     for (const notice of output.notices) for (const listen of this.#noticeListeners) listen(notice);

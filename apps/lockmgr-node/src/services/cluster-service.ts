@@ -158,13 +158,13 @@ async function statusWithLeader(
   const atLeader = parts.forwarding.unary(ClusterService.method.status, () =>
     Promise.reject(new LockFailure(LockCode.NotLeader, 'another node leads')),
   );
-  const answer = await Promise.race([
+  const response = await Promise.race([
     atLeader(create(StatusRequestSchema), context).catch(() => null),
     pause(leaderStatusDeadlineMs, context.signal).then(() => null),
   ]);
   // There may have been an election in the meantime.
-  if (answer?.role !== 'leader') return statusOf(parts);
-  return { ...own, regions: answer.regions, ...(withLeader ? { leader: answer } : {}) };
+  if (response?.role !== 'leader') return statusOf(parts);
+  return { ...own, regions: response.regions, ...(withLeader ? { leader: response } : {}) };
 }
 
 function statusOf({ buildVersion, group, region }: ClusterServiceParts): StatusResponse {
@@ -298,8 +298,8 @@ async function transferLeadership(
       'The cluster has only one voter, so no other node can take over.',
     );
   }
-  const answer = await calls.ask({ kind: 'transfer', to }, context);
-  if (answer.kind !== 'transferring') throw unexpected(answer);
+  const response = await calls.ask({ kind: 'transfer', to }, context);
+  if (response.kind !== 'transferring') throw unexpected(response);
   // Another node takes over within an election timeout, or this one stays the leader.
   const leader = await calls.successor(context);
   return create(TransferLeadershipResponseSchema, { leaderId: BigInt(leader) });
@@ -313,13 +313,13 @@ async function change(
 ): Promise<Configuration> {
   const untilMs = performance.now() + pendingChangeMsMax;
   for (;;) {
-    const answer = await calls.ask(request, context);
-    if (answer.kind === 'members') return answer.configuration;
-    if (answer.kind === 'program-too-old' && request.kind === 'add-member') {
+    const response = await calls.ask(request, context);
+    if (response.kind === 'members') return response.configuration;
+    if (response.kind === 'program-too-old' && request.kind === 'add-member') {
       const { machineVersionMax, member } = request;
-      throw programTooOld(member.name, machineVersionMax, answer.machineVersion);
+      throw programTooOld(member.name, machineVersionMax, response.machineVersion);
     }
-    if (answer.kind !== 'not-now' || performance.now() > untilMs) throw unexpected(answer);
+    if (response.kind !== 'not-now' || performance.now() > untilMs) throw unexpected(response);
     await pause(pendingChangePollMs, context.signal);
   }
 }

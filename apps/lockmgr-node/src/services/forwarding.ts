@@ -76,11 +76,11 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
       const metadata = forwardedMetadata(options, context, callers, address);
       try {
         const { target } = options.findRoute(address);
-        const answer = await connections.use(target, async (client) => {
+        const response = await connections.use(target, async (client) => {
           await connected(client, target);
           return forward(client, pathOf(method), bytes, metadata, context, calls);
         });
-        return fromBinary<Method['output']>(method.output, answer);
+        return fromBinary<Method['output']>(method.output, response);
       } catch (error) {
         if (!wasNeverSent(error) || performance.now() > untilMs) {
           throw isBrokenOff(error, context) ? lostLeader(error) : error;
@@ -175,10 +175,10 @@ function forward(
       request,
       metadata,
       { deadline },
-      (error: ServiceError | null, answer?: Buffer) => {
+      (error: ServiceError | null, response?: Buffer) => {
         forget();
         context.signal.removeEventListener('abort', gone);
-        if (error === null && answer !== undefined) resolve(answer);
+        if (error === null && response !== undefined) resolve(response);
         else reject(error === null ? new Error('no answer') : errorOfStatus(error, error));
       },
     );

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
-import type { CallAnswer } from '@windlass/lock-replica';
+import type { CallResponse } from '@windlass/lock-replica';
 import { acquire, type Operation, release } from '@windlass/lock-wire';
 import { ListRequestSchema } from '@windlass/proto/lock/v1';
 import { temporaryFolder } from '@windlass/testkit';
@@ -34,7 +34,7 @@ async function leaderWithLocks() {
   for (const key of keys) operate(machine, acquire({ sequence: 0, key }));
 
   class CallsOfLeader extends LockCalls {
-    override ask(): Promise<CallAnswer> {
+    override ask(): Promise<CallResponse> {
       return Promise.resolve({ kind: 'barrier', index: machine.appliedIndex });
     }
   }

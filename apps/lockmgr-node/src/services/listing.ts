@@ -39,8 +39,8 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
     }
     const afterKey = keyOf(pageToken);
     const limit = pageSize === 0 ? pageSizeDefault : pageSize;
-    const answer = await calls.ask({ kind: 'barrier' }, context);
-    if (answer.kind !== 'barrier') throw unexpected(answer);
+    const response = await calls.ask({ kind: 'barrier' }, context);
+    if (response.kind !== 'barrier') throw unexpected(response);
     const reading = newest.then(() => {
       const { machine } = calls.runner().replica;
       return readPage(machine.scan(prefix, afterKey, limit, waitedOnly), context.signal);
@@ -52,7 +52,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
     return create(ListResponseSchema, {
       locks: shown.map((view) => lockOf(view.key, view, showsSessions, ages)),
       nextPageToken: Buffer.from(lastShown ?? '').toString('base64url'),
-      index: BigInt(answer.index),
+      index: BigInt(response.index),
     });
   };
 }

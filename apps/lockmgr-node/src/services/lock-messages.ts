@@ -2,7 +2,7 @@
 
 import { create } from '@bufbuild/protobuf';
 import type { LockView } from '@windlass/lock-machine';
-import type { CallAnswer } from '@windlass/lock-replica';
+import type { CallResponse } from '@windlass/lock-replica';
 import {
   acquire,
   LockCode,
@@ -97,11 +97,11 @@ function modeOf(mode: number): LockMode {
 }
 
 /** Returns the result of an operation. Throws if it has failed. */
-export function resultOf(answer: CallAnswer): OperationResult {
-  if (answer.kind !== 'result') throw unexpected(answer);
-  const { code, message } = answer.result;
+export function resultOf(response: CallResponse): OperationResult {
+  if (response.kind !== 'result') throw unexpected(response);
+  const { code, message } = response.result;
   if (code !== LockCode.Ok) throw new LockFailure(code, message || codeTexts[code] || '');
-  return answer.result;
+  return response.result;
 }
 
 export function grantOf(operation: Operation, result: OperationResult): Grant {

@@ -27,7 +27,7 @@ import { LockFailure } from '../base/lock-failure.ts';
 import { machineVersionMax, programTooOld } from '../base/program-versions.ts';
 import { type CallContext, unexpected } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
-import { answersAt } from '../peers/peer-calls.ts';
+import { isReachableAt } from '../peers/peer-calls.ts';
 import { bufferedBytesMax } from '../peers/peer-link.ts';
 import { PendingBytes } from '../peers/pending-bytes.ts';
 import { receiveSnapshot } from '../peers/snapshot-transfer.ts';
@@ -155,7 +155,7 @@ function probe({ describeRegion, group }: RaftServiceParts, request: ProbeReques
 
 /** A member has a new address. It is only used if the member answers there. */
 async function updateAddress(group: RaftGroup, replica: LockReplica, id: number, address: string) {
-  if (!(await answersAt(group.network.peerCalls, address, id))) return;
+  if (!(await isReachableAt(group.network.peerCalls, address, id))) return;
   replica.memberAddress(id, address);
   group.transport?.setMembers(replica.members);
 }
@@ -187,7 +187,7 @@ async function join(
     throw new LockFailure(LockCode.PermissionDenied, message);
   }
   if (id === group.self.id) return;
-  if (!(await answersAt(group.network.peerCalls, address, id))) {
+  if (!(await isReachableAt(group.network.peerCalls, address, id))) {
     throw new LockFailure(
       LockCode.Invalid,
       `member.address: ${name} does not answer at ${address}`,
@@ -195,10 +195,10 @@ async function join(
   }
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;
-  const answer = await group.calls.ask(addition, context);
-  if (answer.kind === 'program-too-old') {
-    throw programTooOld(name, supported, answer.machineVersion);
+  const response = await group.calls.ask(addition, context);
+  if (response.kind === 'program-too-old') {
+    throw programTooOld(name, supported, response.machineVersion);
   }
-  if (answer.kind !== 'members') throw unexpected(answer);
+  if (response.kind !== 'members') throw unexpected(response);
   log.info('member_rejoined', { name, address, id });
 }

@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
 import { LockEventKind } from '@windlass/lock-machine';
-import type { CallAnswer } from '@windlass/lock-replica';
+import type { CallResponse } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import {
   CloseSessionRequestSchema,
@@ -53,9 +53,9 @@ it('returns the first answer if the force-release of a hold is retried', async (
     const request = create(ForceReleaseRequestSchema, { key, token, reason: 'test' });
     const answered = locks.forceRelease(request, context, 'operator');
     calls += 1;
-    const answers = [{ call: calls, answer: { kind: 'force-released', released: 0 } }] as const;
+    const responses = [{ call: calls, answer: { kind: 'force-released', released: 0 } }] as const;
     const nothing = { messages: [], persist: null, frames: [], ends: [], events: [], notices: [] };
-    runner.deliver({ ...nothing, answers, nextTurnMs: null });
+    runner.deliver({ ...nothing, answers: responses, nextTurnMs: null });
     return answered;
   };
   const metadata = new Uint8Array();
@@ -93,7 +93,7 @@ it('accepts retries after a lost answer, but no session of another scope', async
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const codes: LockCode[] = [];
   class CallsOfLeader extends LockCalls {
-    override ask(): Promise<CallAnswer> {
+    override ask(): Promise<CallResponse> {
       const code = codes.shift() ?? LockCode.Invalid;
       const holdCount = code === LockCode.Ok ? 1 : 0;
       const unused = { sequence: 0, token: 0, lastExclusiveToken: 0, position: 0, message: '' };

@@ -53,8 +53,8 @@ import { LockFailure } from '../base/lock-failure.ts';
 import {
   type CallContext,
   type LockCalls,
+  uncancellable,
   unexpected,
-  untilAnswered,
 } from '../group/lock-calls.ts';
 import type { ClientOf } from './client-address.ts';
 import type { EventHistory } from './event-history.ts';
@@ -118,12 +118,12 @@ export class UnaryLockCalls {
     const opened = this.#quota.open(this.#clientOf(context.metadata, context.peer()));
     let sessionId: number | null = null;
     try {
-      const answer = await this.#calls.ask({ kind: 'open', ttlMs, clientName }, untilAnswered);
-      if (answer.kind !== 'opened') throw unexpected(answer);
-      sessionId = answer.sessionId;
+      const response = await this.#calls.ask({ kind: 'open', ttlMs, clientName }, uncancellable);
+      if (response.kind !== 'opened') throw unexpected(response);
+      sessionId = response.sessionId;
       return create(OpenSessionResponseSchema, {
         sessionId: BigInt(sessionId),
-        ttlMs: answer.ttlMs,
+        ttlMs: response.ttlMs,
         clusterId: BigInt(this.#calls.runner().clusterId),
       });
     } finally {
@@ -136,9 +136,9 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<RenewSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
-    const answer = await this.#calls.ask({ kind: 'renew', sessionId }, context);
-    if (answer.kind !== 'renewed') throw unexpected(answer);
-    return create(RenewSessionResponseSchema, { ttlMs: answer.ttlMs });
+    const response = await this.#calls.ask({ kind: 'renew', sessionId }, context);
+    if (response.kind !== 'renewed') throw unexpected(response);
+    return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
   }
 
   async closeSession(
@@ -197,10 +197,10 @@ export class UnaryLockCalls {
     const { key } = request;
     this.#checkRead(key, request.scope);
     const token = integer('token', request.token);
-    const answer = await this.#calls.ask({ kind: 'validate', key, token }, context);
-    if (answer.kind !== 'validity') throw unexpected(answer);
-    const lastExclusiveToken = BigInt(answer.lastExclusiveToken);
-    return create(ValidateResponseSchema, { valid: answer.valid, lastExclusiveToken });
+    const response = await this.#calls.ask({ kind: 'validate', key, token }, context);
+    if (response.kind !== 'validity') throw unexpected(response);
+    const lastExclusiveToken = BigInt(response.lastExclusiveToken);
+    return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
   }
 
   /** @param showsSessions false: session IDs are 0 */
@@ -211,11 +211,11 @@ export class UnaryLockCalls {
   ): Promise<GetResponse> {
     const { key } = request;
     this.#checkRead(key, request.scope);
-    const answer = await this.#calls.ask({ kind: 'get', key }, context);
-    if (answer.kind !== 'lock') throw unexpected(answer);
+    const response = await this.#calls.ask({ kind: 'get', key }, context);
+    if (response.kind !== 'lock') throw unexpected(response);
     return create(GetResponseSchema, {
-      lock: lockOf(key, answer.lock, showsSessions, this.#ages),
-      index: BigInt(answer.index),
+      lock: lockOf(key, response.lock, showsSessions, this.#ages),
+      index: BigInt(response.index),
     });
   }
 
@@ -232,12 +232,12 @@ export class UnaryLockCalls {
       throw new LockFailure(LockCode.Invalid, message);
     }
     const token = integer('token', request.token);
-    const answer = await this.#calls.ask(
+    const response = await this.#calls.ask(
       { kind: 'force-release', key, token, actor, reason },
       context,
     );
-    if (answer.kind !== 'force-released') throw unexpected(answer);
-    const { released } = answer;
+    if (response.kind !== 'force-released') throw unexpected(response);
+    const { released } = response;
     if (released > 0) return create(ForceReleaseResponseSchema, { released });
     // A retry after a lost answer gets the same answer again. A token always means the same hold.
     const isRepeated = token !== 0 && this.#history.wasForceReleased(key, token);

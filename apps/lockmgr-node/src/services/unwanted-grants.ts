@@ -3,10 +3,10 @@
  * kept for a retry. If it gets the lock during this time and no retry comes, no client knows that it
  * holds the lock.
  */
-import type { CallAnswer } from '@windlass/lock-replica';
+import type { CallResponse } from '@windlass/lock-replica';
 import { cancel, LockCode, type Operation } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
-import { type CallContext, type LockCalls, untilAnswered } from '../group/lock-calls.ts';
+import { type CallContext, type LockCalls, uncancellable } from '../group/lock-calls.ts';
 
 /** Places in queues are kept for 5 s. This is a bit more, so that no grant can follow. */
 const retryWithinMs = 5_500;
@@ -27,7 +27,7 @@ export class UnwantedGrants {
   }
 
   /** Sends an acquire to this node, and watches over its grant if the caller goes away. */
-  async ask(call: AcquireCall, context: CallContext): Promise<CallAnswer> {
+  async ask(call: AcquireCall, context: CallContext): Promise<CallResponse> {
     // Without a sequence, there can't be a retry, and the request leaves the queue at once.
     if (call.operation.sequence === 0) return this.#calls.ask(call, context);
     const place = placeOf(call);
@@ -58,13 +58,13 @@ export class UnwantedGrants {
     if (this.#newest.get(place) !== call) return;
     try {
       // Look first, because a Cancel renews the session, and its client may have crashed.
-      const answer = await this.#calls.ask({ kind: 'get', key: operation.key }, untilAnswered);
-      const holders = answer.kind === 'lock' ? (answer.lock?.holders ?? []) : [];
+      const response = await this.#calls.ask({ kind: 'get', key: operation.key }, uncancellable);
+      const holders = response.kind === 'lock' ? (response.lock?.holders ?? []) : [];
       const isHeld = holders.some((holder) => holder.sessionId === sessionId);
       // A retry may have come meanwhile. If there was another leader, it may have come there.
       if (!isHeld || this.#newest.get(place) !== call || term !== this.#term()) return;
       const release = cancel({ sequence: 0, acquireSequence: operation.sequence });
-      await this.#calls.ask({ kind: 'operation', sessionId, operation: release }, untilAnswered);
+      await this.#calls.ask({ kind: 'operation', sessionId, operation: release }, uncancellable);
     } catch (error) {
       // This node isn't the leader any more, or is shutting down.
       if (!(error instanceof LockFailure)) throw error;

@@ -56,9 +56,12 @@ export function callWith(
   });
 }
 
-type Answers = ReturnType<Client['makeServerStreamRequest']>;
+type ResponseStream = ReturnType<Client['makeServerStreamRequest']>;
 
-function seeEnd(call: Pick<Answers, 'cancel' | 'on'>, resolve: (code: status) => void): void {
+function seeEnd(
+  call: Pick<ResponseStream, 'cancel' | 'on'>,
+  resolve: (code: status) => void,
+): void {
   const timer = setTimeout(() => {
     resolve(status.OK);
     call.cancel();

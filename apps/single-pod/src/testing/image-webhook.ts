@@ -22,7 +22,7 @@ export async function startImageWebhook(namespace: string): Promise<ImageWebhook
   const admit = async (request: IncomingMessage, response: ServerResponse) => {
     const review = await text(request);
     await actions.shift()?.();
-    response.setHeader('content-type', 'application/json').end(answerTo(review));
+    response.setHeader('content-type', 'application/json').end(buildResponse(review));
   };
   const server = createServer({ cert, key }, (request, response) => void admit(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -60,7 +60,7 @@ export async function startImageWebhook(namespace: string): Promise<ImageWebhook
   };
 }
 
-function answerTo(review: string): string {
+function buildResponse(review: string): string {
   const { apiVersion, kind, request } = JSON.parse(review);
   const { image }: { image: string } = request.object.spec.template.spec.containers[0];
   const value = image.startsWith(mirror) ? image : `${mirror}${image}`;

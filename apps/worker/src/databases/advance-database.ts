@@ -126,8 +126,8 @@ async function handleError(
 ): Promise<DatabaseUpdate> {
   if (!(error instanceof KubeError)) throw error;
   // With a 404, the cluster answers that it has no operator for this database any more.
-  const hasAnswered = classifyKubeError(error) !== 'passing' || error.status === 404;
-  return updateAfterError(await setClock(deps, lease, hasAnswered), error.message);
+  const isReachable = classifyKubeError(error) !== 'passing' || error.status === 404;
+  return updateAfterError(await setClock(deps, lease, isReachable), error.message);
 }
 
 /**

@@ -50,7 +50,7 @@ export const FailureCode = {
 const terminatingRetryMs = 1_000;
 
 /** No response from the API server, or one that isn't about the request, such as expired credentials. */
-const unansweredStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
+const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
 export function outcomeOfObstacle({
   obstacle,
@@ -93,7 +93,7 @@ export function outcomeOfError(error: KubeError): TryOutcome {
         kind: 'passing',
         error: { code: FailureCode.Unavailable, message: error.message },
         retryAfterMs: error.retryAfterMs,
-        counts: !unansweredStatuses.has(error.status),
+        counts: !outageStatuses.has(error.status),
       };
     default:
       return kind satisfies never;

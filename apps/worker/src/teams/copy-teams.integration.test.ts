@@ -20,8 +20,8 @@ function shop(users: string): KubeObject {
 }
 
 /** One round of a worker, in a cluster that answers like this. */
-function copy(answer: () => Promise<readonly KubeObject[]>, resourceVersion = '100') {
-  const listAll = async () => ({ items: await answer(), resourceVersion, continue: null });
+function copy(response: () => Promise<readonly KubeObject[]>, resourceVersion = '100') {
+  const listAll = async () => ({ items: await response(), resourceVersion, continue: null });
   const deps = { kube: { listAll } as TeamsDeps['kube'], teams, log: quietLog };
   return copyTeams(deps, new AbortController().signal);
 }

@@ -31,7 +31,7 @@ export type AdaptedMethod = {
   readonly kind: 'unary' | 'server_streaming' | 'client_streaming' | 'bidi_streaming';
   readonly handler: AnyHandler;
   /** Serializes the single response of a call. */
-  readonly serialize: (answer: unknown) => Buffer;
+  readonly serialize: (handleSingleResponse: unknown) => Buffer;
   readonly observer: MethodObserver;
   readonly handleError: ErrorHandler;
 };
@@ -61,13 +61,13 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
         const observed = method.observer.begin(call.metadata);
         observeGoing(call, observed);
         const handle = () => handler(readable(method, call), contextOf(call));
-        answer(method, call, observed, callback, handle);
+        handleSingleResponse(method, call, observed, callback, handle);
       };
     case 'client_streaming':
       return (stream: Reading, callback: Callback) => {
         const observed = observeStream(method, stream);
         rejectMalformed(method, stream);
-        answer(method, stream, observed, callback, () => handler(stream));
+        handleSingleResponse(method, stream, observed, callback, () => handler(stream));
       };
     case 'server_streaming':
       return (stream: Writing) =>
@@ -86,7 +86,7 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
 }
 
 /** A call with a single response. */
-function answer(
+function handleSingleResponse(
   method: AdaptedMethod,
   call: Unary | Reading,
   observed: ObservedCall,

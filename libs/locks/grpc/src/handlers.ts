@@ -11,7 +11,7 @@ import type {
 import type { Log } from '@windlass/telemetry';
 import { type AnyHandler, adapted, refusalsOf } from './adapted-handler.ts';
 import { type CallObserver, unobserved } from './observe.ts';
-import { answerWriter, pathOf, serviceDefinition } from './service-definition.ts';
+import { createResponseSerializer, pathOf, serviceDefinition } from './service-definition.ts';
 import type { UnaryContext } from './unary-context.ts';
 
 type Request<Method extends GenServiceMethods[string], Raw> = Raw extends true
@@ -79,7 +79,7 @@ export function serve<
             kind,
             // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Handlers ensures it
             handler: Reflect.get(handlers, localName) as AnyHandler,
-            serialize: answerWriter(method, isRaw),
+            serialize: createResponseSerializer(method, isRaw),
             observer: isRaw && kind !== 'unary' ? unobserved : observe(path),
             handleError: refusalsOf(path, log),
           });

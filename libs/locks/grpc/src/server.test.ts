@@ -63,13 +63,13 @@ async function nextFrame(session: ReturnType<typeof openSession>, frame: bigint)
 
 describe('calls', () => {
   it('transport requests, responses, the trace and the token', async () => {
-    const answer = await runWithTraceparent(traceparent, () =>
+    const response = await runWithTraceparent(traceparent, () =>
       client.calls.validate(
         { key: 'a' },
         { deadlineMs, metadata: { authorization: 'Bearer abc' } },
       ),
     );
-    expect(answer.valid).toBe(true);
+    expect(response.valid).toBe(true);
     expect(demo.seen.traces.at(-1)).toBe(traceparent);
     expect(demo.seen.tokens.at(-1)).toBe('abc');
     expect(demo.seen.peers.at(-1)).toMatchObject({ certificate: null });
@@ -229,7 +229,7 @@ describe('raw methods', () => {
     const asIs = (bytes: Buffer) => bytes;
     const path = pathOf(RaftService.method.probe);
     const bytes = Buffer.from(truncated);
-    other.makeUnaryRequest(path, asIs, asIs, bytes, (_error, answer) => resolve(answer));
+    other.makeUnaryRequest(path, asIs, asIs, bytes, (_error, response) => resolve(response));
     expect(await promise).toEqual(Buffer.from(truncated.toReversed()));
     other.close();
     await server.close(1_000);

@@ -55,7 +55,7 @@ function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition
     responseStream: isStreaming,
     requestSerialize: isRaw ? asBuffer : (value) => asBuffer(toBinary(input, create(input, value))),
     requestDeserialize: isRaw ? asIs : (bytes) => readable(() => fromBinary(input, bytes)),
-    responseSerialize: isStreaming ? answerWriter(method, isRaw) : asBuffer,
+    responseSerialize: isStreaming ? createResponseSerializer(method, isRaw) : asBuffer,
     responseDeserialize: isRaw ? asIs : (bytes) => fromBinary(output, bytes),
   };
 }
@@ -64,14 +64,17 @@ function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition
  * Serializes the responses of a handler. A single response is serialized before grpc-js gets it,
  * because grpc-js would hide an error.
  */
-export function answerWriter({ output }: DescMethod, isRaw: boolean): (answer: unknown) => Buffer {
+export function createResponseSerializer(
+  { output }: DescMethod,
+  isRaw: boolean,
+): (response: unknown) => Buffer {
   if (isRaw) {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Handlers ensures it
-    return (answer) => asBuffer(answer as Uint8Array);
+    return (response) => asBuffer(response as Uint8Array);
   }
-  return (answer) => {
+  return (response) => {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Handlers ensures it
-    const message = create(output, answer as MessageInitShape<typeof output>);
+    const message = create(output, response as MessageInitShape<typeof output>);
     return asBuffer(toBinary(output, message));
   };
 }

@@ -128,8 +128,8 @@ describe('grpcurl', () => {
     expect(described).toContain('uint32 wait_ms = 5;');
     const method = await grpcurl(...tls, address, 'describe', 'google.rpc.Status').catch(String);
     expect(method).toContain('not found');
-    const answer = ['-d', '{"key":"a"}', address, 'windlass.lock.v1.LockService/Validate'];
-    expect(JSON.parse(await grpcurl(...tls, ...answer))).toEqual({ valid: true });
+    const response = ['-d', '{"key":"a"}', address, 'windlass.lock.v1.LockService/Validate'];
+    expect(JSON.parse(await grpcurl(...tls, ...response))).toEqual({ valid: true });
     const health = await grpcurl(...tls, address, 'grpc.health.v1.Health/Check');
     expect(JSON.parse(health)).toEqual({ status: 'SERVING' });
   });

@@ -84,7 +84,7 @@ export class AcquireTask extends SessionOperation implements LocalEntrant {
     if (onQueued !== null && !this.#isOver) queueMicrotask(() => onQueued(position));
   }
 
-  override answered(result: OperationResult): void {
+  override completed(result: OperationResult): void {
     if (result.code === LockCode.Ok) this.#finish({ kind: 'granted', result });
     else this.failed(lockErrorOf(result.code, result.message, this.key));
   }

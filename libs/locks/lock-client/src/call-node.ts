@@ -50,8 +50,8 @@ export async function callNode<Method extends DescMethodUnary>(
     const remainingMs = endMs - surroundings.nowMs();
     const timeoutMs = isRepeatable ? Math.min(remainingMs, callTryMs) : remainingMs;
     try {
-      const answer = await transport.call(address, pathOf(method), bytes, timeoutMs, closing);
-      return fromBinary<Method['output']>(method.output, answer);
+      const response = await transport.call(address, pathOf(method), bytes, timeoutMs, closing);
+      return fromBinary<Method['output']>(method.output, response);
     } catch (error) {
       const failure = failureOf(error);
       if (closing.aborted) throw new LockError('Closed', 'the client is closed', error);

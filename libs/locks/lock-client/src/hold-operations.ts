@@ -30,7 +30,7 @@ export class ReleaseOperation extends SessionOperation {
     this.#done = done;
   }
 
-  override answered({ code, message }: OperationResult): void {
+  override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve({ lost: false });
     else if (code === LockCode.NotHeld) this.#resolve({ lost: true });
     else this.#reject(lockErrorOf(code, message, this.fields.key));
@@ -59,7 +59,7 @@ export class MetadataOperation extends SessionOperation {
     this.#reject = reject;
   }
 
-  override answered({ code, message }: OperationResult): void {
+  override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve();
     else this.#reject(lockErrorOf(code, message, this.fields.key));
   }

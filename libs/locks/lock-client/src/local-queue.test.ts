@@ -20,7 +20,7 @@ describe('tasks of one client', () => {
     const released = lock.release();
     await world.turn();
     expect(world.stream.lastFrame.operations).toHaveLength(1);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await released;
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([
@@ -60,7 +60,7 @@ describe('tasks of one client', () => {
     const waiting = watched(client.acquire('a'));
     const released = outer.release();
     await world.turn();
-    world.stream.answer({ sequence: 5, holdCount: 1 });
+    world.stream.respond({ sequence: 5, holdCount: 1 });
     await released;
     await world.turn();
     expect(waiting.state()).toBe('pending');
@@ -85,7 +85,7 @@ describe('tasks of one client', () => {
     world.stream.grant(4, 10, { holdCount: 2 });
     for (const reader of await readers) void reader.release();
     await world.turn();
-    world.stream.answer({ sequence: 5 }, { sequence: 6 });
+    world.stream.respond({ sequence: 5 }, { sequence: 6 });
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([{ mode: LockMode.Exclusive }]);
     expect([writer.state(), late.state()]).toEqual(['pending', 'pending']);
@@ -103,7 +103,7 @@ describe('tasks of one client', () => {
     ].map(watched);
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 3 }]);
-    world.stream.answer({ sequence: 3, code: LockCode.Queued, position: 1 });
+    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 1 });
     abort.abort();
     await world.turn();
     expect(first.state()).toBe('rejected');
@@ -115,7 +115,7 @@ describe('tasks of one client', () => {
     await world.turn();
     const { operations } = world.stream.lastFrame;
     expect(operations.map(({ sequence }) => sequence)).toEqual([6, 7]);
-    world.stream.answer({ sequence: 6, code: LockCode.ModeConflict });
+    world.stream.respond({ sequence: 6, code: LockCode.ModeConflict });
     world.stream.grant(7, 11, { holdCount: 2 });
     await world.turn();
     expect(others.map(({ state }) => state())).toEqual(['rejected', 'resolved', 'resolved']);
@@ -149,7 +149,7 @@ describe('tasks of one client', () => {
     world.stream.grant(3, 10);
     void (await first).release();
     await world.turn();
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await world.turn();
     world.stream.grant(5, 11);
     await world.turn();
@@ -166,7 +166,7 @@ describe('tasks of one client', () => {
     const next = watched(client.acquire('a'));
     const last = watched(client.acquire('a'));
     await world.turn();
-    world.stream.answer({ sequence: 3, code: LockCode.Cancelled }, { sequence: 4 });
+    world.stream.respond({ sequence: 3, code: LockCode.Cancelled }, { sequence: 4 });
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 4 }, { sequence: 5 }]);
     world.stream.grant(5, 11);
@@ -244,7 +244,7 @@ describe('readers that always overlap', () => {
     expect(await client.tryAcquire('a', shared)).toBeNull();
     for (const lock of locks) void lock.release();
     await world.turn();
-    world.stream.answer({ sequence: 6 }, { sequence: 7 });
+    world.stream.respond({ sequence: 6 }, { sequence: 7 });
     await world.turn();
     expect(world.stream.lastFrame.operations).toHaveLength(2);
   });

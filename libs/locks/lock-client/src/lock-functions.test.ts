@@ -31,7 +31,7 @@ describe('a function that asks for its own lock', () => {
     const nested = (client: LockClient) => client.withLock('a', () => Promise.resolve(), { mode });
     const { ran, world } = await running(nested, { mode: outer });
     expect(world.stream.lastFrame.operations).toMatchObject([{ kind: OperationKind.Release }]);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await world.turn();
     expect(ran.error()).toMatchObject({ code, message: expect.stringContaining(hint) });
   });
@@ -41,9 +41,9 @@ describe('a function that asks for its own lock', () => {
     const { ran, world } = await running((client) => client.withLock('b', () => inner(client)));
     world.stream.grant(4, 11);
     await world.turn();
-    world.stream.answer({ sequence: 5 });
+    world.stream.respond({ sequence: 5 });
     await world.turn();
-    world.stream.answer({ sequence: 6 });
+    world.stream.respond({ sequence: 6 });
     await world.turn();
     expect(ran.error()).toMatchObject({ code: 'Held' });
   });
@@ -72,7 +72,7 @@ describe('a function that asks for its own lock', () => {
       void lock.release();
       await client.acquire('a');
     });
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 5, key: 'a' }]);
   });
@@ -101,7 +101,7 @@ describe('closing a client', () => {
     await expect(client.acquire('late')).rejects.toMatchObject({ code: 'Closed' });
     const release = { kind: OperationKind.Release };
     expect(world.stream.lastFrame.operations).toMatchObject([{ ...release, token: 11 }]);
-    world.stream.answer({ sequence: 5 });
+    world.stream.respond({ sequence: 5 });
     world.stream.renew();
     stopped.resolve();
     await world.turn();
@@ -111,7 +111,7 @@ describe('closing a client', () => {
       { ...release, token: 10 },
       { kind: OperationKind.Close },
     ]);
-    world.stream.answer({ sequence: 6 }, { sequence: 7 });
+    world.stream.respond({ sequence: 6 }, { sequence: 7 });
     await world.turn();
     expect([ran.state(), closed.state()]).toEqual(['resolved', 'resolved']);
     expect(world.timers.size).toBe(0);
@@ -127,7 +127,7 @@ describe('closing a client', () => {
       await world.pass(1_000);
     }
     expect(world.stream.lastFrame.operations).toMatchObject([close]);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await world.turn();
     expect(closed.state()).toBe('resolved');
   });

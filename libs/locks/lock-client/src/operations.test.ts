@@ -55,7 +55,7 @@ describe('frames', () => {
     void watched(client.acquire('b'));
     void watched(client.acquire('c'));
     await world.turn();
-    world.stream.answer({ sequence: 4, code: LockCode.Queued, position: 2 });
+    world.stream.respond({ sequence: 4, code: LockCode.Queued, position: 2 });
     world.stream.grant(3, 10);
     world.stream.grant(5, 11);
     void watched(client.acquire('d'));
@@ -74,7 +74,7 @@ describe('frames', () => {
     const leading = watched(client.elect('leader'));
     await world.turn();
     expect(world.stream.lastFrame.operations[0]).toMatchObject({ waitMs: waitForever });
-    world.stream.answer({ sequence: 3, code: LockCode.Queued, position: 1 });
+    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 1 });
     let sequence = 4;
     for (; sequence < unacknowledgedMax + 10; sequence += 1) {
       void watched(client.acquire(`k${sequence}`));
@@ -89,7 +89,7 @@ describe('frames', () => {
     await world.pass(20);
     world.stream.welcome();
     expect(world.stream.frames[1]?.operations[0]).toMatchObject({ sequence: 3, key: 'leader' });
-    world.stream.answer({ sequence: 3, code: LockCode.SequenceForgotten });
+    world.stream.respond({ sequence: 3, code: LockCode.SequenceForgotten });
     const again = world.stream.lastFrame.operations[0];
     expect(again).toMatchObject({ sequence: sequence + 1, key: 'leader' });
     world.stream.grant(sequence + 1, 5_000);
@@ -107,7 +107,7 @@ describe('repetition', () => {
     const lost = watched(client.tryAcquire('lost'));
     await world.turn();
     world.stream.grant(3, 10);
-    world.stream.answer({ sequence: 4, code: LockCode.Queued, position: 1 });
+    world.stream.respond({ sequence: 4, code: LockCode.Queued, position: 1 });
     const released = (await granted).release();
     await world.turn();
     await world.pass(500);
@@ -123,7 +123,7 @@ describe('repetition', () => {
       { sequence: 6, key: 'granted', kind: OperationKind.Release, token: 10 },
     ]);
     world.stream.grant(5, 11);
-    world.stream.answer({ sequence: 6 });
+    world.stream.respond({ sequence: 6 });
     world.stream.grant(4, 12);
     await world.turn();
     expect([queued.state(), lost.state()]).toEqual(['resolved', 'resolved']);
@@ -135,12 +135,12 @@ describe('repetition', () => {
     const client = await world.opened();
     const queued = watched(client.acquire('a', { waitMs: 9_000 }));
     await world.turn();
-    world.stream.answer({ sequence: 3, code: LockCode.Queued, position: 1 });
+    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 1 });
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
     // The client didn't cancel it. The grace period was over before it reconnected.
-    world.stream.answer({ sequence: 3, code: LockCode.Cancelled });
+    world.stream.respond({ sequence: 3, code: LockCode.Cancelled });
     await world.turn();
     expect(queued.state()).toBe('pending');
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 4, key: 'a' }]);
@@ -166,7 +166,7 @@ describe('repetition', () => {
     const asked = watched(client.acquire('a'));
     await world.turn();
     const before = world.stream.frames.length;
-    world.stream.answer({
+    world.stream.respond({
       sequence: 3,
       code: LockCode.ResourceExhausted,
       message: 'inflightOperationsMax: too many operations are in progress; retry later',
@@ -185,7 +185,7 @@ describe('repetition', () => {
     const client = await world.opened();
     const asked = watched(client.acquire('a'));
     await world.turn();
-    world.stream.answer({
+    world.stream.respond({
       sequence: 3,
       code: LockCode.ResourceExhausted,
       message: 'waitersPerLockMax',
@@ -206,11 +206,11 @@ describe('a wait', () => {
     const onQueued = (place: number) => void places.push(place);
     const asked = client.acquire('a', { onQueued });
     await world.turn();
-    world.stream.answer({ sequence: 3, code: LockCode.Queued, position: 4 });
+    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 4 });
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
-    world.stream.answer({ sequence: 3, code: LockCode.Queued, position: 2 });
+    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 2 });
     world.stream.grant(3, 10);
     await asked;
     expect(places).toEqual([4, 2]);
@@ -224,8 +224,8 @@ describe('the end of a wait', () => {
     const late = watched(client.acquire('a'));
     const tried = client.tryAcquire('b');
     await world.turn();
-    world.stream.answer({ sequence: 3, code: LockCode.WaitTimeout });
-    world.stream.answer({ sequence: 4, code: LockCode.Held });
+    world.stream.respond({ sequence: 3, code: LockCode.WaitTimeout });
+    world.stream.respond({ sequence: 4, code: LockCode.Held });
     expect(await tried).toBeNull();
     expect(late.error()).toMatchObject({ code: 'WaitTimeout' });
   });
@@ -283,7 +283,7 @@ describe('the end of a wait', () => {
     await world.pass(20);
     world.stream.welcome();
     expect(world.stream.frames[1]?.operations).toMatchObject([{ sequence: 4 }]);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     void watched(client.acquire('b'));
     await world.turn();
     expect(world.stream.lastFrame.acknowledgedSequence).toBe(4);
@@ -306,7 +306,7 @@ describe('the end of a wait', () => {
     world.stream.welcome();
     const kinds = world.stream.frames[1]?.operations.map(({ kind }) => kind);
     expect(kinds).toEqual([OperationKind.Cancel]);
-    world.stream.answer({ sequence: 4, code: LockCode.NotFound });
+    world.stream.respond({ sequence: 4, code: LockCode.NotFound });
     void watched(client.acquire('b'));
     await world.turn();
     expect(world.stream.lastFrame.acknowledgedSequence).toBe(4);
@@ -425,7 +425,7 @@ describe('a hold', () => {
     const releases = [lock.release(), lock.release(), lock[Symbol.asyncDispose]()];
     await world.turn();
     expect(world.stream.lastFrame.operations).toHaveLength(1);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await Promise.all(releases);
   });
 
@@ -439,7 +439,7 @@ describe('a hold', () => {
     expect(world.stream.lastFrame.operations).toMatchObject([
       { kind: OperationKind.Release, token: 10 },
     ]);
-    world.stream.answer({ sequence: 4 });
+    world.stream.respond({ sequence: 4 });
     await world.turn();
     expect(ran.error()).toMatchObject({ message: 'inside' });
   });
@@ -457,7 +457,7 @@ describe('a hold', () => {
     const [operation] = world.stream.lastFrame.operations;
     expect(operation).toMatchObject({ kind: OperationKind.SetMetadata, token: 10 });
     expect(Buffer.from(operation?.metadata ?? []).toString()).toBe('node-1:ready');
-    world.stream.answer({ sequence: 4, code: LockCode.NotHeld });
+    world.stream.respond({ sequence: 4, code: LockCode.NotHeld });
     await expect(proclaimed).rejects.toMatchObject({ code: 'NotHeld' });
   });
 });

@@ -2,7 +2,7 @@
 import { acquire, LockMode, operationBounds, validateOperation } from '@windlass/lock-wire';
 import type { AcquireRequest } from './acquire-task.ts';
 import { LockError } from './lock-error.ts';
-import { answerMarginMs, waitMsDefault } from './session/limits.ts';
+import { responseMarginMs, waitMsDefault } from './session/limits.ts';
 import type { TransportOptions } from './transport.ts';
 
 export type LockClientOptions = TransportOptions & {
@@ -103,7 +103,7 @@ export function acquireRequest(
     limit,
     metadata,
     waitEndMs: isTry ? Number.NEGATIVE_INFINITY : nowMs + waitMs,
-    giveUpMs: nowMs + (isTry ? callDeadlineMs : waitMs + answerMarginMs),
+    giveUpMs: nowMs + (isTry ? callDeadlineMs : waitMs + responseMarginMs),
     isReentrant,
     signal,
     onQueued,

@@ -167,12 +167,12 @@ export async function validateToken(
   key: string,
   token: number,
 ): Promise<Validity> {
-  const answer = await callNode(calls, validate, {
+  const response = await callNode(calls, validate, {
     key,
     token: BigInt(token),
     scope: calls.scope,
   });
-  return { valid: answer.valid, lastExclusiveToken: Number(answer.lastExclusiveToken) };
+  return { valid: response.valid, lastExclusiveToken: Number(response.lastExclusiveToken) };
 }
 
 /** Releases the locks of a session that this client has given up. Otherwise, it would wait for them. */

@@ -118,7 +118,8 @@ describe('deadline', () => {
     for (let step = 0; step < 12 && !lock.signal.aborted; step += 1) {
       await world.pass(1_000);
       // The node answers, but doesn't renew the session.
-      if (!lock.signal.aborted && !world.stream.isCancelled) world.stream.answer({ sequence: 999 });
+      if (!lock.signal.aborted && !world.stream.isCancelled)
+        world.stream.respond({ sequence: 999 });
     }
     expect(lock.signal.reason).toMatchObject({ code: 'SessionExpired' });
     expect(abortedMs).toBeGreaterThanOrEqual(renewedMs + noticeMs);
@@ -297,7 +298,7 @@ describe('a session that has expired', () => {
     const { client, lock } = await holding(world);
     const waiting = watched(client.acquire('busy', { waitMs: 5_000 }));
     await world.turn();
-    world.stream.answer({ sequence: 4, code: LockCode.Queued, position: 1 });
+    world.stream.respond({ sequence: 4, code: LockCode.Queued, position: 1 });
     await world.pass(1_000);
     const address = world.stream.address;
     world.stream.end({ code: 'SessionExpired', message: 'the session has expired' });
@@ -436,7 +437,7 @@ describe('closing', () => {
     expect(world.stream.lastFrame.operations.map(({ kind }) => kind)).toEqual([3, 6]);
     await world.turn();
     expect(waiting.error()).toMatchObject({ code: 'Closed' });
-    world.stream.answer({ sequence: 6 }, { sequence: 7 });
+    world.stream.respond({ sequence: 6 }, { sequence: 7 });
     await closed;
     expect(await released).toEqual({ lost: false });
     expect(world.timers.size).toBe(0);

@@ -181,10 +181,10 @@ export function createTransport(options: TransportOptions): Transport {
           request,
           metadata(),
           { deadline: Date.now() + timeoutMs },
-          (error, answer) => {
+          (error, response) => {
             signal?.removeEventListener('abort', cancel);
             if (error?.code === status.DEADLINE_EXCEEDED) replace(address, client);
-            if (error === null && answer !== undefined) resolve(answer);
+            if (error === null && response !== undefined) resolve(response);
             else reject(error ?? new Error('no answer'));
           },
         );

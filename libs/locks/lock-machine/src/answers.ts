@@ -5,7 +5,7 @@
  * Only state.ts and restore.ts change them.
  */
 import { anonymousSequenceMin, LockCode, type OperationResult } from '@windlass/lock-wire';
-import { type Answer, detailsOf, noAnswers, type Session, Waiter } from './records.ts';
+import { detailsOf, noResults, type Session, type StoredResult, Waiter } from './records.ts';
 
 /** After a failover, all waiters of a queue ask for their positions, and there can be 10,000. */
 const countedMax = 100;
@@ -15,40 +15,40 @@ export function isRepeatable(sequence: number): boolean {
   return sequence > 0 && sequence < anonymousSequenceMin;
 }
 
-export function findAnswer(session: Session, sequence: number): Answer | null {
-  const answer = session.answers[placeOf(session.answers, sequence)];
-  return answer !== undefined && answer.sequence === sequence ? answer : null;
+export function findStoredResult(session: Session, sequence: number): StoredResult | null {
+  const stored = session.results[placeOf(session.results, sequence)];
+  return stored !== undefined && stored.sequence === sequence ? stored : null;
 }
 
 /** Stores an answer. If a waiter has this sequence, the answer replaces it. */
-export function keepAnswer(session: Session, answer: Answer): void {
-  const { sequence } = answer;
+export function storeResult(session: Session, stored: StoredResult): void {
+  const { sequence } = stored;
   if (!isRepeatable(sequence) || sequence <= session.acknowledged) return;
-  const { answers } = session;
-  const place = placeOf(answers, sequence);
-  if (answers.length === 0) session.answers = [answer];
-  else if (answers[place]?.sequence === sequence) answers[place] = answer;
-  else if (place === answers.length) answers.push(answer);
-  else answers.splice(place, 0, answer);
+  const { results } = session;
+  const place = placeOf(results, sequence);
+  if (results.length === 0) session.results = [stored];
+  else if (results[place]?.sequence === sequence) results[place] = stored;
+  else if (place === results.length) results.push(stored);
+  else results.splice(place, 0, stored);
   if (sequence > session.lastSequence) session.lastSequence = sequence;
 }
 
 /** Deletes the answers up to a sequence. Waiting acquires continue to wait. */
-export function forgetAnswers(session: Session, acknowledged: number): void {
+export function discardResults(session: Session, acknowledged: number): void {
   if (acknowledged <= session.acknowledged) return;
   session.acknowledged = acknowledged;
-  const { answers } = session;
-  if (answers.length === 0) return;
-  const kept = placeOf(answers, acknowledged + 1);
-  if (kept === answers.length) session.answers = noAnswers;
-  else if (kept > 0) answers.splice(0, kept);
+  const { results } = session;
+  if (results.length === 0) return;
+  const kept = placeOf(results, acknowledged + 1);
+  if (kept === results.length) session.results = noResults;
+  else if (kept > 0) results.splice(0, kept);
 }
 
 /** The waiting acquire with this sequence, even if it has been acknowledged. */
 export function findWaiter(session: Session, sequence: number): Waiter | null {
   if (sequence > session.acknowledged && isRepeatable(sequence)) {
-    const answer = findAnswer(session, sequence);
-    return answer instanceof Waiter ? answer : null;
+    const stored = findStoredResult(session, sequence);
+    return stored instanceof Waiter ? stored : null;
   }
   let waiter = session.newestWaiter;
   while (waiter !== null && waiter.sequence !== sequence) waiter = waiter.olderOfSession;
@@ -94,15 +94,15 @@ export function queuedResult(sequence: number, position: number): OperationResul
 }
 
 /** Index of the first answer with this sequence or a higher one. */
-function placeOf(answers: readonly Answer[], sequence: number): number {
-  const last = answers.at(-1);
-  if (last === undefined || last.sequence < sequence) return answers.length;
+function placeOf(results: readonly StoredResult[], sequence: number): number {
+  const last = results.at(-1);
+  if (last === undefined || last.sequence < sequence) return results.length;
   let low = 0;
-  let high = answers.length - 1;
+  let high = results.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const answer = answers[middle];
-    if (answer !== undefined && answer.sequence < sequence) low = middle + 1;
+    const stored = results[middle];
+    if (stored !== undefined && stored.sequence < sequence) low = middle + 1;
     else high = middle;
   }
   return low;

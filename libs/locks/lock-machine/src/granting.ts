@@ -68,7 +68,7 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
     else if (admission === 'limit-mismatch') {
       result = plainResult(sequence, LockCode.LimitMismatch);
     } else result = plainResult(sequence, LockCode.ModeConflict);
-    state.keepAnswer(session, result);
+    state.storeResult(session, result);
     output.addResult(session.id, result);
   }
   if (lock.newestHold === null) state.dropLock(lock);

@@ -1,6 +1,6 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
-import { findAnswer, isRepeatable } from './answers.ts';
+import { findStoredResult, isRepeatable } from './answers.ts';
 import { unitsOf } from './limits.ts';
 import {
   type Hold,
@@ -30,7 +30,7 @@ export function brokenInvariants(state: State): readonly string[] {
   for (const session of state.sessions.values()) {
     sessionHolds += checkHoldsOfSession(session, broken);
     sessionWaits += checkWaitsOfSession(session, broken);
-    checkAnswers(session, broken);
+    checkStoredResults(session, broken);
     units += unitsOfSession(session);
     if (state.sessions.get(session.id) !== session) {
       broken.push(`session ${session.id}: is not found by its id`);
@@ -124,7 +124,7 @@ function checkWaitsOfSession(session: Session, broken: string[]): number {
     const { sequence } = waiter;
     if (waiter.session !== session) broken.push(`session ${session.id}: has another's wait`);
     const isKept = isRepeatable(sequence) && sequence > session.acknowledged;
-    if (isKept && findAnswer(session, sequence) !== waiter) {
+    if (isKept && findStoredResult(session, sequence) !== waiter) {
       broken.push(`session ${session.id}: the wait ${sequence} can't be repeated`);
     }
     count += 1;
@@ -133,14 +133,14 @@ function checkWaitsOfSession(session: Session, broken: string[]): number {
   return count;
 }
 
-function checkAnswers(session: Session, broken: string[]): void {
+function checkStoredResults(session: Session, broken: string[]): void {
   let before = session.acknowledged;
-  for (const answer of session.answers) {
-    const name = () => `session ${session.id}: the answer ${answer.sequence}`;
-    if (answer.sequence <= before) broken.push(`${name()} is out of order or acknowledged`);
-    if (answer.sequence > session.lastSequence) broken.push(`${name()} is above the last sequence`);
-    if (answer instanceof Waiter && !isQueued(answer)) broken.push(`${name()} is left by a waiter`);
-    before = answer.sequence;
+  for (const stored of session.results) {
+    const name = () => `session ${session.id}: the answer ${stored.sequence}`;
+    if (stored.sequence <= before) broken.push(`${name()} is out of order or acknowledged`);
+    if (stored.sequence > session.lastSequence) broken.push(`${name()} is above the last sequence`);
+    if (stored instanceof Waiter && !isQueued(stored)) broken.push(`${name()} is left by a waiter`);
+    before = stored.sequence;
   }
 }
 

@@ -11,7 +11,7 @@ import { applyCommand } from './commands.ts';
 import { brokenInvariants } from './invariants.ts';
 import { holdWithToken, waitersOfSession } from './lists.ts';
 import { Output } from './output.ts';
-import { noAnswers } from './records.ts';
+import { noResults } from './records.ts';
 import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
@@ -120,10 +120,10 @@ export class LockMachine {
     return session === undefined ? [] : waitersOfSession(session).map(({ sequence }) => sequence);
   }
 
-  /** Answers up to this sequence can be deleted if the newest `keptAnswers` must stay; 0: none. */
-  forgettable(sessionId: number, keptAnswers: number): number {
-    const answers = this.#state.sessions.get(sessionId)?.answers ?? noAnswers;
-    return answers[answers.length - keptAnswers - 1]?.sequence ?? 0;
+  /** Answers up to this sequence can be deleted if the newest `retainedCount` must stay; 0: none. */
+  forgettable(sessionId: number, retainedCount: number): number {
+    const results = this.#state.sessions.get(sessionId)?.results ?? noResults;
+    return results[results.length - retainedCount - 1]?.sequence ?? 0;
   }
 
   /**

@@ -9,7 +9,7 @@ import {
 } from '@windlass/lock-wire';
 import {
   exhausted,
-  findAnswer,
+  findStoredResult,
   findWaiter,
   isRepeatable,
   plainResult,
@@ -39,27 +39,27 @@ export function applyOperation(
     return;
   }
   state.touchSession(session, acknowledgedSequence);
-  const repeated = repeatedAnswer(state, session, operation);
+  const repeated = findRetryResult(state, session, operation);
   if (repeated !== null) output.addResult(sessionId, repeated);
   else perform(state, session, operation, output);
 }
 
 /** The answer if the operation was already applied, or can't be applied; otherwise null. */
-function repeatedAnswer(
+function findRetryResult(
   state: State,
   session: Session,
   operation: Operation,
 ): OperationResult | null {
   const { sequence } = operation;
   if (!isRepeatable(sequence)) return null;
-  if (sequence <= session.acknowledged) return acknowledgedAnswer(state, session, operation);
-  const answer = sequence > session.lastSequence ? null : findAnswer(session, sequence);
-  if (answer instanceof Waiter) {
-    const isSame = operation.kind === OperationKind.Acquire && answer.lock.key === operation.key;
-    return isSame ? queuedResult(sequence, positionOf(answer)) : reused(sequence);
+  if (sequence <= session.acknowledged) return getAcknowledgedResult(state, session, operation);
+  const stored = sequence > session.lastSequence ? null : findStoredResult(session, sequence);
+  if (stored instanceof Waiter) {
+    const isSame = operation.kind === OperationKind.Acquire && stored.lock.key === operation.key;
+    return isSame ? queuedResult(sequence, positionOf(stored)) : reused(sequence);
   }
-  if (answer !== null) return storedAnswer(session, operation, answer);
-  const isFull = session.answers.length >= state.limits.unacknowledgedPerSessionMax;
+  if (stored !== null) return replayResult(session, operation, stored);
+  const isFull = session.results.length >= state.limits.unacknowledgedPerSessionMax;
   if (!isFull || operation.kind === OperationKind.Close) return null;
   return exhausted(sequence, 'unacknowledgedPerSessionMax');
 }
@@ -68,17 +68,17 @@ function repeatedAnswer(
  * A client may believe that it holds a lock only while it does. So a grant is repeated only as long as it is valid, and
  * never for another lock. Only acquires return tokens.
  */
-function storedAnswer(
+function replayResult(
   session: Session,
   { kind, key, sequence }: Operation,
-  answer: OperationResult,
+  stored: OperationResult,
 ): OperationResult {
-  if (answer.code !== LockCode.Ok) return answer;
-  if ((kind === OperationKind.Acquire) !== answer.token > 0) return reused(sequence);
-  if (answer.token === 0) return answer;
-  const hold = holdOfSession(session, answer.token);
+  if (stored.code !== LockCode.Ok) return stored;
+  if ((kind === OperationKind.Acquire) !== stored.token > 0) return reused(sequence);
+  if (stored.token === 0) return stored;
+  const hold = holdOfSession(session, stored.token);
   if (hold === null) return plainResult(sequence, LockCode.NotHeld);
-  return hold.lock.key === key ? answer : reused(sequence);
+  return hold.lock.key === key ? stored : reused(sequence);
 }
 
 function reused(sequence: number): OperationResult {
@@ -90,7 +90,11 @@ function reused(sequence: number): OperationResult {
  * that clients can do other things meanwhile. Also, its grant can get lost on the way to the
  * client. So a retry still finds its position in the queue, or its hold.
  */
-function acknowledgedAnswer(state: State, session: Session, operation: Operation): OperationResult {
+function getAcknowledgedResult(
+  state: State,
+  session: Session,
+  operation: Operation,
+): OperationResult {
   const { sequence } = operation;
   if (operation.kind === OperationKind.Acquire) {
     const waiter = findWaiter(session, sequence);
@@ -132,12 +136,12 @@ function performAcquire(
 ): void {
   const { sequence, mode, permits, limit } = operation;
   if (mode === LockMode.Semaphore && (permits < 1 || permits > limit)) {
-    answer(state, session, plainResult(sequence, LockCode.Invalid, 'permits'), output);
+    stored(state, session, plainResult(sequence, LockCode.Invalid, 'permits'), output);
     return;
   }
   const result = acquire(state, session, requestOf(operation), output);
   if (result.code === LockCode.Queued) output.addResult(session.id, result);
-  else answer(state, session, result, output);
+  else stored(state, session, result, output);
 }
 
 function requestOf(operation: Operation): AcquireRequest {
@@ -157,7 +161,7 @@ function performRelease(
   const lock = state.locks.get(operation.key);
   const hold = lock === undefined ? null : holdWithToken(lock, session, operation.token);
   if (hold === null) {
-    answer(state, session, plainResult(operation.sequence, LockCode.NotHeld), output);
+    stored(state, session, plainResult(operation.sequence, LockCode.NotHeld), output);
   } else releaseOnce(state, hold, operation.sequence, output);
 }
 
@@ -165,7 +169,7 @@ function performRelease(
 function releaseOnce(state: State, hold: Hold, sequence: number, output: Output): void {
   const { session } = hold;
   const holdCount = hold.holdCount - 1;
-  answer(state, session, { ...plainResult(sequence, LockCode.Ok), holdCount }, output);
+  stored(state, session, { ...plainResult(sequence, LockCode.Ok), holdCount }, output);
   if (holdCount > 0) {
     state.setHoldCount(hold, holdCount);
     return;
@@ -185,20 +189,20 @@ function performCancel(
   const waiter = acquireSequence > 0 ? findWaiter(session, acquireSequence) : null;
   if (waiter !== null) {
     state.removeWaiter(waiter);
-    answer(state, session, plainResult(acquireSequence, LockCode.Cancelled), output);
-    answer(state, session, plainResult(sequence, LockCode.Ok), output);
+    stored(state, session, plainResult(acquireSequence, LockCode.Cancelled), output);
+    stored(state, session, plainResult(sequence, LockCode.Ok), output);
     grantToWaiters(state, waiter.lock, output);
     return;
   }
   const hold = grantedHold(session, acquireSequence);
   if (hold !== null) releaseOnce(state, hold, sequence, output);
-  else answer(state, session, plainResult(sequence, LockCode.NotFound), output);
+  else stored(state, session, plainResult(sequence, LockCode.NotFound), output);
 }
 
 /** The hold that an acquire has created, if it still exists. */
 function grantedHold(session: Session, acquireSequence: number): Hold | null {
   if (acquireSequence === 0) return null;
-  const first = findAnswer(session, acquireSequence);
+  const first = findStoredResult(session, acquireSequence);
   if (first === null) return holdOfSequence(session, acquireSequence);
   if (first instanceof Waiter || first.token === 0) return null;
   return holdOfSession(session, first.token);
@@ -219,20 +223,20 @@ function performSetMetadata(
   const lock = state.locks.get(key);
   const hold = lock === undefined ? null : holdWithToken(lock, session, token);
   if (hold === null) {
-    answer(state, session, plainResult(sequence, LockCode.NotHeld), output);
+    stored(state, session, plainResult(sequence, LockCode.NotHeld), output);
     return;
   }
   const grown = unitsOf(key, metadata) - unitsOf(key, hold.metadata);
   if (grown > 0 && !state.hasRoomFor(grown)) {
-    answer(state, session, exhausted(sequence, 'locksMax'), output);
+    stored(state, session, exhausted(sequence, 'locksMax'), output);
     return;
   }
   state.setMetadata(hold, metadata);
   output.addEvent(LockEventKind.Metadata, hold, hold.metadata);
-  answer(state, session, plainResult(sequence, LockCode.Ok), output);
+  stored(state, session, plainResult(sequence, LockCode.Ok), output);
 }
 
-function answer(state: State, session: Session, result: OperationResult, output: Output): void {
-  state.keepAnswer(session, result);
+function stored(state: State, session: Session, result: OperationResult, output: Output): void {
+  state.storeResult(session, result);
   output.addResult(session.id, result);
 }

@@ -9,10 +9,10 @@
 import type { LockMode, OperationResult } from '@windlass/lock-wire';
 
 /** A stored answer, or the waiting acquire that has no answer yet. */
-export type Answer = OperationResult | Waiter;
+export type StoredResult = OperationResult | Waiter;
 
 /** Shared by all sessions without answers, to save memory. Never changed. */
-export const noAnswers: Answer[] = [];
+export const noResults: StoredResult[] = [];
 
 export class Session {
   readonly id: number;
@@ -25,8 +25,8 @@ export class Session {
   lastSequence = 0;
   /** Answers up to this sequence have been deleted. */
   acknowledged = 0;
-  /** Sorted by sequence, all above `acknowledged`. `noAnswers` if empty. */
-  answers: Answer[] = noAnswers;
+  /** Sorted by sequence, all above `acknowledged`. `noResults` if empty. */
+  results: StoredResult[] = noResults;
   newestHold: Hold | null = null;
   holdCount = 0;
   newestWaiter: Waiter | null = null;

@@ -4,16 +4,16 @@
  */
 import { type ByteReader, BytesError, fail, ok, type Result } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
-import { keepAnswer } from './answers.ts';
+import { storeResult } from './answers.ts';
 import { byTicket } from './lists.ts';
 import { detailsOf, Hold, Lock, type Session, Waiter } from './records.ts';
 import {
   type Header,
   type HoldRecord,
   RecordKind,
-  readAnswers,
   readHeader,
   readHold,
+  readResults,
   readSession,
   readWaiter,
   type WaiterRecord,
@@ -72,7 +72,7 @@ export class SnapshotReader {
         this.#addSession(readSession(reader));
         break;
       case RecordKind.Answers:
-        this.#addAnswers(reader);
+        this.#addResults(reader);
         break;
       case RecordKind.Hold:
         this.#addHold(readHold(reader));
@@ -102,10 +102,10 @@ export class SnapshotReader {
     sessions.add(session.id, session);
   }
 
-  #addAnswers(reader: ByteReader): void {
-    const { sessionId, answers } = readAnswers(reader);
+  #addResults(reader: ByteReader): void {
+    const { sessionId, results } = readResults(reader);
     const session = this.#session(sessionId);
-    for (const answer of answers) keepAnswer(session, answer);
+    for (const result of results) storeResult(session, result);
   }
 
   #addHold(record: HoldRecord): void {

@@ -41,7 +41,7 @@ export function endWaits(
     const message = code === LockCode.WaitTimeout ? timeoutReason(state, waiter) : '';
     const result = plainResult(waiter.sequence, code, message);
     state.removeWaiter(waiter);
-    state.keepAnswer(session, result);
+    state.storeResult(session, result);
     output.addResult(session.id, result);
   }
   const locks = waiters.map((waiter) => waiter.lock);

@@ -30,7 +30,7 @@ export const RecordKind = {
 export type RecordKind = (typeof RecordKind)[keyof typeof RecordKind];
 
 /** Maximum number of answers in a record, about 30 bytes each. It keeps records small. */
-export const answersPerRecordMax = 1_000;
+export const resultsPerRecordMax = 1_000;
 
 /** Several times the largest record, which has a key and metadata of maximum length, or answers. */
 export const recordBytesMax = 1 << 20;
@@ -105,33 +105,33 @@ export function readSession(reader: ByteReader): Session {
   return session;
 }
 
-/** @param answers at most answersPerRecordMax answers of one session, sorted by sequence */
-export function writeAnswers(
+/** @param results at most resultsPerRecordMax answers of one session, sorted by sequence */
+export function writeResults(
   writer: ByteWriter,
   sessionId: number,
-  answers: readonly OperationResult[],
+  results: readonly OperationResult[],
 ): void {
   const start = begin(writer, RecordKind.Answers);
   writer.varint(sessionId);
-  for (const answer of answers) {
-    writer.varint(answer.sequence);
-    writer.byte(answer.code);
-    writer.varint(answer.token);
-    writer.varint(answer.lastExclusiveToken);
-    writer.varint(answer.holdCount);
-    writer.string(answer.message);
+  for (const result of results) {
+    writer.varint(result.sequence);
+    writer.byte(result.code);
+    writer.varint(result.token);
+    writer.varint(result.lastExclusiveToken);
+    writer.varint(result.holdCount);
+    writer.string(result.message);
   }
   writer.end(start);
 }
 
-export function readAnswers(reader: ByteReader): {
+export function readResults(reader: ByteReader): {
   readonly sessionId: number;
-  readonly answers: readonly OperationResult[];
+  readonly results: readonly OperationResult[];
 } {
   const sessionId = reader.integer();
-  const answers: OperationResult[] = [];
+  const results: OperationResult[] = [];
   while (reader.more()) {
-    answers.push({
+    results.push({
       sequence: reader.integer(),
       code: readCode(reader),
       token: reader.integer(),
@@ -141,7 +141,7 @@ export function readAnswers(reader: ByteReader): {
       message: reader.text(),
     });
   }
-  return { sessionId, answers };
+  return { sessionId, results };
 }
 
 export type HoldRecord = {

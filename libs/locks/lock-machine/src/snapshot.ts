@@ -11,12 +11,12 @@ import type { OperationResult } from '@windlass/lock-wire';
 import { crc32 } from './crc32.ts';
 import { type Hold, headOf, type Session, Waiter } from './records.ts';
 import {
-  answersPerRecordMax,
+  resultsPerRecordMax,
   type Totals,
-  writeAnswers,
   writeEnd,
   writeHeader,
   writeHold,
+  writeResults,
   writeSession,
   writeWaiter,
 } from './snapshot-format.ts';
@@ -168,14 +168,14 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     session.epoch = this.#epoch;
     writeSession(target, session);
     let batch: OperationResult[] = [];
-    for (const answer of session.answers) {
-      if (answer instanceof Waiter) continue;
-      batch.push(answer);
-      if (batch.length < answersPerRecordMax) continue;
-      writeAnswers(target, session.id, batch);
+    for (const result of session.results) {
+      if (result instanceof Waiter) continue;
+      batch.push(result);
+      if (batch.length < resultsPerRecordMax) continue;
+      writeResults(target, session.id, batch);
       batch = [];
     }
-    if (batch.length > 0) writeAnswers(target, session.id, batch);
+    if (batch.length > 0) writeResults(target, session.id, batch);
   }
 
   #writeHold(hold: Hold, target: ByteWriter): void {

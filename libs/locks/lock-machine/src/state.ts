@@ -9,7 +9,7 @@ import {
   LockMode as Mode,
   type OperationResult,
 } from '@windlass/lock-wire';
-import { forgetAnswers, isRepeatable, keepAnswer } from './answers.ts';
+import { discardResults, isRepeatable, storeResult } from './answers.ts';
 import { defaultLimits, unitsOf } from './limits.ts';
 import { noMetadata } from './output.ts';
 import {
@@ -89,7 +89,7 @@ export class State {
     this.#beforeSession(session);
     session.lastIndex = this.appliedIndex;
     session.remainingMs = -1;
-    forgetAnswers(session, acknowledged);
+    discardResults(session, acknowledged);
   }
 
   setRemaining(session: Session, remainingMs: number): void {
@@ -98,10 +98,10 @@ export class State {
   }
 
   /** Stores the answer of an operation. If the operation waited, the answer replaces its waiter. */
-  keepAnswer(session: Session, result: OperationResult): void {
+  storeResult(session: Session, result: OperationResult): void {
     if (!isRepeatable(result.sequence)) return;
     this.#beforeSession(session);
-    keepAnswer(session, result);
+    storeResult(session, result);
   }
 
   /** Creates a lock. The caller must then add a hold. */
@@ -172,7 +172,7 @@ export class State {
     linkWaiter(waiter);
     this.waiterCount += 1;
     this.units += unitsOf(waiter.lock.key, waiter.metadata);
-    keepAnswer(waiter.session, waiter);
+    storeResult(waiter.session, waiter);
   }
 
   removeWaiter(waiter: Waiter): void {

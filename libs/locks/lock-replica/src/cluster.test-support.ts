@@ -13,8 +13,8 @@ import { type Operation, type SessionRequestFrame, waitForever } from '@windlass
 import type { Configuration, Message } from '@windlass/raft';
 import { LockReplica } from './lock-replica.ts';
 import type {
-  CallAnswer,
   CallRequest,
+  CallResponse,
   ReplicaNotice,
   ReplicaSettings,
   StreamEnd,
@@ -27,7 +27,7 @@ export class TestNode {
   readonly replica: LockReplica;
   readonly frames: StreamFrame[] = [];
   readonly ends: StreamEnd[] = [];
-  readonly answers = new Map<number, CallAnswer>();
+  readonly answers = new Map<number, CallResponse>();
   readonly notices: ReplicaNotice[] = [];
   /** Disconnected: no message comes in or goes out. */
   isCut = false;
@@ -126,7 +126,7 @@ export class TestCluster {
   }
 
   /** Makes a unary call. `answer` returns its answer, and throws while the call still waits. */
-  call(node: TestNode, request: CallRequest): { readonly id: number; answer: () => CallAnswer } {
+  call(node: TestNode, request: CallRequest): { readonly id: number; answer: () => CallResponse } {
     this.#ids += 1;
     const id = this.#ids;
     node.replica.call(id, request);
@@ -134,9 +134,9 @@ export class TestCluster {
     return {
       id,
       answer: () => {
-        const answer = node.answers.get(id);
-        if (answer === undefined) throw new Error('the call waits');
-        return answer;
+        const response = node.answers.get(id);
+        if (response === undefined) throw new Error('the call waits');
+        return response;
       },
     };
   }

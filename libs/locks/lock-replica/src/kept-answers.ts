@@ -5,7 +5,7 @@
 import type { LockMachine, MachineCounts } from '@windlass/lock-machine';
 
 /** 52 MB. Sessions that only renew can keep twice their share. */
-const answersMax = 400_000;
+const resultsMax = 400_000;
 
 /** Enough, because clients retry within seconds, and have few calls in flight. */
 const perSessionMax = 1_000;
@@ -29,6 +29,6 @@ export function isWorthLogging(
 }
 
 function shareOf({ limits, sessions }: MachineCounts): number {
-  const share = Math.max(perSessionMin, Math.floor(answersMax / sessions));
+  const share = Math.max(perSessionMin, Math.floor(resultsMax / sessions));
   return Math.min(share, perSessionMax, Math.floor(limits.unacknowledgedPerSessionMax / 2));
 }

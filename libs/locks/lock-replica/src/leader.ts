@@ -122,7 +122,7 @@ export class Leader {
     });
     if (frame.held !== undefined) stream.asking = frame;
     if (frame.operations.length === 0)
-      this.#acknowledgeAnswers(sessionId, frame.acknowledgedSequence);
+      this.#acknowledgeResults(sessionId, frame.acknowledgedSequence);
     for (const operation of frame.operations) {
       if (this.#isFull()) {
         this.#rejectOperation(stream, operation);
@@ -151,7 +151,7 @@ export class Leader {
         if (this.clock.heard(sessionId) === Renewal.Log) {
           this.command({ kind: 'session-heard', sessionId });
         }
-        this.#acknowledgeAnswers(sessionId, forgottenOf(this.#machine, sessionId));
+        this.#acknowledgeResults(sessionId, forgottenOf(this.#machine, sessionId));
         this.#collected.batch.reads.push({ kind: 'call-renewal', call, sessionId });
         return;
       }
@@ -449,7 +449,7 @@ export class Leader {
   /**
    * In the log, only operations can acknowledge. So a session that only renews needs an empty one.
    */
-  #acknowledgeAnswers(sessionId: number, acknowledgedSequence: number): void {
+  #acknowledgeResults(sessionId: number, acknowledgedSequence: number): void {
     if (!isWorthLogging(this.#machine, sessionId, acknowledgedSequence)) return;
     const operation = cancel({ sequence: this.#anonymousSequence(), acquireSequence: 0 });
     this.command({ kind: 'operation', sessionId, operation, acknowledgedSequence });

@@ -12,7 +12,7 @@ import {
   ProposalRejection,
   type RaftStatus,
 } from '@windlass/raft';
-import type { CallAnswer, CallRequest } from './types.ts';
+import type { CallRequest, CallResponse } from './types.ts';
 
 /** A learner with so few missing entries has caught up. Under load, more are in flight. */
 const caughtUpEntriesMax = 100;
@@ -60,12 +60,12 @@ export function isNeeded(
   { configuration, progress }: Pick<RaftStatus, 'configuration' | 'progress'>,
 ): boolean {
   // A new leader considers all members active at first. But it has matched the log of a quorum.
-  const answers = (voter: number) =>
+  const responds = (voter: number) =>
     progress.some((view) => view.id === voter && view.recentlyActive && view.match > 0);
   const voters = configuration.voters.filter((voter) => voter !== id);
   const isVoter = voters.length < configuration.voters.length;
-  if (!isVoter || voters.length === 0 || !answers(id)) return false;
-  return !isQuorum({ ...configuration, voters, outgoing: [] }, answers);
+  if (!isVoter || voters.length === 0 || !responds(id)) return false;
+  return !isQuorum({ ...configuration, voters, outgoing: [] }, responds);
 }
 
 export const neededMessage =
@@ -79,7 +79,7 @@ export type MemberRequest<Kind extends MemberKind = MemberKind> = Extract<
 >;
 
 /** The answer for an operator whose request Raft rejects. */
-export function refusalOf(request: MemberRequest, rejection: ProposalRejection): CallAnswer {
+export function refusalOf(request: MemberRequest, rejection: ProposalRejection): CallResponse {
   if (rejection !== ProposalRejection.InvalidConfiguration) {
     return { kind: 'not-now', message: obstacles[rejection] };
   }

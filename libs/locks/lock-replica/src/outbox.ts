@@ -1,16 +1,16 @@
 /** Collects the output of one turn; see ReplicaOutput. */
 
 import type { LockCode } from '@windlass/lock-wire';
-import type { CallAnswer, CallId, IndexedEvents, ReplicaNotice, StreamEnd } from './types.ts';
+import type { CallId, CallResponse, IndexedEvents, ReplicaNotice, StreamEnd } from './types.ts';
 
 export class Outbox {
-  answers: { readonly call: CallId; readonly answer: CallAnswer }[] = [];
+  answers: { readonly call: CallId; readonly answer: CallResponse }[] = [];
   ends: StreamEnd[] = [];
   events: IndexedEvents[] = [];
   notices: ReplicaNotice[] = [];
 
-  answer(call: CallId, answer: CallAnswer): void {
-    this.answers.push({ call, answer });
+  answer(call: CallId, response: CallResponse): void {
+    this.answers.push({ call, answer: response });
   }
 
   reject(call: CallId, code: LockCode, message: string, leaderAddress = ''): void {

@@ -91,7 +91,7 @@ export type CallRequest =
   | { readonly kind: 'remove-member'; readonly id: NodeId }
   | { readonly kind: 'transfer'; readonly to: NodeId };
 
-export type CallAnswer =
+export type CallResponse =
   | { readonly kind: 'opened'; readonly sessionId: number; readonly ttlMs: number }
   | { readonly kind: 'renewed'; readonly ttlMs: number }
   /** Result of an operation. Never Queued, because a call waits for the final result. */
@@ -160,7 +160,7 @@ export type ReplicaOutput = {
   readonly persist: PersistBatch | null;
   readonly frames: readonly StreamFrame[];
   readonly ends: readonly StreamEnd[];
-  readonly answers: readonly { readonly call: CallId; readonly answer: CallAnswer }[];
+  readonly answers: readonly { readonly call: CallId; readonly answer: CallResponse }[];
   readonly events: readonly IndexedEvents[];
   readonly notices: readonly ReplicaNotice[];
   /**

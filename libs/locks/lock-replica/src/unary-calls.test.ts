@@ -14,9 +14,9 @@ describe('a unary call', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: 'curl' });
-    const answer = opened.answer();
-    if (answer.kind !== 'opened') throw new Error('not opened');
-    const { sessionId } = answer;
+    const response = opened.answer();
+    if (response.kind !== 'opened') throw new Error('not opened');
+    const { sessionId } = response;
     const holder = cluster.open(leader);
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
@@ -36,8 +36,8 @@ describe('a unary call', () => {
       [{ kind: 'add-member', member, machineVersionMax: 99 }, 'id: 2 is already a member'],
     ] as const) {
       const rejected = { kind: 'refused', code: LockCode.Invalid };
-      const answer = cluster.call(leader, request).answer();
-      expect(answer).toMatchObject({ ...rejected, message: expect.stringContaining(message) });
+      const response = cluster.call(leader, request).answer();
+      expect(response).toMatchObject({ ...rejected, message: expect.stringContaining(message) });
     }
   });
 
@@ -152,17 +152,17 @@ describe('a unary call', () => {
         sessionId,
         operation: release({ sequence, key: 'k', token: 1 }),
       }) as const;
-    const answersMax = leader.replica.machine.counts().limits.unacknowledgedPerSessionMax;
-    for (let sequence = 1; sequence <= answersMax + 100; sequence += 1) {
+    const resultsMax = leader.replica.machine.counts().limits.unacknowledgedPerSessionMax;
+    for (let sequence = 1; sequence <= resultsMax + 100; sequence += 1) {
       leader.replica.call(1_000_000 + sequence, unheld(sequence));
       if (sequence % 100 === 0) cluster.settle();
     }
     const codeOf = (sequence: number) => {
-      const answer = cluster.call(leader, unheld(sequence)).answer();
-      return answer.kind === 'result' ? answer.result.code : null;
+      const response = cluster.call(leader, unheld(sequence)).answer();
+      return response.kind === 'result' ? response.result.code : null;
     };
-    expect(codeOf(answersMax + 101)).toBe(LockCode.NotHeld);
-    expect(codeOf(answersMax)).toBe(LockCode.NotHeld);
+    expect(codeOf(resultsMax + 101)).toBe(LockCode.NotHeld);
+    expect(codeOf(resultsMax)).toBe(LockCode.NotHeld);
     expect(codeOf(1)).toBe(LockCode.SequenceForgotten);
   });
 

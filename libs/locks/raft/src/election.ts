@@ -102,7 +102,7 @@ export function tickQuorum(node: NodeState): void {
 }
 
 /** Call it for each response to the leader. */
-export function noteAnswer(node: NodeState, peer: Progress): void {
+export function recordResponse(node: NodeState, peer: Progress): void {
   peer.heardAt = node.leaderTicks;
   peer.recentlyActive = true;
   if (node.electionElapsed <= node.settings.heartbeatTicks) return;
@@ -130,10 +130,10 @@ export function isLoyal(node: NodeState, candidate: NodeId): boolean {
 export function handlePreVote(node: NodeState, message: Message): void {
   if (isLoyal(node, message.from)) return;
   const granted = message.term > node.term && isUpToDate(node, message);
-  const answer = node.draft(MessageKind.PreVoteResponse, message.from);
-  answer.reject = !granted;
-  answer.term = granted ? message.term : node.term;
-  node.send(answer);
+  const response = node.draft(MessageKind.PreVoteResponse, message.from);
+  response.reject = !granted;
+  response.term = granted ? message.term : node.term;
+  node.send(response);
 }
 
 /** step() ensures that the message has this node's term. */
@@ -143,13 +143,13 @@ export function handleVote(node: NodeState, message: Message): void {
     (node.votedFor === 0 && node.leader === 0) ||
     node.bugs.voteTwice === true;
   const granted = free && isUpToDate(node, message);
-  const answer = node.draft(MessageKind.VoteResponse, message.from);
-  answer.reject = !granted;
+  const response = node.draft(MessageKind.VoteResponse, message.from);
+  response.reject = !granted;
   if (granted) {
     node.votedFor = message.from;
     node.electionElapsed = 0;
   }
-  node.hold(answer);
+  node.hold(response);
 }
 
 export function handleVoteResponse(node: NodeState, message: Message): void {

@@ -54,9 +54,9 @@ export function handleAppend(node: NodeState, message: Message): void {
 /** The leader never sends a commit index that is higher than what it knows this node to have. */
 export function handleHeartbeat(node: NodeState, message: Message): void {
   node.log.commitTo(message.commit);
-  const answer = node.draft(MessageKind.HeartbeatResponse, message.from);
-  answer.readSequence = message.readSequence;
-  node.send(answer);
+  const response = node.draft(MessageKind.HeartbeatResponse, message.from);
+  response.readSequence = message.readSequence;
+  node.send(response);
 }
 
 /** Called when the state has arrived completely. Ignores a snapshot that contains nothing new. */
@@ -77,10 +77,10 @@ export function handleSnapshot(node: NodeState, message: Message): void {
 }
 
 function acknowledge(node: NodeState, message: Message, index: number): void {
-  const answer = node.draft(MessageKind.AppendResponse, message.from);
-  answer.index = index;
-  answer.readSequence = message.readSequence;
-  node.hold(answer);
+  const response = node.draft(MessageKind.AppendResponse, message.from);
+  response.index = index;
+  response.readSequence = message.readSequence;
+  node.hold(response);
 }
 
 /**
@@ -90,14 +90,14 @@ function acknowledge(node: NodeState, message: Message, index: number): void {
  */
 function reject(node: NodeState, message: Message): void {
   const { log } = node;
-  const answer = node.draft(MessageKind.AppendResponse, message.from);
-  answer.reject = true;
-  answer.index = message.index;
-  answer.hintIndex = log.lastIndexOfTermAtMost(
+  const response = node.draft(MessageKind.AppendResponse, message.from);
+  response.reject = true;
+  response.index = message.index;
+  response.hintIndex = log.lastIndexOfTermAtMost(
     Math.min(message.index, log.lastIndex),
     message.logTerm,
   );
-  answer.hintTerm = Math.max(log.termAt(answer.hintIndex), 0);
-  answer.readSequence = message.readSequence;
-  node.send(answer);
+  response.hintTerm = Math.max(log.termAt(response.hintIndex), 0);
+  response.readSequence = message.readSequence;
+  node.send(response);
 }

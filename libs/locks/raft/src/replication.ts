@@ -8,7 +8,7 @@
  * Next: membership.ts.
  */
 
-import { noteAnswer } from './election.ts';
+import { recordResponse } from './election.ts';
 import { entryBytes, unknownTerm } from './log.ts';
 import { continueChange } from './membership.ts';
 import { type Message, MessageKind } from './messages.ts';
@@ -97,7 +97,7 @@ export function reportSnapshot(node: NodeState, id: number, arrived: boolean): v
 }
 
 function noteActivity(node: NodeState, peer: Progress, message: Message): void {
-  noteAnswer(node, peer);
+  recordResponse(node, peer);
   if (message.readSequence <= peer.readSequence) return;
   peer.readSequence = message.readSequence;
   confirmReads(node);

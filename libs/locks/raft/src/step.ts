@@ -35,7 +35,7 @@ export function step(node: NodeState, message: Message): void {
     default:
   }
   if (message.term < node.term) {
-    answerOldTerm(node, message);
+    respondToStaleTerm(node, message);
     return;
   }
   if (message.term > node.term) becomeFollower(node, message.term, 0);
@@ -92,15 +92,15 @@ function stepPreVoteResponse(node: NodeState, message: Message): void {
 }
 
 /** Tells a leader of an older term that it no longer leads. Ignores all other messages. */
-function answerOldTerm(node: NodeState, message: Message): void {
+function respondToStaleTerm(node: NodeState, message: Message): void {
   switch (message.kind) {
     case MessageKind.Append:
     case MessageKind.Heartbeat:
     case MessageKind.Snapshot: {
-      const answer = node.draft(MessageKind.AppendResponse, message.from);
-      answer.reject = true;
-      answer.index = message.index;
-      node.send(answer);
+      const response = node.draft(MessageKind.AppendResponse, message.from);
+      response.reject = true;
+      response.index = message.index;
+      node.send(response);
       return;
     }
     default:

@@ -48,7 +48,7 @@ async function isExpected(response: Response, parseAs: string): Promise<boolean>
 }
 
 /** The result of a call with openapi-fetch. */
-export type Answered<Body> =
+export type FetchResult<Body> =
   | { readonly data: Body; readonly response: Response }
   | { readonly data?: never; readonly response: Response };
 
@@ -58,7 +58,7 @@ export type Answered<Body> =
  *
  * @throws ApiProblem `unexpected-answer` if there is no body
  */
-export async function bodyOf<Body>(call: Promise<Answered<Body>>): Promise<Body> {
+export async function bodyOf<Body>(call: Promise<FetchResult<Body>>): Promise<Body> {
   const { data, response } = await call;
   if (data !== undefined) return data;
   throw new ApiProblem({

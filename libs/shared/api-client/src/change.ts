@@ -1,5 +1,5 @@
 /** What the functions that change something have in common: the request ID, and the response. */
-import { type Answered, bodyOf } from './calls.ts';
+import { bodyOf, type FetchResult } from './calls.ts';
 import { ApiProblem, UNEXPECTED_ANSWER } from './problem.ts';
 
 export type ChangeOptions = {
@@ -24,7 +24,7 @@ type DryRun = { readonly valid: boolean };
 
 /** The response to a change. `accepted` is false if the API had nothing to do. */
 export async function outcomeOf<Body extends object>(
-  call: Promise<Answered<Body | DryRun>>,
+  call: Promise<FetchResult<Body | DryRun>>,
 ): Promise<{ readonly body: Exclude<Body, DryRun>; readonly accepted: boolean }> {
   const body = await bodyOf(call);
   const { response } = await call;

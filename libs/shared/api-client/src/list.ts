@@ -1,5 +1,5 @@
 /** Returns the items of lists one by one. Fetches the next page when it is needed. */
-import { type Answered, bodyOf, type CallPaths, type Calls } from './calls.ts';
+import { bodyOf, type CallPaths, type Calls, type FetchResult } from './calls.ts';
 
 type Page<Item> = { readonly items: readonly Item[]; readonly nextCursor: string | null };
 
@@ -43,7 +43,7 @@ export type ListArguments<Path extends ListPath> =
 type GetPage = (
   path: ListPath,
   init: { readonly params: object; readonly signal?: AbortSignal },
-) => Promise<Answered<Page<unknown>>>;
+) => Promise<FetchResult<Page<unknown>>>;
 
 /** @throws ApiProblem, ApiUnreachable, possibly after some items */
 export function listItems<Path extends ListPath>(

@@ -60,16 +60,16 @@ async function sendUntil(
   const { clock, random } = surroundings;
   const signal = AbortSignal.any([request.signal, deadline.over]);
   const body = request.body === null ? null : await request.text();
-  let lastAnswer: Response | null = null;
+  let lastResponse: Response | null = null;
   for (let tries = 1; ; tries += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
     if (outcome.kind === 'no-answer' && deadline.over.aborted) {
       // An earlier error names the cause. Only for reads: the last try of a change may have worked.
-      if (lastAnswer !== null && request.method === 'GET') return lastAnswer;
+      if (lastResponse !== null && request.method === 'GET') return lastResponse;
       throw new ApiUnreachable(UnreachableReason.Deadline, tries, outcome.cause);
     }
-    lastAnswer = outcome.kind === 'answer' ? outcome.response : null;
+    lastResponse = outcome.kind === 'answer' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(tries, backoff, random);
     const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
@@ -96,13 +96,13 @@ async function sendOnce(
   const { url, method } = request;
   const once = new Request(url, { method, headers, body, signal, redirect: 'manual' });
   try {
-    const answer = await options.surroundings.fetch(once);
-    const bytes = await answer.arrayBuffer();
-    const { status, statusText } = answer;
+    const received = await options.surroundings.fetch(once);
+    const bytes = await received.arrayBuffer();
+    const { status, statusText } = received;
     const response = new Response(bytes.byteLength === 0 ? null : bytes, {
       status,
       statusText,
-      headers: answer.headers,
+      headers: received.headers,
     });
     return { kind: 'answer', response };
   } catch (cause) {

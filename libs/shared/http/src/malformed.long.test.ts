@@ -56,7 +56,7 @@ describe('known kinds of malformed requests', () => {
     ['CONNECT', 'CONNECT x:443 HTTP/1.1\r\nHost: x\r\n\r\n', 405],
   ])('%s', async (_, bytes, status) => {
     const received = await sendRaw(demo.port, Buffer.from(bytes, 'latin1'));
-    expect(answerIn(received)).toEqual(rejection(status));
+    expect(parseResponse(received)).toEqual(rejection(status));
   });
 
   it('responds to a valid request, and refuses the invalid one after it', async () => {
@@ -78,13 +78,13 @@ describe('requests that are never completed', () => {
     const impatient = await startDemoServer({
       limits: { requestTimeoutMs: 200, headersTimeoutMs: 100, timeoutCheckIntervalMs: 20 },
     });
-    expect(answerIn(await sendRaw(impatient.port, bytes))).toEqual(rejection(408));
+    expect(parseResponse(await sendRaw(impatient.port, bytes))).toEqual(rejection(408));
     await closeHttpServer(impatient.server, 1_000);
   });
 });
 
 /** Parses what came back: all statuses, and the first response as a problem document. */
-function answerIn(received: string) {
+function parseResponse(received: string) {
   const isProblem = received.toLowerCase().includes('content-type: application/problem+json');
   const problem: unknown = JSON.parse(received.slice(received.indexOf('\r\n\r\n') + 4));
   return { statuses: statusesIn(received), isProblem, problem };
@@ -105,8 +105,10 @@ describe('random malformed requests', () => {
     const random = seededRandom(seed);
     const requests = Array.from({ length: requestsCount }, () => randomRequest(random));
     const seen = new Map<number, number>();
-    const answers = await Promise.all(requests.map((bytes) => sendRaw(demo.port, bytes, quietMs)));
-    for (const [index, received] of answers.entries()) {
+    const responses = await Promise.all(
+      requests.map((bytes) => sendRaw(demo.port, bytes, quietMs)),
+    );
+    for (const [index, received] of responses.entries()) {
       for (const status of statusesIn(received)) {
         seen.set(status, (seen.get(status) ?? 0) + 1);
         const request = requests[index]?.toString('latin1').slice(0, 500);

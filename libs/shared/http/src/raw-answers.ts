@@ -33,8 +33,8 @@ export function connectionProblem(
 }
 
 /** Writes a response to the socket and closes it, unless another response has already started. */
-export function answerOnSocket(socket: Duplex, error: WindlassError | null): void {
-  if (error === null || !socket.writable || hasBegunAnswer(socket)) {
+export function sendOnSocket(socket: Duplex, error: WindlassError | null): void {
+  if (error === null || !socket.writable || hasSentHeaders(socket)) {
     socket.destroy();
     return;
   }
@@ -51,7 +51,7 @@ export function answerOnSocket(socket: Duplex, error: WindlassError | null): voi
 }
 
 /** Sends a problem when there is a response object, but no Fastify reply. */
-export function answerOnResponse(
+export function sendOnResponse(
   request: IncomingMessage,
   response: ServerResponse,
   error: WindlassError,
@@ -71,14 +71,14 @@ function problemText(error: WindlassError, instance: string): string {
 }
 
 /** Handles `CONNECT` and unknown expectations, for which Node has separate events. */
-export function answerOddRequests(server: Server): void {
+export function rejectUnsupportedRequests(server: Server): void {
   server.on('connect', (_request, socket) => {
     const detail = 'CONNECT is not supported.';
-    answerOnSocket(socket, new WindlassError('method-not-allowed', detail));
+    sendOnSocket(socket, new WindlassError('method-not-allowed', detail));
   });
   server.on('checkExpectation', (request, response) => {
     const detail = 'The only supported expectation is 100-continue.';
-    answerOnResponse(request, response, new WindlassError('expectation-failed', detail));
+    sendOnResponse(request, response, new WindlassError('expectation-failed', detail));
   });
 }
 
@@ -92,7 +92,7 @@ export function pathOf(url: string): string {
 const pathLengthMax = 512;
 
 /** True if the head of a response was sent. Anything after it would become part of its body. */
-function hasBegunAnswer(socket: Duplex): boolean {
+function hasSentHeaders(socket: Duplex): boolean {
   const message: unknown = '_httpMessage' in socket ? socket._httpMessage : null;
   return (
     typeof message === 'object' &&

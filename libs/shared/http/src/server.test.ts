@@ -52,16 +52,16 @@ beforeAll(async () => {
 });
 afterAll(() => closeHttpServer(demo.server, 1_000));
 
-type Answer = { readonly status: number; readonly body: unknown; readonly headers: Headers };
+type Response = { readonly status: number; readonly body: unknown; readonly headers: Headers };
 
-async function call(method: string, path: string, init: RequestInit = {}): Promise<Answer> {
+async function call(method: string, path: string, init: RequestInit = {}): Promise<Response> {
   const response = await fetch(`${demo.url}${path}`, { method, ...init });
   const text = await response.text();
   const body: unknown = text === '' ? null : JSON.parse(text);
   return { status: response.status, body, headers: response.headers };
 }
 
-function callJson(method: string, path: string, body: unknown): Promise<Answer> {
+function callJson(method: string, path: string, body: unknown): Promise<Response> {
   const headers = { 'content-type': 'application/json' };
   return call(method, path, { headers, body: JSON.stringify(body) });
 }
@@ -179,7 +179,7 @@ function post(
   body: string | Uint8Array<ArrayBuffer>,
   contentType = 'application/json',
   more: Readonly<Record<string, string>> = {},
-): Promise<Answer> {
+): Promise<Response> {
   return call('POST', '/open', { headers: { 'content-type': contentType, ...more }, body });
 }
 
@@ -196,8 +196,8 @@ describe('bodies', () => {
     [`${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'validation-failed'],
     ['{"constructor":{"prototype":{"polluted":1}}}', 'validation-failed'],
   ])('%# is refused with 400 %s', async (body, code) => {
-    const answer = await post(body);
-    expect([answer.status, Object(answer.body).code]).toEqual([400, code]);
+    const response = await post(body);
+    expect([response.status, Object(response.body).code]).toEqual([400, code]);
   });
 
   it.each([
@@ -214,8 +214,8 @@ describe('bodies', () => {
   it("doesn't pass deeply nested values to validators, which are recursive", async () => {
     const deep = `${'['.repeat(50_000)}${']'.repeat(50_000)}`;
     const headers = { 'content-type': 'application/json' };
-    const answer = await call('POST', '/unique', { headers, body: `[${deep},${deep}]` });
-    expect(answer).toMatchObject({ status: 400, body: { code: 'validation-failed' } });
+    const response = await call('POST', '/unique', { headers, body: `[${deep},${deep}]` });
+    expect(response).toMatchObject({ status: 400, body: { code: 'validation-failed' } });
   });
 
   it('accepts a body with exactly the maximum size, and refuses one more byte', async () => {
@@ -314,8 +314,8 @@ describe('paths and methods', () => {
     ['/things/1?q=%00', 400, 'validation-failed'],
     ['/things/1?q=%zz', 200, undefined],
   ])('responds to %s correctly', async (path, status, code) => {
-    const answer = await call('GET', path);
-    expect([answer.status, Object(answer.body).code]).toEqual([status, code]);
+    const response = await call('GET', path);
+    expect([response.status, Object(response.body).code]).toEqual([status, code]);
   });
 
   it('never repeats the query, because it may contain a secret', async () => {

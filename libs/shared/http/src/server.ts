@@ -24,11 +24,11 @@ import { defaultHttpLimits, type HttpLimits } from './limits.ts';
 import { observeRequests } from './observe.ts';
 import { addProbes, type ProbeOptions } from './probes.ts';
 import {
-  answerOddRequests,
-  answerOnResponse,
-  answerOnSocket,
   connectionProblem,
   pathOf,
+  rejectUnsupportedRequests,
+  sendOnResponse,
+  sendOnSocket,
 } from './raw-answers.ts';
 import { unsafeRequest } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
@@ -56,7 +56,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const server = bareServer(options, limits);
   server.server.maxConnections = limits.connectionsMax;
   server.server.headersTimeout = limits.headersTimeoutMs;
-  answerOddRequests(server.server);
+  rejectUnsupportedRequests(server.server);
 
   const methodsOf = followRoutes(server);
   observeRequests(server, options.log, options.metrics);
@@ -69,7 +69,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     return sendProblem(known, request, reply);
   });
   server.setNotFoundHandler((request, reply) => {
-    const error = answerUnrouted(request, reply, methodsOf);
+    const error = handleUnrouted(request, reply, methodsOf);
     return error === null ? reply : sendProblem(error, request, reply);
   });
   addProbes(server, options);
@@ -126,12 +126,12 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     clientErrorHandler: (error, socket) => {
       const problem = connectionProblem(error, limits);
       rejections.inc({ code: problem?.code ?? 'gone' });
-      answerOnSocket(socket, problem);
+      sendOnSocket(socket, problem);
     },
     frameworkErrors: (error, request, reply) => {
       const problem = knownError(error, null, limits);
       rejections.inc({ code: problem.code });
-      answerOnResponse(request.raw, reply.raw, problem);
+      sendOnResponse(request.raw, reply.raw, problem);
     },
   });
 }
@@ -149,7 +149,7 @@ function rejectEarly(
     } else if (request.raw.httpVersion === '1.1' && request.headers.host === undefined) {
       done(new WindlassError('malformed-request', 'The Host header is missing.'));
     } else if (request.is404) {
-      const error = answerUnrouted(request, reply, methodsOf);
+      const error = handleUnrouted(request, reply, methodsOf);
       if (error !== null) done(error);
     } else {
       done();
@@ -188,7 +188,7 @@ function endJsonWithNewline(server: FastifyInstance): void {
 }
 
 /** Handles requests without a route: responds to OPTIONS (null), or returns 404 or 405. */
-function answerUnrouted(
+function handleUnrouted(
   request: FastifyRequest,
   reply: FastifyReply,
   methodsOf: (path: string) => readonly string[],

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { classifyKubeError, errorTable, type KubeErrorKind, rowOf } from './error-table.ts';
-import { errorFromAnswer, errorWithoutAnswer, type KubeError, NoAnswer } from './kube-error.ts';
+import {
+  errorFromResponse,
+  errorWithoutResponse,
+  type KubeError,
+  NoResponse,
+} from './kube-error.ts';
 
 const subject = { verb: 'apply', resource: 'deployments', kind: 'Deployment', target: 'a/web' };
 
@@ -11,31 +16,36 @@ type StatusFields = {
 };
 
 /** A response of the API server. */
-function answer(code: number, fields: StatusFields = {}): KubeError {
+function statusError(code: number, fields: StatusFields = {}): KubeError {
   const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, ...fields };
-  return errorFromAnswer(subject, code, {}, JSON.stringify(status));
+  return errorFromResponse(subject, code, {}, JSON.stringify(status));
 }
 
 /** A response of something in between, such as a proxy. */
 function page(code: number, body = '<html>gateway</html>'): KubeError {
-  return errorFromAnswer(subject, code, {}, body);
+  return errorFromResponse(subject, code, {}, body);
 }
 
-function noAnswer(reason: NoAnswer, code?: string): KubeError {
+function noResponseError(reason: NoResponse, code?: string): KubeError {
   const cause = code === undefined ? undefined : Object.assign(new Error('socket'), { code });
-  return errorWithoutAnswer(subject, reason, 'nothing', cause);
+  return errorWithoutResponse(subject, reason, 'nothing', cause);
 }
 
 const about = (kind: string, name = 'web') => ({ details: { name, kind } });
 
 /** Row, situation, error, and the expected kind. Every row has at least one case. */
 const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = [
-  ['aborted', 'the caller stopped it', noAnswer(NoAnswer.Aborted), 'passing'],
-  ['answer-too-large', 'an answer over the bound', noAnswer(NoAnswer.AnswerTooLarge), 'final'],
-  ['no-answer', 'the deadline', noAnswer(NoAnswer.DeadlineExceeded), 'passing'],
-  ['no-answer', 'cut JSON', noAnswer(NoAnswer.MalformedAnswer), 'passing'],
-  ['no-answer', 'an older list', noAnswer(NoAnswer.StaleAnswer), 'passing'],
-  ['no-answer', 'a plugin that failed', noAnswer(NoAnswer.CredentialsFailed), 'passing'],
+  ['aborted', 'the caller stopped it', noResponseError(NoResponse.Aborted), 'passing'],
+  [
+    'answer-too-large',
+    'an answer over the bound',
+    noResponseError(NoResponse.ResponseTooLarge),
+    'final',
+  ],
+  ['no-answer', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'passing'],
+  ['no-answer', 'cut JSON', noResponseError(NoResponse.MalformedResponse), 'passing'],
+  ['no-answer', 'an older list', noResponseError(NoResponse.StaleResponse), 'passing'],
+  ['no-answer', 'a plugin that failed', noResponseError(NoResponse.CredentialsFailed), 'passing'],
   ...[
     'ECONNREFUSED',
     'ECONNRESET',
@@ -48,13 +58,14 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'CERT_HAS_EXPIRED',
     'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   ].map(
-    (code) => ['no-answer', code, noAnswer(NoAnswer.ConnectionFailed, code), 'passing'] as const,
+    (code) =>
+      ['no-answer', code, noResponseError(NoResponse.ConnectionFailed, code), 'passing'] as const,
   ),
-  ['unauthenticated', '401', answer(401, { reason: 'Unauthorized' }), 'passing'],
+  ['unauthenticated', '401', statusError(401, { reason: 'Unauthorized' }), 'passing'],
   [
     'admission-warming-up',
     'an API server that just started',
-    answer(403, {
+    statusError(403, {
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: not yet ready to handle request',
     }),
@@ -63,7 +74,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'quota-warming-up',
     'a quota without a status',
-    answer(403, {
+    statusError(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: status unknown for quota: q, resources: count/deployments.apps',
@@ -73,18 +84,18 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'rbac-warming-up',
     'a binding before its role',
-    answer(403, {
+    statusError(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: User "w" cannot patch resource "deployments" in API group "apps" in the namespace "a": RBAC: clusterrole.rbac.authorization.k8s.io "w" not found',
     }),
     'passing',
   ],
-  ['forbidden', 'no permission', answer(403, { reason: 'Forbidden' }), 'final'],
+  ['forbidden', 'no permission', statusError(403, { reason: 'Forbidden' }), 'final'],
   [
     'forbidden',
     'over quota',
-    answer(403, {
+    statusError(403, {
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: exceeded quota: q, requested: count=1',
     }),
@@ -93,7 +104,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'forbidden',
     'a namespace on its way out',
-    answer(403, {
+    statusError(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: unable to create new content in namespace a because it is being terminated',
@@ -103,13 +114,13 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'object-not-found',
     'no such object',
-    answer(404, { reason: 'NotFound', ...about('deployments') }),
+    statusError(404, { reason: 'NotFound', ...about('deployments') }),
     'not-found',
   ],
   [
     'something-else-not-found',
     'no such namespace',
-    answer(404, { reason: 'NotFound', ...about('namespaces', 'a') }),
+    statusError(404, { reason: 'NotFound', ...about('namespaces', 'a') }),
     'final',
   ],
   ['path-not-found', 'no such resource', page(404, '404 page not found\n'), 'passing'],
@@ -117,48 +128,51 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'already-exists',
     'a POST of what is there',
-    answer(409, { reason: 'AlreadyExists', ...about('deployments') }),
+    statusError(409, { reason: 'AlreadyExists', ...about('deployments') }),
     'already-exists',
   ],
   [
     'conflict-about-something-else',
     'a race for one quota',
-    answer(409, { reason: 'Conflict', ...about('resourcequotas', 'q') }),
+    statusError(409, { reason: 'Conflict', ...about('resourcequotas', 'q') }),
     'passing',
   ],
   [
     'conflict',
     'a stale version',
-    answer(409, { reason: 'Conflict', ...about('deployments') }),
+    statusError(409, { reason: 'Conflict', ...about('deployments') }),
     'conflict',
   ],
   [
     'conflict',
     'a precondition, which names the kind instead of the resource',
-    answer(409, { reason: 'Conflict', ...about('Deployment') }),
+    statusError(409, { reason: 'Conflict', ...about('Deployment') }),
     'conflict',
   ],
   [
     'conflict',
     'fields of another manager, which names nothing',
-    answer(409, { reason: 'Conflict', details: { causes: [{ reason: 'FieldManagerConflict' }] } }),
+    statusError(409, {
+      reason: 'Conflict',
+      details: { causes: [{ reason: 'FieldManagerConflict' }] },
+    }),
     'conflict',
   ],
-  ['gone', 'an expired continue token', answer(410, { reason: 'Expired' }), 'gone'],
-  ['gone', 'a compacted version', answer(410, { reason: 'Gone' }), 'gone'],
+  ['gone', 'an expired continue token', statusError(410, { reason: 'Expired' }), 'gone'],
+  ['gone', 'a compacted version', statusError(410, { reason: 'Gone' }), 'gone'],
   ['request-timeout', '408', page(408), 'passing'],
   ['too-early', '425', page(425), 'passing'],
-  ['too-many-requests', '429', answer(429, { reason: 'TooManyRequests' }), 'passing'],
+  ['too-many-requests', '429', statusError(429, { reason: 'TooManyRequests' }), 'passing'],
   [
     'too-large-for-etcd',
     "etcd's limit on a request",
-    answer(500, { message: 'etcdserver: request is too large' }),
+    statusError(500, { message: 'etcdserver: request is too large' }),
     'final',
   ],
   [
     'too-large-for-etcd',
     "gRPC's limit on a message",
-    answer(500, {
+    statusError(500, {
       message:
         'rpc error: code = ResourceExhausted desc = trying to send message larger than max (3000000 vs. 2097152)',
     }),
@@ -167,7 +181,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'unknown-field-in-apply',
     'a field that the schema lacks',
-    answer(500, {
+    statusError(500, {
       message:
         'failed to create typed patch object (a/web; apps/v1, Kind=Deployment): .nope: field not declared in schema',
     }),
@@ -176,25 +190,30 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'webhook-failed',
     "somebody's webhook is down",
-    answer(500, {
+    statusError(500, {
       reason: 'InternalError',
       message: 'Internal error occurred: failed calling webhook "w.example": connection refused',
     }),
     'passing',
   ],
-  ['server-error', '500', answer(500, { reason: 'InternalError' }), 'passing'],
-  ['server-error', 'no leader', answer(500, { message: 'etcdserver: leader changed' }), 'passing'],
+  ['server-error', '500', statusError(500, { reason: 'InternalError' }), 'passing'],
+  [
+    'server-error',
+    'no leader',
+    statusError(500, { message: 'etcdserver: leader changed' }),
+    'passing',
+  ],
   [
     'server-error',
     'a slow etcd',
-    answer(500, { message: 'etcdserver: request timed out' }),
+    statusError(500, { message: 'etcdserver: request timed out' }),
     'passing',
   ],
   ['server-error', '502', page(502), 'passing'],
-  ['server-error', '503', answer(503, { reason: 'ServiceUnavailable' }), 'passing'],
-  ['server-error', '504', answer(504, { reason: 'Timeout' }), 'passing'],
+  ['server-error', '503', statusError(503, { reason: 'ServiceUnavailable' }), 'passing'],
+  ['server-error', '504', statusError(504, { reason: 'Timeout' }), 'passing'],
   ...[400, 405, 406, 413, 415, 422].map(
-    (code) => ['refused', String(code), answer(code), 'final'] as const,
+    (code) => ['refused', String(code), statusError(code), 'final'] as const,
   ),
   ['not-kubernetes', 'a redirect to a login', page(302), 'passing'],
 ];
@@ -233,7 +252,7 @@ describe('the error table', () => {
         causes: [{ field: 'spec.replicas', reason: 'FieldValueInvalid', message: 'must be >= 0' }],
       },
     });
-    const error = errorFromAnswer(subject, 422, { 'retry-after': '3' }, body);
+    const error = errorFromResponse(subject, 422, { 'retry-after': '3' }, body);
     expect(error).toMatchObject({
       status: 422,
       reason: 'Invalid',
@@ -248,15 +267,15 @@ describe('the error table', () => {
   it('limits the size of errors', () => {
     expect(page(500, 'x'.repeat(100_000)).message.length).toBe(2_048);
     const causes = Array.from({ length: 1_000 }, () => ({ message: 'bad' }));
-    expect(answer(422, { details: { causes } }).causes.length).toBe(32);
+    expect(statusError(422, { details: { causes } }).causes.length).toBe(32);
   });
 
   it.each([
-    ['Retry-After in the Status', answer(429, { details: { retryAfterSeconds: 2 } }), 2_000],
-    ['none', answer(429), null],
+    ['Retry-After in the Status', statusError(429, { details: { retryAfterSeconds: 2 } }), 2_000],
+    ['none', statusError(429), null],
     [
       'a date, which Kubernetes never sends',
-      errorFromAnswer(subject, 429, { 'retry-after': 'Wed, 21 Oct 2026 07:28:00 GMT' }, ''),
+      errorFromResponse(subject, 429, { 'retry-after': 'Wed, 21 Oct 2026 07:28:00 GMT' }, ''),
       null,
     ],
   ])('reads %s', (_case, error, retryAfterMs) => {

@@ -3,7 +3,7 @@
  * Kubernetes are sorted. The first row that matches decides. A test covers every row, if possible
  * with the responses of a real API server.
  */
-import { KubeError, NoAnswer } from './kube-error.ts';
+import { KubeError, NoResponse } from './kube-error.ts';
 
 export const KubeErrorKind = {
   /** The object doesn't exist. */
@@ -37,14 +37,14 @@ export const errorTable: readonly ErrorRow[] = [
   {
     name: 'aborted',
     status: 0,
-    reason: NoAnswer.Aborted,
+    reason: NoResponse.Aborted,
     kind: 'passing',
     because: 'the process is stopping; the work is repeated later',
   },
   {
     name: 'answer-too-large',
     status: 0,
-    reason: NoAnswer.AnswerTooLarge,
+    reason: NoResponse.ResponseTooLarge,
     kind: 'final',
     because: 'a retry gets the same response',
   },

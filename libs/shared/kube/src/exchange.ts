@@ -1,7 +1,7 @@
 /** The limits of one request, in time and in bytes, and the errors of its connection. */
 import { setImmediate } from 'node:timers/promises';
 import type { Limits } from './calls.ts';
-import { type CallSubject, errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
+import { type CallSubject, errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 
 export type Deadline = {
   /** Aborts at the deadline, or with the caller's signal. Its reason is a KubeError. */
@@ -18,8 +18,8 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   const controller = new AbortController();
   const { promise: ended, resolve } = Promise.withResolvers<KubeError>();
   let timer: NodeJS.Timeout | undefined;
-  const end = (reason: NoAnswer, message: string, cause?: unknown) => {
-    const error = errorWithoutAnswer(subject, reason, message, cause);
+  const end = (reason: NoResponse, message: string, cause?: unknown) => {
+    const error = errorWithoutResponse(subject, reason, message, cause);
     controller.abort(error);
     resolve(error);
   };
@@ -27,9 +27,9 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
     clearTimeout(timer);
     if (deadlineMs === null) return;
     const message = `no response within ${deadlineMs} ms`;
-    timer = setTimeout(() => end(NoAnswer.DeadlineExceeded, message), deadlineMs);
+    timer = setTimeout(() => end(NoResponse.DeadlineExceeded, message), deadlineMs);
   };
-  const onAbort = () => end(NoAnswer.Aborted, 'aborted', limits.signal?.reason);
+  const onAbort = () => end(NoResponse.Aborted, 'aborted', limits.signal?.reason);
   restart(limits.deadlineMs);
   limits.signal?.addEventListener('abort', onAbort, { once: true });
   if (limits.signal?.aborted) onAbort();
@@ -59,7 +59,7 @@ export async function readBody(
     bytes += chunk.length;
     if (bytes > bytesMax) {
       const message = `the response is larger than ${bytesMax} bytes`;
-      throw errorWithoutAnswer(subject, NoAnswer.AnswerTooLarge, message);
+      throw errorWithoutResponse(subject, NoResponse.ResponseTooLarge, message);
     }
     chunks.push(chunk);
   }
@@ -71,10 +71,10 @@ export async function readBody(
 export function asKubeError(subject: CallSubject, error: unknown): KubeError {
   if (error instanceof KubeError) return error;
   if (error instanceof SyntaxError) {
-    return errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, 'the response is not JSON');
+    return errorWithoutResponse(subject, NoResponse.MalformedResponse, 'the response is not JSON');
   }
   if (!(error instanceof Error) || error instanceof TypeError) throw error;
   const isMalformed = error.name === 'HTTPParserError';
-  const reason = isMalformed ? NoAnswer.MalformedAnswer : NoAnswer.ConnectionFailed;
-  return errorWithoutAnswer(subject, reason, error.message, error);
+  const reason = isMalformed ? NoResponse.MalformedResponse : NoResponse.ConnectionFailed;
+  return errorWithoutResponse(subject, reason, error.message, error);
 }

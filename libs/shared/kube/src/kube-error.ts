@@ -6,7 +6,7 @@ import type { KubeStatus } from '@windlass/kube-types';
 import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
 /** Our own reasons, in addition to Kubernetes' (NotFound, Conflict, …): no usable response. */
-export const NoAnswer = {
+export const NoResponse = {
   /** The connection was refused or cut, or couldn't be opened. */
   ConnectionFailed: 'ConnectionFailed',
   /** There was no complete response before the call's deadline. */
@@ -14,15 +14,15 @@ export const NoAnswer = {
   /** The caller's signal aborted the call. */
   Aborted: 'Aborted',
   /** The response isn't from Kubernetes, or is incomplete: truncated JSON, or a proxy's page. */
-  MalformedAnswer: 'MalformedAnswer',
+  MalformedResponse: 'MalformedAnswer',
   /** A list shows an older state than a previous response. */
-  StaleAnswer: 'StaleAnswer',
+  StaleResponse: 'StaleAnswer',
   /** The response is larger than the limit. */
-  AnswerTooLarge: 'AnswerTooLarge',
+  ResponseTooLarge: 'AnswerTooLarge',
   /** No credentials: a file, plugin or token endpoint failed. */
   CredentialsFailed: 'CredentialsFailed',
 } as const;
-export type NoAnswer = (typeof NoAnswer)[keyof typeof NoAnswer];
+export type NoResponse = (typeof NoResponse)[keyof typeof NoResponse];
 
 export type KubeErrorCause = {
   /** Path in the object, such as spec.template.spec.containers[0].image. Empty if unknown. */
@@ -37,7 +37,7 @@ export type KubeErrorInput = {
   readonly operation: string;
   /** HTTP status. 0 if there was no response. */
   readonly status: number;
-  /** The reason from Kubernetes, one of NoAnswer, or empty if the response has none. */
+  /** The reason from Kubernetes, one of NoResponse, or empty if the response has none. */
   readonly reason: string;
   readonly message: string;
   readonly causes?: readonly KubeErrorCause[];
@@ -91,7 +91,7 @@ function describeCall(subject: CallSubject): string {
 }
 
 /** The error for an unsuccessful response. */
-export function errorFromAnswer(
+export function errorFromResponse(
   subject: CallSubject,
   status: number,
   headers: Readonly<Record<string, unknown>>,
@@ -145,9 +145,9 @@ function withAdvice(message: string): string {
 }
 
 /** The error if there was no usable response. */
-export function errorWithoutAnswer(
+export function errorWithoutResponse(
   subject: CallSubject,
-  reason: NoAnswer,
+  reason: NoResponse,
   message: string,
   cause?: unknown,
 ): KubeError {

@@ -17,7 +17,7 @@ export const tcpKeepAliveMs = 5_000;
 /** Default deadline of a call. The API server itself gives up after 60 s. */
 export const callDeadlineDefaultMs = 15_000;
 /** Maximum size of a response. 500 Deployments with their managed fields have about 3 MiB. */
-export const answerBytesMax = 64 * 1024 * 1024;
+export const responseBytesMax = 64 * 1024 * 1024;
 /** Maximum size of the error response to a watch or a log. */
 export const errorBodyBytesMax = 64 * 1024;
 /** Maximum length of a message from Kubernetes or a proxy. It is stored, and sent to users. */

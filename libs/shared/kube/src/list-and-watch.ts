@@ -17,7 +17,7 @@ import {
   type ObjectChange,
 } from './known-objects.ts';
 import type { KubeClient } from './kube-client.ts';
-import { errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
+import { errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 import {
   listDeadlineMs,
   pageLimit,
@@ -285,7 +285,7 @@ function rejectStale(run: Run, seenBefore: string | null, listVersion: string): 
   }
   const subject = { verb: 'list', resource: resource.plural, kind: resource.kind, target: '' };
   const message = `the list has version ${listVersion}, but ${seenBefore} was already seen`;
-  throw errorWithoutAnswer(subject, NoAnswer.StaleAnswer, message);
+  throw errorWithoutResponse(subject, NoResponse.StaleResponse, message);
 }
 
 function retryDelayMs(failures: number, error: KubeError | null): number {

@@ -2,7 +2,7 @@
 import type { KubeObject } from '@windlass/kube-types';
 import { type Limits, type ListSelection, listCall } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
-import { type CallSubject, errorWithoutAnswer, NoAnswer } from './kube-error.ts';
+import { type CallSubject, errorWithoutResponse, NoResponse } from './kube-error.ts';
 import { listRestartsMax, pageLimit, pagesMax } from './limits.ts';
 import type { KubeList } from './objects.ts';
 import type { Resource } from './resources.ts';
@@ -24,7 +24,7 @@ export type ListOptions = ListSelection & {
  * Reads all pages. The limits apply to each page.
  *
  * @returns the snapshot's resource version
- * @throws {KubeError} reason AnswerTooLarge if there are more than itemsMax objects
+ * @throws {KubeError} reason ResponseTooLarge if there are more than itemsMax objects
  */
 export async function readPages<Kind extends KubeObject>(
   transport: Transport,
@@ -70,7 +70,7 @@ async function readSnapshot<Kind extends KubeObject>(
   const { plural, kind } = resource;
   const subject: CallSubject = { verb: 'list', resource: plural, kind, target: '' };
   const message = `more than ${options.itemsMax} objects or ${pagesMax} pages`;
-  throw errorWithoutAnswer(subject, NoAnswer.AnswerTooLarge, message);
+  throw errorWithoutResponse(subject, NoResponse.ResponseTooLarge, message);
 }
 
 export async function readPage<Kind extends KubeObject>(

@@ -48,7 +48,7 @@ async function make(...names: readonly string[]): Promise<void> {
   }
 }
 
-async function untilAnswering(): Promise<void> {
+async function waitUntilReachable(): Promise<void> {
   await eventually(() => direct.list(configMaps, { namespace, deadlineMs: 5_000 }), {
     deadlineMs: 30_000,
   });
@@ -64,7 +64,7 @@ describe('list and watch during outages of the API server', { timeout: 240_000 }
       deadlineMs: 30_000,
     });
     await server.start('kube-apiserver');
-    await untilAnswering();
+    await waitUntilReachable();
     await churn(direct, namespace, { make: 'made', change: 'changed', remove: 'removed' });
     await convergence(mirror, direct, namespace, recoveryMs);
   });
@@ -78,7 +78,7 @@ describe('list and watch during outages of the API server', { timeout: 240_000 }
       deadlineMs: 50_000,
     });
     await server.component('kube-apiserver').resume();
-    await untilAnswering();
+    await waitUntilReachable();
     await churn(direct, namespace, { make: 'made2', change: 'changed2', remove: 'removed2' });
     await convergence(mirror, direct, namespace, recoveryMs);
   });

@@ -27,13 +27,13 @@ import {
 import {
   type CallSubject,
   codeLabel,
-  errorFromAnswer,
-  errorWithoutAnswer,
+  errorFromResponse,
+  errorWithoutResponse,
   KubeError,
-  NoAnswer,
+  NoResponse,
 } from './kube-error.ts';
 import type { KubeMetrics } from './kube-metrics.ts';
-import { answerBytesMax, errorBodyBytesMax } from './limits.ts';
+import { errorBodyBytesMax, responseBytesMax } from './limits.ts';
 
 export type Transport = {
   /** Returns the response if it is successful (2xx). Otherwise throws a KubeError. */
@@ -65,7 +65,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
   ): Promise<Attempt> => {
     const access = await race(Promise.resolve(credentials.access())).catch((error: unknown) => {
       signal.throwIfAborted();
-      throw errorWithoutAnswer(subject, NoAnswer.CredentialsFailed, 'no credentials', error);
+      throw errorWithoutResponse(subject, NoResponse.CredentialsFailed, 'no credentials', error);
     });
     signal.throwIfAborted();
     const traceparent = currentTraceparent();
@@ -84,7 +84,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
     const error = asKubeError(subject, signal.aborted ? signal.reason : cause);
     if (attempt.status === 401) credentials.invalidate();
     // The connection may have been dropped silently, and the idle ones too.
-    if (error.reason === NoAnswer.DeadlineExceeded) connections.retire(pool);
+    if (error.reason === NoResponse.DeadlineExceeded) connections.retire(pool);
     return error;
   };
 
@@ -124,7 +124,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
             code = String(response.status);
             if (call.isExpected(response.value)) return response.value;
             const message = 'the response has an unexpected format';
-            throw errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, message);
+            throw errorWithoutResponse(subject, NoResponse.MalformedResponse, message);
           }
         } catch (error) {
           if (error instanceof KubeError) code = codeLabel(error);
@@ -147,7 +147,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
       if (attempt === null) return cause;
       const error = fail(attempt, cause);
       // After a silent watch, the next call would probably wait for its deadline too.
-      if (request.pool === 'watches' && error.reason === NoAnswer.DeadlineExceeded) {
+      if (request.pool === 'watches' && error.reason === NoResponse.DeadlineExceeded) {
         connections.retire(connections.getPool('calls'));
       }
       return error;
@@ -185,7 +185,7 @@ function createApis(attempt: Attempt): Apis {
     const url = request.getUrl().replace(`${server}/apis//`, `${server}/api/`);
     const body = await sendRequest(attempt, url, request);
     const content = new SelfDecodingBody(
-      Promise.resolve(await readBody(subject, body, answerBytesMax)),
+      Promise.resolve(await readBody(subject, body, responseBytesMax)),
     );
     return new ResponseContext(attempt.status, { 'content-type': 'application/json' }, content);
   };
@@ -222,6 +222,8 @@ async function sendRequest(
   });
   attempt.status = statusCode;
   if (statusCode < 300) return body;
-  const text = String(await readBody(subject, body, request ? answerBytesMax : errorBodyBytesMax));
-  throw errorFromAnswer(subject, statusCode, headers, text);
+  const text = String(
+    await readBody(subject, body, request ? responseBytesMax : errorBodyBytesMax),
+  );
+  throw errorFromResponse(subject, statusCode, headers, text);
 }

@@ -1,7 +1,7 @@
 /** One watch: a request whose response has one line per event, until either side ends it. */
 import type { StreamRequest } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
-import { errorWithoutAnswer, KubeError, NoAnswer } from './kube-error.ts';
+import { errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 import { watchOpenMs } from './limits.ts';
 import type { Transport } from './transport.ts';
 import { createLineSplitter, parseWatchLine, type WatchEvent } from './watch-lines.ts';
@@ -25,7 +25,7 @@ export async function runWatch(
   const split = createLineSplitter();
   let opened = false;
   const malformed = ({ message }: { readonly message: string }): WatchEnd => {
-    const error = errorWithoutAnswer(subject, NoAnswer.MalformedAnswer, message);
+    const error = errorWithoutResponse(subject, NoResponse.MalformedResponse, message);
     return { reason: 'malformed', error, opened };
   };
   try {
@@ -47,7 +47,7 @@ export async function runWatch(
     if (!(error instanceof KubeError)) throw error;
     if (signal.aborted) return { reason: 'stopped', opened };
     if (classifyKubeError(error) === 'gone') return { reason: 'gone', opened };
-    const reason = error.reason === NoAnswer.DeadlineExceeded ? 'silent' : 'failed';
+    const reason = error.reason === NoResponse.DeadlineExceeded ? 'silent' : 'failed';
     return { reason, error, opened };
   }
 }

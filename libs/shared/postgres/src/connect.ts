@@ -44,7 +44,7 @@ export type Postgres = {
 /** Shorter than the timeout of a health probe, so that the probe can report the reason. */
 const pingDeadlineMs = 2_000;
 /** If the server doesn't respond at all. Longer than its own timeout, whose error says more. */
-const answerDeadlineMs = 12_000;
+const responseDeadlineMs = 12_000;
 /** Idle connections are closed after this time, for example after a burst. */
 const idleMs = 30_000;
 /** Maximum wait for the calls in flight at shutdown. Then the process exits anyway. */
@@ -65,7 +65,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
     ...first,
     max: options.poolMax,
     idleTimeoutMillis: idleMs,
-    query_timeout: answerDeadlineMs,
+    query_timeout: responseDeadlineMs,
     // oxlint-disable-next-line typescript/no-misused-promises -- the pool awaits it, despite its type
     onConnect: (client) => setUpSession(pool, client),
   });

@@ -3,7 +3,7 @@ import { DatabaseError } from 'pg';
 import { describe, expect, it } from 'vitest';
 import { convertError, DriverError, sqlStateOf } from './errors.ts';
 
-function answer(code: string): DatabaseError {
+function serverError(code: string): DatabaseError {
   const error = new DatabaseError('message', 1, 'error');
   error.code = code;
   return error;
@@ -22,14 +22,14 @@ describe('convertError', () => {
     '40P01',
     '55P03',
   ])('takes SQLSTATE %s as passing, with its cause', (code) => {
-    const error = answer(code);
+    const error = serverError(code);
     const sorted = convertError(error);
     expect(sorted).toMatchObject({ code: 'unavailable', cause: error });
     expect(isTransient(sorted)).toBe(true);
   });
 
   it.each(['23505', '23514', '42601', '22003', '55000'])('lets SQLSTATE %s through', (code) => {
-    const error = answer(code);
+    const error = serverError(code);
     expect(convertError(error)).toBe(error);
   });
 
@@ -45,7 +45,7 @@ describe('convertError', () => {
   });
 
   it('takes a database that accepts no connections as passing', () => {
-    const error = Object.assign(answer('55000'), { severity: 'FATAL' });
+    const error = Object.assign(serverError('55000'), { severity: 'FATAL' });
     expect(convertError(error)).toMatchObject({ code: 'unavailable' });
   });
 
@@ -58,7 +58,7 @@ describe('convertError', () => {
   });
 
   it('looks into what Prisma wraps', () => {
-    const cause = answer('57P01');
+    const cause = serverError('57P01');
     expect(sqlStateOf(new DriverError(cause))).toBe('57P01');
     expect(convertError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
     const timedOut = Object.assign(new Error('prisma'), { code: 'P2028' });
@@ -67,7 +67,7 @@ describe('convertError', () => {
 
   it('reports text that can not be stored as an error of the caller', () => {
     for (const code of ['22021', '22P05']) {
-      expect(convertError(answer(code))).toMatchObject({ code: 'validation-failed' });
+      expect(convertError(serverError(code))).toMatchObject({ code: 'validation-failed' });
     }
   });
 

@@ -145,7 +145,7 @@ export class HeldLeases {
   }
 
   /** Hands over the leases for which KCL's leader has chosen another owner. */
-  answerHandoverRequests(leases: readonly Lease[]): Promise<void> {
+  acceptHandoverRequests(leases: readonly Lease[]): Promise<void> {
     const { ports, settings } = this.#parts;
     const requested = leases.filter(({ checkpointOwner }) => checkpointOwner === settings.worker);
     return forEachConcurrently(requested, async (lease) => {

@@ -218,7 +218,7 @@ export class Rebalancer {
     const { heldLeases, presence, reachability, view } = this.#parts;
     const leases = view.readable;
     await heldLeases.adopt(leases);
-    await heldLeases.answerHandoverRequests(leases);
+    await heldLeases.acceptHandoverRequests(leases);
     const workers = view.liveWorkers(this.#readMs);
     const workerIds = workers.map(({ workerId }) => workerId);
     this.#loads.saw({ leases, workers: workerIds, replicas }, this.#readMs);

@@ -11,7 +11,7 @@ import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { makeBusy } from '../parts/busy-machine.ts';
 import { type GrantTimes, gapsAfter, watchGrants } from '../parts/grant-times.ts';
-import { askPausedLeader, type PausedAnswers } from '../parts/paused-leader.ts';
+import { askPausedLeader, type PausedResponses } from '../parts/paused-leader.ts';
 import { printResult, printTable } from '../parts/report.ts';
 
 const allParts = ['killed', 'ended', 'paused', 'busy'] as const;
@@ -74,13 +74,13 @@ async function benchEnds(
 }
 
 async function benchPaused({ cluster, rounds }: Bench): Promise<void> {
-  const answers: PausedAnswers[] = [];
+  const responses: PausedResponses[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    answers.push(await askPausedLeader(cluster, `paused-${round}`));
+    responses.push(await askPausedLeader(cluster, `paused-${round}`));
     await sleep(calmMs);
   }
-  const sum = (name: keyof PausedAnswers) =>
-    answers.reduce((total, answer) => total + answer[name], 0);
+  const sum = (name: keyof PausedResponses) =>
+    responses.reduce((total, response) => total + response[name], 0);
   printTable('Answers of a leader after a pause, when another node leads', [
     { rounds, right: sum('believable'), refused: sum('refused'), stale: sum('stale') },
   ]);

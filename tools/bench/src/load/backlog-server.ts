@@ -59,8 +59,8 @@ type Request = {
   readonly Limit?: number;
 };
 
-const server = createServer((request, answer) => {
-  void respond(request, answer);
+const server = createServer((request, response) => {
+  void respond(request, response);
 });
 server.keepAliveTimeout = idleConnectionMs;
 server.listen(0, '127.0.0.1', () => {
@@ -68,15 +68,15 @@ server.listen(0, '127.0.0.1', () => {
   if (typeof address === 'object') console.log(`http://127.0.0.1:${address?.port}`);
 });
 
-async function respond(request: IncomingMessage, answer: ServerResponse): Promise<void> {
+async function respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const action = String(request.headers['x-amz-target']).split('.').at(-1) ?? '';
-  const parts = answerTo(action, await bodyOf(request));
-  answer.writeHead(parts === null ? 400 : 200, {
+  const parts = buildResponse(action, await bodyOf(request));
+  response.writeHead(parts === null ? 400 : 200, {
     'content-type': 'application/x-amz-json-1.1',
     'content-length': (parts ?? []).reduce((sum, part) => sum + part.length, 0),
   });
-  for (const part of parts ?? []) answer.write(part);
-  answer.end();
+  for (const part of parts ?? []) response.write(part);
+  response.end();
 }
 
 async function bodyOf(request: IncomingMessage): Promise<Request> {
@@ -86,7 +86,7 @@ async function bodyOf(request: IncomingMessage): Promise<Request> {
 }
 
 /** Null for a call that readers don't need. */
-function answerTo(action: string, body: Request): readonly Buffer[] | null {
+function buildResponse(action: string, body: Request): readonly Buffer[] | null {
   switch (action) {
     case 'GetRecords':
       return records(Number(body.ShardIterator), body.Limit ?? 10_000);

@@ -13,11 +13,11 @@ export function openBareClients(settings: LoadSettings): OpenedClients {
     const connection = connections[at % connections.length];
     if (connection === undefined) throw new Error('there is no connection');
     const stream = openExchange(connection);
-    let answered: (() => void) | null = null;
-    stream.on('data', () => answered?.());
+    let onResponse: (() => void) | null = null;
+    stream.on('data', () => onResponse?.());
     const ask = () =>
       new Promise<void>((resolve) => {
-        answered = resolve;
+        onResponse = resolve;
         stream.write(message);
       });
     return { lock: ask, unlock: ask };

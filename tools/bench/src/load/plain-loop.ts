@@ -77,8 +77,8 @@ async function publish(shardId: string, records: readonly KinesisRecordRead[]): 
       continue;
     }
     headers.set('Nats-Batch-Commit', '1');
-    const answer = await nats.request(subject, payload, { headers, timeout: requestTimeoutMs });
-    if (answer.string().includes('"error"')) throw new Error(`${subject}: ${answer.string()}`);
+    const response = await nats.request(subject, payload, { headers, timeout: requestTimeoutMs });
+    if (response.string().includes('"error"')) throw new Error(`${subject}: ${response.string()}`);
   }
 }
 

@@ -55,8 +55,8 @@ export async function startEtcdCluster(
   };
   const endpoints = members.map(({ client }) => client);
   const areHealthy = async () => {
-    const answers = await Promise.all(endpoints.map((endpoint) => fetch(`${endpoint}/health`)));
-    return answers.every(({ ok }) => ok);
+    const responses = await Promise.all(endpoints.map((endpoint) => fetch(`${endpoint}/health`)));
+    return responses.every(({ ok }) => ok);
   };
   try {
     await eventually(areHealthy, { deadlineMs: healthDeadlineMs });

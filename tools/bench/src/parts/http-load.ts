@@ -17,7 +17,7 @@ export type LoadOutcome = {
 };
 
 /** If an answer takes longer, the benchmark fails. */
-const answerDeadlineMs = 30_000;
+const responseDeadlineMs = 30_000;
 
 /** @param callOf returns the call with this number, from 0 to count - 1 */
 export async function httpLoad(
@@ -58,7 +58,7 @@ function send(agent: Agent, hostname: string, port: string, call: HttpCall): Pro
       method: call.method,
       path: call.path,
       headers: { ...call.headers, 'content-length': Buffer.byteLength(call.body) },
-      timeout: answerDeadlineMs,
+      timeout: responseDeadlineMs,
     },
     (response) => {
       response.resume();
@@ -67,7 +67,7 @@ function send(agent: Agent, hostname: string, port: string, call: HttpCall): Pro
     },
   );
   sent.on('error', reject);
-  sent.on('timeout', () => sent.destroy(new Error(`no answer within ${answerDeadlineMs} ms`)));
+  sent.on('timeout', () => sent.destroy(new Error(`no answer within ${responseDeadlineMs} ms`)));
   sent.end(call.body);
   return promise;
 }

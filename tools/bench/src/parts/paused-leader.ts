@@ -8,7 +8,7 @@ import { createLockClient } from '@windlass/lock-client';
 import { nodeClients } from '@windlass/lock-client/testing';
 import type { LockmgrCluster } from '@windlass/testkit';
 
-export type PausedAnswers = {
+export type PausedResponses = {
   /** Answers with the state of the new leader. */
   readonly believable: number;
   /** Errors, which say nothing about the lock. */
@@ -27,7 +27,7 @@ const deadlineMs = 5_000;
 export async function askPausedLeader(
   cluster: LockmgrCluster,
   key: string,
-): Promise<PausedAnswers> {
+): Promise<PausedResponses> {
   const leader = await cluster.leader();
   const others = cluster.addresses.filter((address) => address !== leader.address);
   const { close, locks } = nodeClients(leader.address);
@@ -55,12 +55,12 @@ export async function askPausedLeader(
   }
 }
 
-function count(answers: readonly PromiseSettledResult<boolean>[]): PausedAnswers {
+function count(responses: readonly PromiseSettledResult<boolean>[]): PausedResponses {
   const given = { believable: 0, refused: 0, stale: 0 };
-  for (const answer of answers) {
-    if (answer.status === 'fulfilled') given[answer.value ? 'believable' : 'stale'] += 1;
-    else if (answer.reason instanceof GrpcError) given.refused += 1;
-    else throw answer.reason;
+  for (const response of responses) {
+    if (response.status === 'fulfilled') given[response.value ? 'believable' : 'stale'] += 1;
+    else if (response.reason instanceof GrpcError) given.refused += 1;
+    else throw response.reason;
   }
   return given;
 }

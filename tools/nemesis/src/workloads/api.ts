@@ -2,7 +2,11 @@
 import { setMaxListeners } from 'node:events';
 import { backoffDelayMs, pause, required, systemRandom } from '@windlass/base';
 
-export type Answer = { readonly status: number; readonly body: unknown; readonly tries: number };
+export type ApiResponse = {
+  readonly status: number;
+  readonly body: unknown;
+  readonly tries: number;
+};
 
 export type Call = {
   readonly userId: string;
@@ -21,9 +25,9 @@ const transientStatuses: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]
 
 export type Api = {
   /** One attempt. Rejects if there is no answer. */
-  readonly once: (call: Call, signal: AbortSignal) => Promise<Answer>;
+  readonly once: (call: Call, signal: AbortSignal) => Promise<ApiResponse>;
   /** Null if there was no final answer before the signal aborted. */
-  readonly untilAnswered: (call: Call, signal: AbortSignal) => Promise<Answer | null>;
+  readonly sendWithRetries: (call: Call, signal: AbortSignal) => Promise<ApiResponse | null>;
 };
 
 /**
@@ -34,7 +38,7 @@ export type Api = {
  */
 export function createApi(baseUrls: readonly string[]): Api {
   let turns = 0;
-  const ask = async (call: Call, turn: number, signal: AbortSignal): Promise<Answer> => {
+  const ask = async (call: Call, turn: number, signal: AbortSignal): Promise<ApiResponse> => {
     const baseUrl = required(baseUrls[turn % baseUrls.length], 'the address of an API');
     const response = await fetch(`${baseUrl}/api/v1${call.path}`, {
       method: call.method,
@@ -52,17 +56,18 @@ export function createApi(baseUrls: readonly string[]): Api {
   };
   return {
     once: (call, signal) => ask(call, turns++, signal),
-    untilAnswered: async (call, signal) => {
+    sendWithRetries: async (call, signal) => {
       // All calls in progress listen to the same signal.
       setMaxListeners(0, signal);
       let turn = turns++;
       for (let tries = 1; !signal.aborted; tries += 1) {
-        const answer = await ask(call, turn, signal).catch((error: unknown) => {
+        const response = await ask(call, turn, signal).catch((error: unknown) => {
           if (!(error instanceof Error) || error.name !== 'TimeoutError') turn += 1;
           return null;
         });
-        if (answer !== null && !transientStatuses.has(answer.status)) return { ...answer, tries };
-        if (answer !== null) turn += 1;
+        if (response !== null && !transientStatuses.has(response.status))
+          return { ...response, tries };
+        if (response !== null) turn += 1;
         const delayMs = backoffDelayMs(tries, backoff, systemRandom);
         await pause(delayMs, signal);
       }
@@ -91,13 +96,13 @@ export async function listAll(
   for (let page = 0; page < pagesMax; page += 1) {
     const query = `?limit=200${cursor}`;
     const call: Call = { userId, method: 'GET', path: `${path}${query}`, key: null, body: null };
-    const answer = await api.once(call, signal);
-    const pageItems = member(answer.body, 'items');
-    if (answer.status !== 200 || !Array.isArray(pageItems)) {
-      throw new Error(`GET ${path} returned ${answer.status}`);
+    const response = await api.once(call, signal);
+    const pageItems = member(response.body, 'items');
+    if (response.status !== 200 || !Array.isArray(pageItems)) {
+      throw new Error(`GET ${path} returned ${response.status}`);
     }
     items.push(...(pageItems as readonly unknown[]));
-    const next = member(answer.body, 'nextCursor');
+    const next = member(response.body, 'nextCursor');
     if (typeof next !== 'string') return items;
     cursor = `&cursor=${encodeURIComponent(next)}`;
   }

@@ -80,8 +80,8 @@ export class LeaseChecker {
     const isAlien = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
     const startedMs = this.#startedMs.get(worker) ?? this.#fleet.time.nowMs;
     if (!isAlien || this.#fleet.time.nowMs - startedMs < noticeMs) return;
-    const isAnswer = ['asked', 'leaving', 'unable'].includes(reason);
-    this.#mustHold(isAnswer, 'no balancing while KCL balances', () => {
+    const isResponse = ['asked', 'leaving', 'unable'].includes(reason);
+    this.#mustHold(isResponse, 'no balancing while KCL balances', () => {
       return `${worker.name} hands ${shardId} over: ${reason}`;
     });
   }

@@ -10,7 +10,7 @@ import {
   type StreamListener,
   type Transport,
 } from '@windlass/lock-client/testing';
-import type { CallAnswer, CallRequest, StreamEnd } from '@windlass/lock-replica';
+import type { CallRequest, CallResponse, StreamEnd } from '@windlass/lock-replica';
 import { close, LockCode, type SessionRequestFrame } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import type { Host } from '../world/host.ts';
@@ -72,18 +72,18 @@ export class ClientTransport implements Transport {
     const { connections, endpoint } = this.#parts;
     const wanted = requestOf(path, request);
     return new Promise((resolve, reject) => {
-      const settle = (answer: CallAnswer | null) => {
+      const settle = (response: CallResponse | null) => {
         this.#host.run(() => {
-          const bytes = answer === null ? null : bytesOf(answer);
+          const bytes = response === null ? null : bytesOf(response);
           if (this.#isOver) return;
           if (bytes === null) reject(Object.assign(new Error('no answer'), unavailable));
           else resolve(bytes);
         });
       };
       const broken = () => settle(null);
-      const forward = (answer: CallAnswer) => {
-        const leader = answer.kind === 'refused' ? placeOf(answer.leaderAddress) : 0;
-        if (leader === 0) settle(answer);
+      const forward = (response: CallResponse) => {
+        const leader = response.kind === 'refused' ? placeOf(response.leaderAddress) : 0;
+        if (leader === 0) settle(response);
         else id = connections.call(endpoint, leader, wanted, settle, broken);
       };
       let id = connections.call(endpoint, this.#resolve(address), wanted, forward, broken);
@@ -158,13 +158,13 @@ function requestOf(path: string, bytes: Uint8Array): CallRequest {
 }
 
 /** Null if the node refuses the call. */
-function bytesOf(answer: CallAnswer): Uint8Array | null {
-  if (answer.kind === 'validity') {
-    return toBinary(validate.output, create(validate.output, { valid: answer.valid }));
+function bytesOf(response: CallResponse): Uint8Array | null {
+  if (response.kind === 'validity') {
+    return toBinary(validate.output, create(validate.output, { valid: response.valid }));
   }
-  if (answer.kind === 'result') return toBinary(closeSession.output, create(closeSession.output));
-  if (answer.kind !== 'lock') return null;
-  const holders = (answer.lock?.holders ?? []).map(({ holdCount, sessionId, token }) => {
+  if (response.kind === 'result') return toBinary(closeSession.output, create(closeSession.output));
+  if (response.kind !== 'lock') return null;
+  const holders = (response.lock?.holders ?? []).map(({ holdCount, sessionId, token }) => {
     return { holdCount, sessionId: BigInt(sessionId), token: BigInt(token) };
   });
   return toBinary(get.output, create(get.output, { lock: { holders } }));

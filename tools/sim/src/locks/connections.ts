@@ -3,7 +3,7 @@
  * calls. If a connection breaks, the client notices it at once, and the node by keepalive.
  */
 import { required } from '@windlass/base';
-import type { CallAnswer, CallRequest, StreamEnd } from '@windlass/lock-replica';
+import type { CallRequest, CallResponse, StreamEnd } from '@windlass/lock-replica';
 import type { SessionRequestFrame, SessionResponseFrame } from '@windlass/lock-wire';
 import type { Member } from '@windlass/raft';
 import type { World } from '../world/world.ts';
@@ -28,7 +28,7 @@ type Stream = { readonly id: number; readonly node: number; readonly listener: S
 type Call = {
   readonly endpoint: number;
   readonly node: number;
-  readonly answered: (answer: CallAnswer) => void;
+  readonly onResponse: (response: CallResponse) => void;
   /** The connection broke, and the outcome is unknown. Null: the caller has a timeout instead. */
   readonly broken: (() => void) | null;
 };
@@ -116,14 +116,14 @@ export class Connections {
     endpoint: number,
     node: number,
     request: CallRequest,
-    answered: (answer: CallAnswer) => void,
+    onResponse: (response: CallResponse) => void,
     broken: (() => void) | null = null,
   ): number {
     const arrive = (call: number) => {
       if (this.#node(node).isServing) this.#node(node).call(call, request);
       else this.#breakCall(call);
     };
-    return this.#ask(endpoint, node, answered, arrive, broken);
+    return this.#ask(endpoint, node, onResponse, arrive, broken);
   }
 
   /** The caller gives up. The node notices it, by keepalive at the latest. */
@@ -139,7 +139,7 @@ export class Connections {
   }
 
   /** Number of calls without an answer whose callers have no timeout. */
-  get unanswered(): number {
+  get pendingCalls(): number {
     return [...this.#calls.values()].filter(({ broken }) => broken !== null).length;
   }
 
@@ -149,20 +149,20 @@ export class Connections {
     node: number,
     member: Member,
     machineVersionMax: number,
-    answered: (answer: CallAnswer) => void,
+    onResponse: (response: CallResponse) => void,
   ): void {
-    this.#ask(endpoint, node, answered, (call) => {
+    this.#ask(endpoint, node, onResponse, (call) => {
       this.#node(node).join(call, member, machineVersionMax);
     });
   }
 
-  answer(node: number, id: number, answer: CallAnswer): void {
+  respond(node: number, id: number, response: CallResponse): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     const { network } = this.#world;
     const arrives = network.sendInOrder(`${id}<`, node, call.endpoint, () => {
       network.forget(`${id}<`);
-      if (call.broken === null || this.#calls.delete(id)) call.answered(answer);
+      if (call.broken === null || this.#calls.delete(id)) call.onResponse(response);
     });
     if (!arrives) this.#breakCall(id);
     else if (call.broken === null) this.#calls.delete(id);
@@ -171,13 +171,13 @@ export class Connections {
   #ask(
     endpoint: number,
     node: number,
-    answered: (answer: CallAnswer) => void,
+    onResponse: (response: CallResponse) => void,
     arrive: (call: number) => void,
     broken: (() => void) | null = null,
   ): number {
     this.#ids += 1;
     const id = this.#ids;
-    this.#calls.set(id, { endpoint, node, answered, broken });
+    this.#calls.set(id, { endpoint, node, onResponse, broken });
     const arrives = this.#world.network.sendInOrder(`${id}>`, endpoint, node, () => {
       this.#world.network.forget(`${id}>`);
       arrive(id);

@@ -3,12 +3,12 @@
  * apps/lockmgr-node. It asks all other nodes. If one of them lists its ID as a member, it takes
  * part. Otherwise, it asks the leader to join in place of the member with its name.
  */
-import type { CallAnswer } from '@windlass/lock-replica';
+import type { CallResponse } from '@windlass/lock-replica';
 import type { NodeId } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
-import type { ProbeAnswer, SimulatedNode } from './node.ts';
+import type { ProbeResponse, SimulatedNode } from './node.ts';
 
 const joinRoundMs = 200;
 /** Timeout of a request to join. It is answered when a quorum has the new learner in its log. */
@@ -65,16 +65,16 @@ export class Joining {
     const { place } = this.#node;
     network.send(place, other.place, () => {
       other.host.run(() => {
-        const answer = other.probe(this.#id);
-        if (answer === null) return;
+        const response = other.probe(this.#id);
+        if (response === null) return;
         network.send(other.place, place, () => {
-          this.#node.host.run(() => this.#heard(answer));
+          this.#node.host.run(() => this.#heard(response));
         });
       });
     });
   }
 
-  #heard({ leaderAddress, listsAsker }: ProbeAnswer): void {
+  #heard({ leaderAddress, listsAsker }: ProbeResponse): void {
     if (this.#isOver) return;
     if (listsAsker) {
       this.#node.takePart();
@@ -87,12 +87,12 @@ export class Joining {
     this.#askedUntilMs = nowMs + joinDeadlineMs;
     const { name, place: own, program } = this.#node;
     const member = { id: this.#id, name, address: addressOf(own) };
-    this.#connections.join(own, target, member, program, (answer) => {
-      this.#node.host.run(() => this.#answered(answer));
+    this.#connections.join(own, target, member, program, (response) => {
+      this.#node.host.run(() => this.#onResponse(response));
     });
   }
 
-  #answered({ kind }: CallAnswer): void {
+  #onResponse({ kind }: CallResponse): void {
     this.#askedUntilMs = 0;
     if (this.#isOver) return;
     if (kind === 'program-too-old') this.#tooOld(this.#node);

@@ -21,7 +21,7 @@ import type { LockCluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
 import { Joining } from './joining.ts';
 import type { LockChecker } from './lock-checker.ts';
-import type { ProbeAnswer, SimulatedNode } from './node.ts';
+import type { ProbeResponse, SimulatedNode } from './node.ts';
 import { emptyMachine, type Image, imageOf, restored } from './programs.ts';
 import { askForVersions } from './version-probes.ts';
 
@@ -187,7 +187,7 @@ export class LockNode implements SimulatedNode {
   }
 
   /** Answers a node that looks for the cluster. Null while this node isn't a member. */
-  probe(asker: NodeId): ProbeAnswer | null {
+  probe(asker: NodeId): ProbeResponse | null {
     const replica = this.#replica;
     if (replica === null) return null;
     const listsAsker = replica.configuration.members.some(({ id }) => id === asker);
@@ -200,7 +200,7 @@ export class LockNode implements SimulatedNode {
       const { configuration } = replica;
       const { members } = configuration;
       if (members.some(({ id }) => id === member.id)) {
-        this.#parts.connections.answer(this.place, call, { kind: 'members', configuration });
+        this.#parts.connections.respond(this.place, call, { kind: 'members', configuration });
       } else if (members.some(({ name }) => name === member.name)) {
         replica.call(call, { kind: 'add-member', member, machineVersionMax });
       }
@@ -333,7 +333,7 @@ export class LockNode implements SimulatedNode {
     const { connections, world } = this.#parts;
     for (const { frame, stream } of frames) connections.toClient(this.place, stream, frame);
     for (const end of ends) connections.endedByNode(this.place, end);
-    for (const { answer, call } of answers) connections.answer(this.place, call, answer);
+    for (const { answer, call } of answers) connections.respond(this.place, call, answer);
     for (const notice of notices) {
       if (notice.kind !== 'paused') world.trace.add('node', this.id, JSON.stringify(notice));
     }

@@ -200,8 +200,12 @@ export class LockRun {
     for (const client of this.#clients) void client.end();
     await scheduler.passUntil(scheduler.nowMs + closeMs);
     this.#mustHaveNo('sessions');
-    const { unanswered } = this.#connections;
-    mustHold(unanswered === 0, 'every call is answered', () => `${unanswered} calls got no answer`);
+    const { pendingCalls } = this.#connections;
+    mustHold(
+      pendingCalls === 0,
+      'every call is answered',
+      () => `${pendingCalls} calls got no answer`,
+    );
   }
 
   #mustHaveNo(...kinds: readonly ('holds' | 'sessions' | 'waiters')[]): void {
@@ -272,8 +276,8 @@ export class LockRun {
     if (node === undefined) return;
     // Clients without a stream can't be notified, so some clients lose theirs.
     for (const client of this.#clients) if (this.#random.chance(0.5)) client.loseStream();
-    this.#connections.call(operatorEndpoint, node.place, request, (answer) => {
-      if (answer.kind !== 'force-released') return;
+    this.#connections.call(operatorEndpoint, node.place, request, (response) => {
+      if (response.kind !== 'force-released') return;
       isAnswered = true;
       this.#history.returned(record, { kind: 'done' });
     });

@@ -4,7 +4,7 @@
  * operations with the same sequence.
  */
 import type { Random } from '@windlass/base';
-import type { CallAnswer, CallRequest } from '@windlass/lock-replica';
+import type { CallRequest, CallResponse } from '@windlass/lock-replica';
 import {
   acquire,
   LockCode,
@@ -147,10 +147,10 @@ export class PlainClient {
 
   #open(): void {
     const request = { kind: 'open', ttlMs, clientName: this.name } as const;
-    this.#upkeep = this.#call(request, (answer, { sentMs }) => {
+    this.#upkeep = this.#call(request, (response, { sentMs }) => {
       this.#upkeep = null;
-      if (answer?.kind !== 'opened') return;
-      this.#sessionId = answer.sessionId;
+      if (response?.kind !== 'opened') return;
+      this.#sessionId = response.sessionId;
       this.#renewed(sentMs);
       this.#tasks = ['exclusive', 'mixed'].map((key) => {
         return { key, pending: null, call: null, held: null };
@@ -160,10 +160,10 @@ export class PlainClient {
 
   #renew(): void {
     const request = { kind: 'renew', sessionId: this.#sessionId } as const;
-    this.#upkeep = this.#call(request, (answer, { sentMs }) => {
+    this.#upkeep = this.#call(request, (response, { sentMs }) => {
       this.#upkeep = null;
-      if (answer?.kind === 'renewed') this.#renewed(sentMs);
-      else if (isExpired(answer)) this.end();
+      if (response?.kind === 'renewed') this.#renewed(sentMs);
+      else if (isExpired(response)) this.end();
     });
   }
 
@@ -208,10 +208,10 @@ export class PlainClient {
     const { operation } = pending;
     pending.sends += 1;
     const request = { kind: 'operation', sessionId: this.#sessionId, operation } as const;
-    task.call = this.#call(request, (answer) => {
+    task.call = this.#call(request, (response) => {
       task.call = null;
-      if (answer?.kind === 'result') this.#complete(task, pending, answer.result);
-      else if (isExpired(answer)) this.end();
+      if (response?.kind === 'result') this.#complete(task, pending, response.result);
+      else if (isExpired(response)) this.end();
     });
   }
 
@@ -228,17 +228,20 @@ export class PlainClient {
     }
   }
 
-  /** @param answered gets null if the connection broke, so that the outcome is unknown */
-  #call(request: CallRequest, answered: (answer: CallAnswer | null, call: Call) => void): Call {
-    const settle = (answer: CallAnswer | null) => {
+  /** @param onResponse gets null if the connection broke, so that the outcome is unknown */
+  #call(
+    request: CallRequest,
+    onResponse: (response: CallResponse | null, call: Call) => void,
+  ): Call {
+    const settle = (response: CallResponse | null) => {
       this.host.run(() => {
         const isWaited = [this.#upkeep, ...this.#tasks.map((task) => task.call)].includes(call);
         if (!isWaited) return;
-        const leader = answer?.kind === 'refused' ? placeOf(answer.leaderAddress) : 0;
-        const isLost = answer === null || answer.kind === 'refused';
+        const leader = response?.kind === 'refused' ? placeOf(response.leaderAddress) : 0;
+        const isLost = response === null || response.kind === 'refused';
         if (this.#places().includes(leader)) this.#target = leader;
         else if (isLost) this.#target = this.#random.pick(this.#places());
-        answered(answer, call);
+        onResponse(response, call);
       });
     };
     const broken = () => settle(null);
@@ -248,6 +251,6 @@ export class PlainClient {
   }
 }
 
-function isExpired(answer: CallAnswer | null): boolean {
-  return answer?.kind === 'refused' && answer.code === LockCode.SessionExpired;
+function isExpired(response: CallResponse | null): boolean {
+  return response?.kind === 'refused' && response.code === LockCode.SessionExpired;
 }

@@ -22,7 +22,7 @@ type Call = {
   readonly record: OpenRecord;
   /** After more than one, a refusal says nothing about the first. */
   sends: number;
-  isAnswered: boolean;
+  isCompleted: boolean;
 };
 
 export class SessionLog {
@@ -50,7 +50,7 @@ export class SessionLog {
   /** The mode in which the session waits for a lock. If there are several, not the exclusive one. */
   wantedMode(session: number, key: string): LockMode | null {
     const modes = [...this.#calls.values()]
-      .filter(({ isAnswered, operation }) => !isAnswered && operation.key === key)
+      .filter(({ isCompleted, operation }) => !isCompleted && operation.key === key)
       .filter(({ operation }) => operation.kind === OperationKind.Acquire)
       .map(({ operation }) => operation.mode);
     if (session !== this.sessionId) return null;
@@ -68,7 +68,7 @@ export class SessionLog {
         const about = kind === OperationKind.Cancel ? this.#calls.get(token)?.operation : operation;
         const input = inputOf(this.sessionId, operation);
         const record = this.#history.begin(this.#client.name, about?.key ?? '', input);
-        this.#calls.set(sequence, { operation, record, sends: 1, isAnswered: false });
+        this.#calls.set(sequence, { operation, record, sends: 1, isCompleted: false });
       } else known.sends += 1;
     }
   }
@@ -87,7 +87,7 @@ export class SessionLog {
       const sureMs = this.#client.host.trueMs(deadlineOf(0, this.#ttlMs));
       this.#history.deadline(this.sessionId, renewedMs + sureMs);
     }
-    const repeated = results.filter((result) => this.#answered(result) && result.token !== 0);
+    const repeated = results.filter((result) => this.#onResponse(result) && result.token !== 0);
     deliver();
     // Some locks may have been taken away while there was no stream, or before a repeated grant
     // arrived. By now, the client must have asked for them.
@@ -100,20 +100,20 @@ export class SessionLog {
 
   /** The outcome of operations in progress stays unknown. */
   end(): void {
-    for (const { isAnswered, record } of this.#calls.values()) {
-      if (!isAnswered) this.#history.unknown(record);
+    for (const { isCompleted, record } of this.#calls.values()) {
+      if (!isCompleted) this.#history.unknown(record);
     }
     this.#calls = new Map();
   }
 
   /** Returns true if it is the final answer of an operation that was sent more than once. */
-  #answered(result: OperationResult): boolean {
+  #onResponse(result: OperationResult): boolean {
     const call = this.#calls.get(result.sequence);
     if (call === undefined || result.code === LockCode.Queued) return false;
     const output = outputOf(call.operation, result, call.sends);
     // Without an output, the client asks again, or the session is over.
-    if (output !== null && !call.isAnswered) {
-      call.isAnswered = true;
+    if (output !== null && !call.isCompleted) {
+      call.isCompleted = true;
       this.#history.returned(call.record, output);
     }
     return call.sends > 1;

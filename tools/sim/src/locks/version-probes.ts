@@ -16,7 +16,7 @@ export function askForVersions(
   for (const { id } of replica.raft.status().configuration.members) {
     const other = cluster.withId(id);
     if (other === undefined || other === asker) continue;
-    const answer = () => {
+    const respond = () => {
       // The node at this place has a new ID now.
       if (other.id !== id) return;
       const { program } = other;
@@ -24,6 +24,6 @@ export function askForVersions(
         if (asker.replica === replica) heard(id, program);
       });
     };
-    network.send(asker.place, other.place, () => other.host.run(answer));
+    network.send(asker.place, other.place, () => other.host.run(respond));
   }
 }

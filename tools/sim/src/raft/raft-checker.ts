@@ -48,7 +48,7 @@ export class RaftChecker {
   readonly #acknowledged = new Map<number, number>();
   appliedMax = 1;
   elections = 0;
-  readsAnswered = 0;
+  readsCompleted = 0;
 
   get acknowledgedCount(): number {
     return this.#acknowledged.size;
@@ -174,13 +174,13 @@ export class RaftChecker {
   }
 
   /** Read index: the answer is as new as everything that was applied when the read started. */
-  readAnswered(node: CheckedNode, readId: number, index: number): void {
+  readCompleted(node: CheckedNode, readId: number, index: number): void {
     const key = `${node.id}/${readId}`;
     const least = this.#readsAsked.get(key);
     if (least === undefined)
       throw new InvariantBroken('reads', `read ${key} was answered, but not requested`);
     this.#readsAsked.delete(key);
-    this.readsAnswered += 1;
+    this.readsCompleted += 1;
     mustHold(
       index >= least && node.applied >= index,
       'read freshness',

@@ -143,7 +143,7 @@ export class RaftNode {
         checker.applied(this, entry);
       }
       if (committed.length > 0) checker.checkDurable(this, raft, this.#parts.nodeOf);
-      for (const { index, readId } of reads) checker.readAnswered(this, readId, index);
+      for (const { index, readId } of reads) checker.readCompleted(this, readId, index);
       for (const readId of readsLost) checker.readLost(this, readId);
       checker.observe(this, raft);
       this.#maySnapshot(raft);

@@ -102,12 +102,12 @@ export class RaftRun {
     nemesis.end();
     this.#world.trace.add('healed');
     this.#settle();
-    const { acknowledgedCount, appliedMax, elections, readsAnswered } = this.#checker;
+    const { acknowledgedCount, appliedMax, elections, readsCompleted } = this.#checker;
     return {
       entries: appliedMax,
       acknowledged: acknowledgedCount,
       elections,
-      reads: readsAnswered,
+      reads: readsCompleted,
       'split changes': this.#splitChanges.strikes,
       'short reigns': this.#shortReigns.recounts,
       ...nemesis.counts,

@@ -20,7 +20,7 @@ import { lockClusterOf } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
 import { describeOtherServers } from '../ports/other-servers.ts';
-import { answers } from '../ports/probe.ts';
+import { acceptsConnections } from '../ports/probe.ts';
 import { good, makeCommand, say, warn } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
@@ -144,7 +144,7 @@ async function startAnew(
   const plan = await planStart(folder, { ...settings, operator }, last);
   announce(plan);
   const ofStacks = portsOfOthers(folder);
-  const hasServer = async (port: number) => !ofStacks.has(port) && (await answers(port));
+  const hasServer = async (port: number) => !ofStacks.has(port) && (await acceptsConnections(port));
   for (const line of await describeOtherServers(settings, hasServer)) say(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
   startSupervisor(folder, plan);

@@ -1,6 +1,6 @@
 /** The platform's apps as components, and the migrations that run before them. */
 import { join } from 'node:path';
-import { answers } from '../ports/probe.ts';
+import { acceptsConnections } from '../ports/probe.ts';
 import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
 import {
   type AppName,
@@ -131,7 +131,7 @@ function nodeComponent(
     external: false,
     launch: async () => {
       // Otherwise, the probe would mistake the other program's answers for the app's.
-      if (port !== null && (await answers(port))) {
+      if (port !== null && (await acceptsConnections(port))) {
         throw new Error(`another program listens on port ${port}`);
       }
       return spawnInstance({

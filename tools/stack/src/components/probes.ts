@@ -72,8 +72,8 @@ export function probePostgres(port: number, signal: AbortSignal): Promise<string
     socket.once('error', (error) => finish(describe(error)));
     socket.once('end', () => finish('closed the connection'));
     socket.once('connect', () => socket.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47])));
-    socket.once('data', (answer) => {
-      const known = answer[0] === 'S'.charCodeAt(0) || answer[0] === 'N'.charCodeAt(0);
+    socket.once('data', (response) => {
+      const known = response[0] === 'S'.charCodeAt(0) || response[0] === 'N'.charCodeAt(0);
       finish(known ? null : 'is not PostgreSQL');
     });
   });

@@ -83,10 +83,10 @@ describe('the trace of a request', () => {
     const worker = await startApp('worker');
     await eventually(
       async () => {
-        const answer = await fetch(`${api.url}/api/v1/deployments/requests/${created}`, {
+        const response = await fetch(`${api.url}/api/v1/deployments/requests/${created}`, {
           headers: { 'x-user-id': 'ada' },
         });
-        expect(await answer.json()).toMatchObject({ status: 'SUCCESS', revision: 2 });
+        expect(await response.json()).toMatchObject({ status: 'SUCCESS', revision: 2 });
       },
       { deadlineMs: 60_000 },
     );
@@ -167,7 +167,7 @@ async function call(
   trace: Trace,
   body: object,
 ): Promise<string> {
-  const answer = await fetch(`${url}${path}`, {
+  const response = await fetch(`${url}${path}`, {
     method,
     headers: {
       'content-type': 'application/json',
@@ -176,8 +176,8 @@ async function call(
     },
     body: JSON.stringify(body),
   });
-  expect(answer.status).toBe(202);
-  const { id }: { readonly id: string } = JSON.parse(await answer.text());
+  expect(response.status).toBe(202);
+  const { id }: { readonly id: string } = JSON.parse(await response.text());
   return id;
 }
 

@@ -12,7 +12,7 @@ const connectDeadlineMs = 500;
 export async function isPortFree(port: number): Promise<boolean> {
   // Both checks are needed. Some systems allow to bind a port next to a listener on all interfaces:
   // then only a connection shows that the port is in use.
-  return (await isFree(port)) && !(await answers(port));
+  return (await isFree(port)) && !(await acceptsConnections(port));
 }
 
 /** A port on which nothing listens. */
@@ -22,7 +22,7 @@ export async function anyFreePort(): Promise<number> {
 }
 
 /** True if something accepts connections on the port. */
-export function answers(port: number): Promise<boolean> {
+export function acceptsConnections(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: loopbackHost, port });
     const finish = (result: boolean) => {

@@ -186,12 +186,12 @@ async function untilReady(
     const intervalMs = isOnce ? context.probeIntervalMs : startProbeIntervalMs;
     let said: string | null = null;
     while (!signal.aborted) {
-      const answer = await component.probe(signal);
-      if (isOnce && answer !== said) context.update({ reason: answer });
-      said = answer;
-      if (answer === null && !isOnce) return { kind: 'ready' };
+      const result = await component.probe(signal);
+      if (isOnce && result !== said) context.update({ reason: result });
+      said = result;
+      if (result === null && !isOnce) return { kind: 'ready' };
       if (context.clock.monotonicMs() >= deadlineMs) {
-        return { kind: 'late', reason: answer ?? 'still at work' };
+        return { kind: 'late', reason: result ?? 'still at work' };
       }
       await sleep(intervalMs, undefined, { signal });
     }

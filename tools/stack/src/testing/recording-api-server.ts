@@ -49,18 +49,18 @@ export async function startRecordingApiServer(
     key: decode(user['client-key-data']),
   });
   const requests: RecordedRequest[] = [];
-  const server = createServer((incoming, answer) => {
+  const server = createServer((incoming, outgoingResponse) => {
     const { method = '', url: path = '/' } = incoming;
     const { host: _host, ...headers } = incoming.headers;
     requests.push({ method, path, headers });
     const outgoing = send(new URL(path, cluster.server), { method, headers, agent }, (response) => {
-      answer.writeHead(response.statusCode ?? 0, response.headers);
-      answer.flushHeaders();
-      response.on('error', () => answer.destroy());
-      response.pipe(answer);
+      outgoingResponse.writeHead(response.statusCode ?? 0, response.headers);
+      outgoingResponse.flushHeaders();
+      response.on('error', () => outgoingResponse.destroy());
+      response.pipe(outgoingResponse);
     });
-    outgoing.on('error', () => answer.destroy());
-    answer.on('close', () => outgoing.destroy());
+    outgoing.on('error', () => outgoingResponse.destroy());
+    outgoingResponse.on('close', () => outgoing.destroy());
     incoming.pipe(outgoing);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -8,7 +8,7 @@ import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../h
 import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { answerRequest, requestsPath, sendRequest } from '../answer.ts';
+import { requestsPath, respondWithRequest, sendRequest } from '../answer.ts';
 import type { DeploymentDependencies } from '../dependencies.ts';
 import { requireRequest } from '../find.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
@@ -69,7 +69,7 @@ function getRequestRoute(server: ApiServer, deps: DeploymentDependencies): void 
       const scope = scopeOf(caller);
       const read = () => requireRequest(deps.requests, scope, { request: request.params.id });
       if (query.wait !== undefined) {
-        return answerRequest(deps, request, reply, query, async () => ({
+        return respondWithRequest(deps, request, reply, query, async () => ({
           status: 200,
           record: await read(),
         }));

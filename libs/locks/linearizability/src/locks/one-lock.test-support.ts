@@ -80,7 +80,7 @@ class Maker {
     }
     for (const call of this.#calls) {
       const isBack = call.output !== null && !call.isLost && this.#random.chance(0.2);
-      if (isBack) this.#answer(call);
+      if (isBack) this.#respond(call);
     }
   }
 
@@ -157,7 +157,7 @@ class Maker {
     }
   }
 
-  #answer(call: Call): void {
+  #respond(call: Call): void {
     this.#calls = this.#calls.filter((other) => other !== call);
     const { record, output } = call;
     this.#records.push({ ...record, output, returnedAt: this.#now });

@@ -26,7 +26,7 @@ export const waitMsDefault = 60_000;
  * How long after the end of a wait the node's answer may still arrive. Then the client ends the
  * wait, and cancels it at the node.
  */
-export const answerMarginMs = 250;
+export const responseMarginMs = 250;
 
 /** Calls that don't wait for a lock take milliseconds. This leaves time for failovers. */
 export const callDeadlineMsDefault = 10_000;

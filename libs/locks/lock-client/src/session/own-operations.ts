@@ -15,7 +15,7 @@ const nothing = {
 } as const;
 
 abstract class UnattendedOperation extends SessionOperation {
-  override answered(): void {}
+  override completed(): void {}
   override failed(): void {}
 }
 

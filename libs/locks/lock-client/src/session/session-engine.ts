@@ -342,7 +342,7 @@ export class SessionEngine {
       const acquire = this.#queue.find(operation.fields.token);
       if (acquire !== undefined) this.#queue.remove(acquire);
     }
-    operation.answered(result);
+    operation.completed(result);
     if (operation.isRepeated && result.token !== 0) {
       this.#doubted.push({ key: operation.fields.key, token: result.token });
     }

@@ -57,7 +57,7 @@ export abstract class SessionOperation {
   queued(_position: number): void {}
 
   /** The final answer. Called at most once, and never together with failed(). */
-  abstract answered(result: OperationResult): void;
+  abstract completed(result: OperationResult): void;
 
   /** There will be no answer: the session or the client has ended. */
   abstract failed(error: LockError): void;

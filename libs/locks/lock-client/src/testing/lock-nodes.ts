@@ -14,7 +14,7 @@ type LockCalls = ReturnType<typeof nodeClients>['locks'];
 
 export type LockCall<Value> = (calls: LockCalls, options: CallOptions) => Promise<Value>;
 
-export type LockAnswer<Value> =
+export type LockCallResult<Value> =
   /** `sentMs` is when the successful attempt started (performance.now()). */
   | { readonly kind: 'answered'; readonly value: Value; readonly sentMs: number }
   | { readonly kind: 'refused'; readonly code: LockCode; readonly message: string }
@@ -31,7 +31,10 @@ type AskOptions = {
 };
 
 export type LockNodes = {
-  readonly ask: <Value>(call: LockCall<Value>, options: AskOptions) => Promise<LockAnswer<Value>>;
+  readonly ask: <Value>(
+    call: LockCall<Value>,
+    options: AskOptions,
+  ) => Promise<LockCallResult<Value>>;
   /** The status of each node, by address. Null if a node doesn't answer. */
   readonly statuses: () => Promise<ReadonlyMap<string, StatusResponse | null>>;
   /** The longest time until an answer, including retries. */
@@ -58,7 +61,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
   async function ask<Value>(
     call: LockCall<Value>,
     { tryMs, untilMs, random }: AskOptions,
-  ): Promise<LockAnswer<Value>> {
+  ): Promise<LockCallResult<Value>> {
     const startedMs = performance.now();
     let at = random.integer(0, nodes.length - 1);
     for (let sentMs = startedMs; sentMs < untilMs; sentMs = performance.now()) {
@@ -82,8 +85,8 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
     ask,
     statuses: async () => {
       const asked = nodes.map(async ({ address, operators }) => {
-        const answer = operators.status({}, { deadlineMs: statusDeadlineMs });
-        return [address, await answer.catch(() => null)] as const;
+        const response = operators.status({}, { deadlineMs: statusDeadlineMs });
+        return [address, await response.catch(() => null)] as const;
       });
       return new Map(await Promise.all(asked));
     },
@@ -104,12 +107,12 @@ export async function isValid(
   const request = { key, token: BigInt(token), scope };
   const untilMs = performance.now() + validateMs;
   const ask = { tryMs: 1_000, untilMs, random };
-  const answer = await nodes.ask((calls, call) => calls.validate(request, call), ask);
-  return answer.kind === 'answered' ? answer.value.valid : null;
+  const response = await nodes.ask((calls, call) => calls.validate(request, call), ask);
+  return response.kind === 'answered' ? response.value.valid : null;
 }
 
 /** Null if the call is worth a retry. */
-function failureOf(error: unknown): Exclude<LockAnswer<never>, { kind: 'answered' }> | null {
+function failureOf(error: unknown): Exclude<LockCallResult<never>, { kind: 'answered' }> | null {
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {

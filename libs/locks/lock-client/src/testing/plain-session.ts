@@ -5,7 +5,7 @@
  */
 import { pause, type Random } from '@windlass/base';
 import { type Grant, LockCode, LockCodeSchema, LockMode, LockScope } from '@windlass/proto/lock/v1';
-import type { LockAnswer, LockCall, LockNodes } from './lock-nodes.ts';
+import type { LockCall, LockCallResult, LockNodes } from './lock-nodes.ts';
 import type {
   AcquireOutcome,
   Held,
@@ -29,7 +29,7 @@ export type PlainSessionOptions = {
 /** A running node answers at once. A paused one never does. */
 const tryMs = 1_000;
 /** Time for the answer, in addition to the wait of an acquire. */
-const answerMs = 1_000;
+const responseMs = 1_000;
 /** Number of renewals per TTL. */
 const renewalsPerTtl = 4;
 /** The session's deadline is this much earlier than its TTL, because of clock drift and delays. */
@@ -92,22 +92,22 @@ class PlainSession implements LockSession {
     const permits = limit === 0 ? 0 : 1;
     const acquire = { key, mode: modes[mode], limit, permits, waitMs, scope };
     const request = { sessionId, sequence, acquire };
-    const answer = await this.#ask(
+    const response = await this.#ask(
       (calls, call) =>
         waitMs === 0
           ? calls.tryAcquire(request, call).then(({ grant }) => grant)
           : calls.acquire(request, call).then(({ grant }) => grant),
-      waitMs + answerMs,
+      waitMs + responseMs,
     );
-    switch (answer.kind) {
+    switch (response.kind) {
       case 'answered':
-        return answer.value === undefined
+        return response.value === undefined
           ? { kind: 'not-granted' }
-          : { kind: 'granted', held: this.#held(key, answer.value) };
+          : { kind: 'granted', held: this.#held(key, response.value) };
       case 'refused':
-        return notGranted.has(answer.code) ? { kind: 'not-granted' } : this.#rejected(answer);
+        return notGranted.has(response.code) ? { kind: 'not-granted' } : this.#rejected(response);
       default:
-        return this.#withoutAnswer(answer);
+        return this.#handleNoResponse(response);
     }
   }
 
@@ -130,18 +130,18 @@ class PlainSession implements LockSession {
       const sequence = this.#next();
       const { scope, sessionId } = this.#session;
       const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
-      const answer = await this.#ask((calls, call) => calls.release(request, call), tryMs);
-      switch (answer.kind) {
+      const response = await this.#ask((calls, call) => calls.release(request, call), tryMs);
+      switch (response.kind) {
         case 'answered':
-          return answer.value.holdCount === 0
+          return response.value.holdCount === 0
             ? { kind: 'released' }
             : unexpected(
-                `after its only release, the lock is still held ${answer.value.holdCount} times`,
+                `after its only release, the lock is still held ${response.value.holdCount} times`,
               );
         case 'refused':
-          return this.#rejected(answer);
+          return this.#rejected(response);
         default:
-          return this.#withoutAnswer(answer);
+          return this.#handleNoResponse(response);
       }
     };
     return {
@@ -164,7 +164,7 @@ class PlainSession implements LockSession {
     return sentMs + this.ttlMs * (1 - safetyShare) - safetyMs;
   }
 
-  #ask<Value>(call: LockCall<Value>, perTryMs: number): Promise<LockAnswer<Value>> {
+  #ask<Value>(call: LockCall<Value>, perTryMs: number): Promise<LockCallResult<Value>> {
     const untilMs = performance.now() + lastTriesMs;
     return this.#nodes.ask(call, { tryMs: perTryMs, untilMs, random: this.#random });
   }
@@ -175,7 +175,7 @@ class PlainSession implements LockSession {
     while (!this.#isLost) {
       await pause(everyMs, signal);
       if (signal.aborted) return;
-      const answer = await this.#nodes.ask(
+      const response = await this.#nodes.ask(
         (calls, call) => calls.renewSession(this.#session, call),
         {
           tryMs: everyMs,
@@ -184,15 +184,21 @@ class PlainSession implements LockSession {
         },
       );
       // A renewal that was sent in time counts, even if the sleep has started since then.
-      if (answer.kind === 'answered') {
-        this.#reliableUntilMs = Math.max(this.#reliableUntilMs, this.#deadlineFrom(answer.sentMs));
+      if (response.kind === 'answered') {
+        this.#reliableUntilMs = Math.max(
+          this.#reliableUntilMs,
+          this.#deadlineFrom(response.sentMs),
+        );
       }
-      if (answer.kind === 'refused') this.#renewalRejected = this.#rejected(answer);
+      if (response.kind === 'refused') this.#renewalRejected = this.#rejected(response);
     }
   }
 
   /** An operation was refused. This is only right if the session may be over. */
-  #rejected({ code, message }: Extract<LockAnswer<never>, { kind: 'refused' }>): Lost | Unexpected {
+  #rejected({
+    code,
+    message,
+  }: Extract<LockCallResult<never>, { kind: 'refused' }>): Lost | Unexpected {
     const leftMs = this.#remainingMs();
     const isEnd = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
     if (isEnd && leftMs === 0) {
@@ -206,8 +212,8 @@ class PlainSession implements LockSession {
     return { kind: 'unexpected', rule: 'expired-early', detail };
   }
 
-  #withoutAnswer(answer: Extract<LockAnswer<never>, { kind: 'broken' | 'silent' }>) {
-    if (answer.kind === 'broken') return unexpected(answer.message);
+  #handleNoResponse(response: Extract<LockCallResult<never>, { kind: 'broken' | 'silent' }>) {
+    if (response.kind === 'broken') return unexpected(response.message);
     this.#isLost = true;
     return { kind: 'lost' } as const;
   }

@@ -52,12 +52,12 @@ export class ScriptedStream {
   }
 
   /** Sends results. Missing fields are 0. Doesn't renew the session. */
-  answer(...results: readonly (Partial<OperationResult> & { readonly sequence: number })[]): void {
+  respond(...results: readonly (Partial<OperationResult> & { readonly sequence: number })[]): void {
     this.reply({ results: results.map((result) => ({ ...emptyResult, ...result })) });
   }
 
   grant(sequence: number, token: number, more: Partial<OperationResult> = {}): void {
-    this.answer({ sequence, token, lastExclusiveToken: token, holdCount: 1, ...more });
+    this.respond({ sequence, token, lastExclusiveToken: token, holdCount: 1, ...more });
   }
 
   /** Acknowledges the latest frame. */
@@ -191,7 +191,7 @@ export class ScriptedWorld {
     const lock = await first;
     const released = lock.release();
     await this.turn();
-    this.stream.answer({ sequence: 2 });
+    this.stream.respond({ sequence: 2 });
     this.stream.renew();
     await released;
     return client;

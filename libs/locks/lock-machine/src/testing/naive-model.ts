@@ -107,7 +107,7 @@ export class NaiveModel {
       remainingMs: null,
       lastSequence: 0,
       acknowledged: 0,
-      answers: [],
+      results: [],
     });
     return { kind: 'opened', sessionId, ttlMs };
   }
@@ -142,7 +142,7 @@ export class NaiveModel {
     }
     this.#touch(session);
     session.acknowledged = Math.max(session.acknowledged, acknowledgedSequence);
-    session.answers = session.answers.filter((each) => each.sequence > session.acknowledged);
+    session.results = session.results.filter((each) => each.sequence > session.acknowledged);
     const known = this.#known(session, operation);
     if (known === null) this.#perform(session, operation);
     else this.#results.push({ sessionId, result: known });
@@ -163,13 +163,13 @@ export class NaiveModel {
       if (kind === OperationKind.Acquire && hold !== undefined) return granted(hold, sequence);
       return plain(sequence, LockCode.SequenceForgotten);
     }
-    const first = session.answers.find((each) => each.sequence === sequence);
+    const first = session.results.find((each) => each.sequence === sequence);
     if (waits || first !== undefined) return this.#repeated(session, operation, first);
     const waiting = this.waiters.filter(
       ({ session: other, operation: { sequence: waits } }) =>
         other === session && waits > session.acknowledged && waits < anonymousSequenceMin,
     );
-    const kept = session.answers.length + waiting.length;
+    const kept = session.results.length + waiting.length;
     if (kind === OperationKind.Close || kept < this.limits.unacknowledgedPerSessionMax) return null;
     return plain(sequence, LockCode.ResourceExhausted, 'unacknowledgedPerSessionMax');
   }
@@ -218,19 +218,19 @@ export class NaiveModel {
     if (kind === OperationKind.Acquire) {
       const result = this.#acquire(session, operation);
       if (result.code === LockCode.Queued) this.#tell(session, result);
-      else this.#answer(session, result);
+      else this.#storeResult(session, result);
     } else if (kind === OperationKind.Close) {
       this.#tell(session, plain(sequence, LockCode.Ok));
       this.#end(session, false);
     } else if (kind === OperationKind.Cancel) this.#cancel(session, operation);
-    else if (hold === undefined) this.#answer(session, plain(sequence, LockCode.NotHeld));
+    else if (hold === undefined) this.#storeResult(session, plain(sequence, LockCode.NotHeld));
     else if (kind === OperationKind.Release) this.#release(hold, sequence);
     else if (!this.#mayCarry(hold, operation.metadata)) {
-      this.#answer(session, exhausted(sequence, 'locksMax'));
+      this.#storeResult(session, exhausted(sequence, 'locksMax'));
     } else {
       hold.metadata = operation.metadata;
       this.#event(LockEventKind.Metadata, hold, hold.metadata);
-      this.#answer(session, plain(sequence, LockCode.Ok));
+      this.#storeResult(session, plain(sequence, LockCode.Ok));
     }
   }
 
@@ -359,7 +359,7 @@ export class NaiveModel {
         verdict.holdCount += 1;
         result = granted(verdict, sequence);
       }
-      this.#answer(session, result);
+      this.#storeResult(session, result);
     }
     if (this.#holders(key).length === 0) this.#lastExclusive.delete(key);
   }
@@ -367,7 +367,7 @@ export class NaiveModel {
   #release(hold: ModelHold, sequence: number): void {
     hold.holdCount -= 1;
     const { holdCount, key, session } = hold;
-    this.#answer(session, { ...plain(sequence, LockCode.Ok), holdCount });
+    this.#storeResult(session, { ...plain(sequence, LockCode.Ok), holdCount });
     if (holdCount > 0) return;
     this.holds = this.holds.filter((each) => each !== hold);
     this.#event(LockEventKind.Released, hold, none);
@@ -380,19 +380,19 @@ export class NaiveModel {
     );
     if (waiter !== undefined) {
       this.waiters = this.waiters.filter((each) => each !== waiter);
-      this.#answer(session, plain(target, LockCode.Cancelled));
-      this.#answer(session, plain(sequence, LockCode.Ok));
+      this.#storeResult(session, plain(target, LockCode.Cancelled));
+      this.#storeResult(session, plain(sequence, LockCode.Ok));
       this.#advance(waiter.operation.key);
       return;
     }
-    const first = session.answers.find((each) => each.sequence === target);
+    const first = session.results.find((each) => each.sequence === target);
     const hold = this.holds.findLast(
       (each) =>
         target > 0 &&
         each.session === session &&
         (first === undefined ? each.sequence === target : each.token === first.token),
     );
-    if (hold === undefined) this.#answer(session, plain(sequence, LockCode.NotFound));
+    if (hold === undefined) this.#storeResult(session, plain(sequence, LockCode.NotFound));
     else this.#release(hold, sequence);
   }
 
@@ -419,7 +419,7 @@ export class NaiveModel {
       const { session, operation } = wait;
       const message = code === LockCode.WaitTimeout ? this.#timeoutText(operation) : '';
       this.waiters = this.waiters.filter((each) => each !== wait);
-      this.#answer(session, plain(operation.sequence, code, message));
+      this.#storeResult(session, plain(operation.sequence, code, message));
     }
     for (const key of new Set(ended.map((each) => each.operation.key))) this.#advance(key);
   }
@@ -459,12 +459,12 @@ export class NaiveModel {
     this.#results.push({ sessionId: session.id, result });
   }
 
-  #answer(session: ModelSession, result: OperationResult): void {
+  #storeResult(session: ModelSession, result: OperationResult): void {
     const { sequence } = result;
     this.#tell(session, result);
     this.#know(session, sequence);
     if (sequence === 0 || sequence >= anonymousSequenceMin) return;
-    if (sequence > session.acknowledged) session.answers.push(result);
+    if (sequence > session.acknowledged) session.results.push(result);
   }
 
   #know(session: ModelSession, sequence: number): void {

@@ -9,7 +9,7 @@ export type ModelSession = {
   remainingMs: number | null;
   lastSequence: number;
   acknowledged: number;
-  answers: OperationResult[];
+  results: OperationResult[];
 };
 
 export type ModelHold = {

@@ -9,7 +9,7 @@ type Asked = {
   readonly body: string;
 };
 
-export type Answer = (response: ServerResponse, asked: Asked) => void;
+export type Responder = (response: ServerResponse, asked: Asked) => void;
 
 export type LocalApi = AsyncDisposable & {
   readonly baseUrl: string;
@@ -17,7 +17,9 @@ export type LocalApi = AsyncDisposable & {
 };
 
 /** The last response is used for all further calls. */
-export async function startLocalApi(...answers: readonly [Answer, ...Answer[]]): Promise<LocalApi> {
+export async function startLocalApi(
+  ...responders: readonly [Responder, ...Responder[]]
+): Promise<LocalApi> {
   const asked: Asked[] = [];
   const server = createServer((request, response) => {
     let body = '';
@@ -29,7 +31,7 @@ export async function startLocalApi(...answers: readonly [Answer, ...Answer[]]):
       const { method = '', url = '', headers } = request;
       const call = { method, url, headers, body };
       asked.push(call);
-      answers[Math.min(asked.length, answers.length) - 1]?.(response, call);
+      responders[Math.min(asked.length, responders.length) - 1]?.(response, call);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -45,7 +47,11 @@ export async function startLocalApi(...answers: readonly [Answer, ...Answer[]]):
   };
 }
 
-export function json(status: number, body: unknown, headers: Record<string, string> = {}): Answer {
+export function json(
+  status: number,
+  body: unknown,
+  headers: Record<string, string> = {},
+): Responder {
   return (response) => {
     response.writeHead(status, { 'content-type': 'application/json', ...headers });
     response.end(JSON.stringify(body));
@@ -56,7 +62,7 @@ export function problem(
   status: number,
   code: string,
   headers: Record<string, string> = {},
-): Answer {
+): Responder {
   const body = {
     type: `x/${code}`,
     title: 'T',
@@ -70,13 +76,13 @@ export function problem(
 }
 
 /** Closes the connection without a response. */
-export const hangUp: Answer = (response) => response.destroy();
+export const hangUp: Responder = (response) => response.destroy();
 
 /** Never responds. */
-export const hang: Answer = () => undefined;
+export const hang: Responder = () => undefined;
 
 /** Sends frames of an event stream, and keeps it open. With `end`, closes it after them. */
-export function eventStream(frames: readonly string[], { end = false } = {}): Answer {
+export function eventStream(frames: readonly string[], { end = false } = {}): Responder {
   return (response) => {
     response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8' });
     response.write(frames.join(''), () => {

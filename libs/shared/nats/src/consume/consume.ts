@@ -32,7 +32,7 @@ import type { Attachment } from '../connection/dial.ts';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMeters } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
-import { Answers } from './delivery.ts';
+import { Acknowledger } from './delivery.ts';
 import { type HandlerContext, Handlers } from './handlers.ts';
 import { pull } from './pull.ts';
 import type { Verdict } from './verdict.ts';
@@ -122,7 +122,7 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
   const handlers = new Handlers(
     { ...options, handlerDeadlineMs: options.handlerDeadlineMs ?? handlerDeadlineMsDefault },
     {
-      answers: new Answers(link, options.ackWaitMs, stopping.signal),
+      acknowledger: new Acknowledger(link, options.ackWaitMs, stopping.signal),
       log,
       meters,
     },

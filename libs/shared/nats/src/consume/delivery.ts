@@ -5,7 +5,7 @@ import type { Link } from '../connection/link.ts';
 import { type ReceivedMessage, readHeaders } from '../message.ts';
 
 /** Possible acknowledgements of a consumer (NATS ADR-15, "Ack types"). */
-const Answer = { Ack: '+ACK', Nak: '-NAK', Working: '+WPI', Terminate: '+TERM' } as const;
+const AckType = { Ack: '+ACK', Nak: '-NAK', Working: '+WPI', Terminate: '+TERM' } as const;
 
 export type Delivery = {
   readonly message: ReceivedMessage;
@@ -36,7 +36,7 @@ export function toDelivery(raw: JsMsg & { readonly reply?: string }): Delivery {
  * Sends acknowledgements over the current connection. The client's `ack()` would use the one that
  * delivered the message, which may be closed.
  */
-export class Answers {
+export class Acknowledger {
   readonly #link: Link;
   readonly #deadlineMs: number;
   readonly #stopping: AbortSignal;
@@ -53,33 +53,33 @@ export class Answers {
 
   /** Handled: removes the message. */
   ack(delivery: Delivery): Promise<boolean> {
-    return this.#send(delivery, Answer.Ack);
+    return this.#send(delivery, AckType.Ack);
   }
 
   /** Given up, and stored elsewhere: removes the message. */
   terminate(delivery: Delivery): Promise<boolean> {
-    return this.#send(delivery, Answer.Terminate);
+    return this.#send(delivery, AckType.Terminate);
   }
 
   /** Requests another delivery after the delay. */
   retry(delivery: Delivery, delayMs: number): Promise<boolean> {
     const delay = delayMs > 0 ? ` ${JSON.stringify({ delay: nanos(delayMs) })}` : '';
-    return this.#send(delivery, `${Answer.Nak}${delay}`);
+    return this.#send(delivery, `${AckType.Nak}${delay}`);
   }
 
   /** Still working: restarts ack_wait. Not sent if there is no connection. */
   working(delivery: Delivery): void {
     const connection = this.#link.attachment?.connection;
     if (connection !== undefined && !connection.isClosed()) {
-      connection.publish(delivery.replySubject, Answer.Working);
+      connection.publish(delivery.replySubject, AckType.Working);
     }
   }
 
   /** False if there was no connection in time. The server then delivers the message again. */
-  async #send(delivery: Delivery, answer: string): Promise<boolean> {
+  async #send(delivery: Delivery, ack: string): Promise<boolean> {
     const attachment = await this.#link.whenConnected(this.#deadlineMs, this.#stopping);
     if (attachment === null || attachment.connection.isClosed()) return false;
-    attachment.connection.publish(delivery.replySubject, answer);
+    attachment.connection.publish(delivery.replySubject, ack);
     return true;
   }
 }

@@ -10,7 +10,7 @@ import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMeters } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
-import type { Answers, Delivery } from './delivery.ts';
+import type { Acknowledger, Delivery } from './delivery.ts';
 import { decide, type RetryPolicy, type Verdict } from './verdict.ts';
 
 /** After its signal, a handler that respects it needs at most this long to end. */
@@ -53,7 +53,7 @@ export class Handlers {
   /** Number of messages that have arrived so far. */
   taken = 0;
   readonly #options: HandlersOptions;
-  readonly #answers: Answers;
+  readonly #acknowledger: Acknowledger;
   readonly #log: Log;
   readonly #meters: ConsumerMeters;
   readonly #waiting: Held[] = [];
@@ -67,13 +67,13 @@ export class Handlers {
   constructor(
     options: HandlersOptions,
     edge: {
-      readonly answers: Answers;
+      readonly acknowledger: Acknowledger;
       readonly log: Log;
       readonly meters: ConsumerMeters;
     },
   ) {
     this.#options = options;
-    this.#answers = edge.answers;
+    this.#acknowledger = edge.acknowledger;
     this.#log = edge.log;
     this.#meters = edge.meters;
     this.#working = setInterval(() => this.#sayWorking(), options.ackWaitMs / workingPerAckWait);
@@ -106,7 +106,7 @@ export class Handlers {
   take(delivery: Delivery): void {
     this.taken += 1;
     if (this.room <= 0) {
-      void this.#answers.retry(delivery, this.#isStopping ? 0 : noRoomDelayMs);
+      void this.#acknowledger.retry(delivery, this.#isStopping ? 0 : noRoomDelayMs);
       return;
     }
     if (delivery.message.deliveries > 1) this.#meters.redelivery();
@@ -121,7 +121,7 @@ export class Handlers {
   async stop(deadlineMs: number): Promise<void> {
     this.#isStopping = true;
     const unstarted = this.#waiting.splice(0);
-    await Promise.all(unstarted.map(({ delivery }) => this.#answers.retry(delivery, 0)));
+    await Promise.all(unstarted.map(({ delivery }) => this.#acknowledger.retry(delivery, 0)));
     await withDeadline(this.#idle(), deadlineMs);
     for (const { abort } of this.#running) abort.abort(new Error('the process is stopping'));
     await withDeadline(this.#idle(), abortGraceMs);
@@ -132,7 +132,7 @@ export class Handlers {
     this.#log.warn('nats_handlers_abandoned', { messages: abandoned.length });
     for (const { delivery } of abandoned) {
       this.#meters.message('lost');
-      await this.#answers.retry(delivery, 0);
+      await this.#acknowledger.retry(delivery, 0);
     }
   }
 
@@ -192,7 +192,7 @@ export class Handlers {
     const context: HandlerContext = {
       delivery: message.deliveries,
       signal: abort.signal,
-      working: () => this.#answers.working(delivery),
+      working: () => this.#acknowledger.working(delivery),
     };
     try {
       return await runWithTraceparent(message.traceparent, () =>
@@ -231,7 +231,7 @@ export class Handlers {
     while (this.room < 0) {
       const unstarted = this.#waiting.pop();
       if (unstarted === undefined) break;
-      void this.#answers.retry(unstarted.delivery, noRoomDelayMs);
+      void this.#acknowledger.retry(unstarted.delivery, noRoomDelayMs);
     }
     const { handlerDeadlineMs } = this.#options;
     this.#log.error('nats_handler_overdue', {
@@ -248,7 +248,7 @@ export class Handlers {
     const decision = decide(verdict, deliveries, this.#options, systemRandom);
     switch (decision.kind) {
       case 'ack':
-        this.#count(await this.#answers.ack(delivery), 'ack');
+        this.#count(await this.#acknowledger.ack(delivery), 'ack');
         return;
       case 'retry':
         this.#log.debug('nats_message_retried', {
@@ -256,7 +256,7 @@ export class Handlers {
           reason: decision.reason,
           delay_ms: decision.delayMs,
         });
-        this.#count(await this.#answers.retry(delivery, decision.delayMs), 'retry');
+        this.#count(await this.#acknowledger.retry(delivery, decision.delayMs), 'retry');
         return;
       case 'dead':
         await this.#bury(delivery, decision.reason);
@@ -275,7 +275,7 @@ export class Handlers {
     );
     if (kept.ok) {
       this.#log.error('nats_message_dead', { ...place(delivery), reason });
-      this.#count(await this.#answers.terminate(delivery), 'dead');
+      this.#count(await this.#acknowledger.terminate(delivery), 'dead');
       return;
     }
     const error = kept.error.kind === 'rejected' ? kept.error.error : 'the deadline passed';
@@ -288,7 +288,7 @@ export class Handlers {
       systemRandom,
     );
     const delayMs = again.kind === 'retry' ? again.delayMs : 0;
-    this.#count(await this.#answers.retry(delivery, delayMs), 'retry');
+    this.#count(await this.#acknowledger.retry(delivery, delayMs), 'retry');
   }
 
   // Async, so that an error that onDeadLetter throws synchronously becomes a rejection too.
@@ -301,9 +301,9 @@ export class Handlers {
   }
 
   #sayWorking(): void {
-    for (const { delivery } of this.#waiting) this.#answers.working(delivery);
+    for (const { delivery } of this.#waiting) this.#acknowledger.working(delivery);
     for (const { delivery, isOverdue } of this.#running) {
-      if (!isOverdue) this.#answers.working(delivery);
+      if (!isOverdue) this.#acknowledger.working(delivery);
     }
   }
 }

@@ -178,8 +178,8 @@ async function publishOnce(
         continue;
       }
       if (isBatch) headers.set(Header.BatchCommit, '1');
-      const answer = await connection.request(subject, payload, { headers, timeout: timeoutMs });
-      return answerOf(answer.string());
+      const response = await connection.request(subject, payload, { headers, timeout: timeoutMs });
+      return answerOf(response.string());
     }
   } catch (error) {
     const { kind, message: reason } = apiFailure(error);
@@ -199,7 +199,7 @@ const Header = {
 } as const;
 
 /** JetStream's response to the last message, which commits. */
-type PublishAnswer = {
+type PubAck = {
   readonly seq?: number;
   /** Only for a single message: the stream already has it. */
   readonly duplicate?: boolean;
@@ -224,7 +224,7 @@ const kinds: ReadonlyMap<number, AtomicFailure['kind']> = new Map([
 
 function answerOf(text: string): Result<number, AtomicFailure> {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what the protocol says it is
-  const { duplicate, error, seq } = JSON.parse(text) as PublishAnswer;
+  const { duplicate, error, seq } = JSON.parse(text) as PubAck;
   if (duplicate === true) return fail({ kind: 'duplicate', reason: 'its id', cause: null });
   if (error === undefined) {
     assert(seq !== undefined, 'an acknowledgement has a sequence');

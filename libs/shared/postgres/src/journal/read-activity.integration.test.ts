@@ -103,9 +103,9 @@ describe('readActivity', () => {
     expect(await after(second?.id)).toMatchObject({ gap: false, items: kept });
     expect(await after(feed.lastId)).toMatchObject({ gap: false, items: [] });
     for (const id of ['', 'x', '1-2-3', `${'9'.repeat(30)}-1`, `${'9'.repeat(18)}-1`]) {
-      const answer = await after(id);
-      expect(answer).toMatchObject({ gap: true, items: [] });
-      expect((await after(answer.lastId)).gap).toBe(false);
+      const response = await after(id);
+      expect(response).toMatchObject({ gap: true, items: [] });
+      expect((await after(response.lastId)).gap).toBe(false);
     }
   });
 

@@ -1,16 +1,16 @@
 /** The broker's client in a test worker. */
-import { type BrokerAnswers, type BrokerQuestion, brokerVariable } from './questions.ts';
+import { type BrokerQuestion, type BrokerResponses, brokerVariable } from './questions.ts';
 
-const answers = new Map<BrokerQuestion, Promise<string>>();
+const responses = new Map<BrokerQuestion, Promise<string>>();
 
 /** Asks once per worker. The first question of a run waits until the server has started. */
 export async function askBroker<Question extends BrokerQuestion>(
   question: Question,
-): Promise<BrokerAnswers[Question]> {
-  const asked = answers.get(question) ?? ask(question);
-  answers.set(question, asked);
-  const answer: BrokerAnswers[Question] = JSON.parse(await asked);
-  return answer;
+): Promise<BrokerResponses[Question]> {
+  const asked = responses.get(question) ?? ask(question);
+  responses.set(question, asked);
+  const response: BrokerResponses[Question] = JSON.parse(await asked);
+  return response;
 }
 
 async function ask(question: BrokerQuestion): Promise<string> {

@@ -20,7 +20,7 @@ import { startPostgres } from '../servers/postgres.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
-import type { BrokerAnswers, BrokerQuestion } from './questions.ts';
+import type { BrokerQuestion, BrokerResponses } from './questions.ts';
 import { makeTemplate } from './template.ts';
 
 /**
@@ -53,13 +53,13 @@ export async function startBroker(): Promise<Broker> {
     starts.push(server);
     return server;
   };
-  const answers = answersOf(start);
+  const providers = answersOf(start);
   const token = randomBytes(16).toString('hex');
   const server = createServer((request, response) => {
     const [, given, question = ''] = (request.url ?? '').split('/');
-    const answer = given === token ? answers.get(question) : undefined;
-    if (answer === undefined) return send(response, 404, 'not found');
-    void reply(response, answer);
+    const provide = given === token ? providers.get(question) : undefined;
+    if (provide === undefined) return send(response, 404, 'not found');
+    void reply(response, provide);
   });
   await new Promise<void>((resolve) => {
     server.listen({ host: '127.0.0.1', port: 0 }, resolve);
@@ -101,7 +101,7 @@ function answersOf(
     const { kubeconfigPath } = await start('kubernetes', startKubernetes);
     return { kubeconfigPath };
   });
-  const answers: { [Question in BrokerQuestion]: () => Promise<BrokerAnswers[Question]> } = {
+  const providers: { [Question in BrokerQuestion]: () => Promise<BrokerResponses[Question]> } = {
     postgres,
     template: once(async () => makeTemplate((await postgres()).url)),
     debian,
@@ -125,12 +125,12 @@ function answersOf(
       return { program: lockmgrProgram };
     }),
   };
-  return new Map(Object.entries(answers));
+  return new Map(Object.entries(providers));
 }
 
-async function reply(response: ServerResponse, answer: () => Promise<unknown>): Promise<void> {
+async function reply(response: ServerResponse, provide: () => Promise<unknown>): Promise<void> {
   try {
-    send(response, 200, JSON.stringify(await answer()));
+    send(response, 200, JSON.stringify(await provide()));
   } catch (error) {
     send(response, 500, error instanceof Error ? error.message : String(error));
   }

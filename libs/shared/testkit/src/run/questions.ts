@@ -1,7 +1,7 @@
 /** The interface between a run's workers and its broker. */
 
 /** What workers can ask for, and the answers. */
-export type BrokerAnswers = {
+export type BrokerResponses = {
   readonly postgres: { readonly url: string };
   /** The name of the migrated database. Tests get clones of it. */
   readonly template: { readonly url: string; readonly template: string };
@@ -17,7 +17,7 @@ export type BrokerAnswers = {
   readonly lockmgr: { readonly program: string };
 };
 
-export type BrokerQuestion = keyof BrokerAnswers;
+export type BrokerQuestion = keyof BrokerResponses;
 
 /** Environment variable of the workers with the broker's address. */
 export const brokerVariable = 'WINDLASS_TEST_BROKER';

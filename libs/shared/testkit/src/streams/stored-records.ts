@@ -9,7 +9,7 @@ import { streamMessages } from './stream-messages.ts';
 /** The server may be busy with the test, or may have just restarted. */
 const patience = { deadlineMs: 60_000 } as const;
 /** Timeout of one attempt. A request right after a restart may never get a response. */
-const answerMsMax = 5_000;
+const requestTimeoutMs = 5_000;
 /** Benchmarks read more than 100,000 records. */
 const readDeadlineMs = 300_000;
 const notFoundCode = 404;
@@ -44,7 +44,7 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
     timeout: patience.deadlineMs,
     maxReconnectAttempts: -1,
   });
-  const manager = await connection.jetstreamManager({ timeout: answerMsMax });
+  const manager = await connection.jetstreamManager({ timeout: requestTimeoutMs });
   const state = () =>
     eventually(async () => {
       try {

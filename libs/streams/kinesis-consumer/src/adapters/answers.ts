@@ -3,7 +3,7 @@ import type { DynamodbFailure } from '@windlass/lease-table';
 import type { Unavailable } from '../ports/index.ts';
 
 /** Returns the answer of DynamoDB, or `Unavailable` if it has refused the call or not answered. */
-export async function answered<Outcome extends { readonly kind: string }>(
+export async function catchFailures<Outcome extends { readonly kind: string }>(
   call: () => Promise<Outcome | DynamodbFailure>,
 ): Promise<Outcome | Unavailable> {
   const outcome = await caught(call);

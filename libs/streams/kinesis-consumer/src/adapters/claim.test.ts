@@ -43,7 +43,7 @@ function claimed(
     notDescribed: (reason) => told.push(reason),
     signal: new AbortController().signal,
   });
-  return { answer: claim(), told, written };
+  return { respond: claim(), told, written };
 }
 
 function scanOf(leaseKeys: readonly string[]) {
@@ -58,8 +58,8 @@ function scanOf(leaseKeys: readonly string[]) {
 
 describe('the tables of an application', () => {
   it('belong to the first stream that uses them', async () => {
-    const { answer, written } = claimed(null);
-    expect(await answer).toEqual(ok(null));
+    const { respond, written } = claimed(null);
+    expect(await respond).toEqual(ok(null));
     expect(written).toMatchObject([{ stream: arn, streamCreatedAt }]);
   });
 
@@ -67,8 +67,8 @@ describe('the tables of an application', () => {
     ['when KCL created its table, if that has leases', ['shardId-000000000000'], leasesSince],
     ['now, if the table has none', [], null],
   ])('are in use since %s', async (_, leaseKeys, createdAt) => {
-    const { answer, written } = claimed(null, ok(summary), leaseKeys);
-    await answer;
+    const { respond, written } = claimed(null, ok(summary), leaseKeys);
+    await respond;
     expect(written).toMatchObject([{ createdAt }]);
   });
 
@@ -79,7 +79,7 @@ describe('the tables of an application', () => {
       { stream: 'orders', streamCreatedAt: null },
     ],
   ])('are for %s', async (_, theirs) => {
-    expect(await claimed(theirs).answer).toEqual(ok(null));
+    expect(await claimed(theirs).respond).toEqual(ok(null));
   });
 
   it.each([
@@ -92,22 +92,22 @@ describe('the tables of an application', () => {
     ],
     ['one that was created again', arn, '2026-11-01T00:00:00.000Z', 'was created again'],
   ])('are rejected if they are for %s', async (_, stream, at, problem) => {
-    const answer = await claimed({ stream, streamCreatedAt: at }).answer;
-    expect(answer).toEqual(ok(expect.stringContaining(problem)));
+    const response = await claimed({ stream, streamCreatedAt: at }).respond;
+    expect(response).toEqual(ok(expect.stringContaining(problem)));
   });
 
   it('are compared only by the name without the permission to describe the stream, and this is reported', async () => {
     const theirs = { stream: arn.replace('orders', 'bills'), streamCreatedAt };
-    const { answer, told } = claimed(theirs, denied);
-    expect(await answer).toEqual(ok(expect.stringContaining('not for orders')));
+    const { respond, told } = claimed(theirs, denied);
+    expect(await respond).toEqual(ok(expect.stringContaining('not for orders')));
     expect(told).toEqual(['kinesis:DescribeStreamSummary']);
-    expect(await claimed({ stream: arn, streamCreatedAt }, denied).answer).toEqual(ok(null));
+    expect(await claimed({ stream: arn, streamCreatedAt }, denied).respond).toEqual(ok(null));
   });
 
   it('are rejected if a KCL application with several streams uses them', async () => {
     const key = '123456789012:bills:1700000000:shardId-000000000000';
-    const { answer, written } = claimed(null, ok(summary), [key]);
-    expect(await answer).toEqual(ok(expect.stringContaining('several streams')));
+    const { respond, written } = claimed(null, ok(summary), [key]);
+    expect(await respond).toEqual(ok(expect.stringContaining('several streams')));
     expect(written).toEqual([]);
   });
 });

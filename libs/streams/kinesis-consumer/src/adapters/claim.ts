@@ -7,7 +7,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
 import type { LeaseTable, MetadataTable, StreamIdentity } from '@windlass/lease-table';
 import type { Claim, Unavailable } from '../ports/index.ts';
-import { answered } from './answers.ts';
+import { catchFailures } from './answers.ts';
 import { isShardId } from './lease-table-port.ts';
 
 /** DescribeStreamSummary allows 20 calls/s per account, and all workers may start at once. */
@@ -29,7 +29,7 @@ export function tableClaim(parts: ClaimParts): Claim {
   return async () => {
     const own = await identify(parts);
     if (!own.ok) return own;
-    const scanned = await answered(() => leases.scan());
+    const scanned = await catchFailures(() => leases.scan());
     if (scanned.kind !== 'read') return fail(scanned);
     const other = scanned.leases.find(({ leaseKey }) => !isShardId(leaseKey));
     if (other !== undefined) {
@@ -39,7 +39,7 @@ export function tableClaim(parts: ClaimParts): Claim {
     // If KCL created the table, LATEST means that time. Otherwise, records that arrived between KCL
     // and this worker would be skipped.
     const createdAt = scanned.leases.length > 0 ? (leasesSince?.toISOString() ?? null) : null;
-    const claimed = await answered(() => metadata.claim({ ...own.value, createdAt }));
+    const claimed = await catchFailures(() => metadata.claim({ ...own.value, createdAt }));
     if (claimed.kind === 'done') return ok(null);
     if (claimed.kind === 'conflict') return ok(problemOf(metadata, claimed.current, own.value));
     return fail(claimed);

@@ -3,7 +3,7 @@ import { fail, ok } from '@windlass/base';
 import type { MetadataTable } from '@windlass/lease-table';
 import { ordinalOf, type WorkerStatus } from '@windlass/stream-model';
 import type { FleetTable } from '../ports/index.ts';
-import { answered, caught } from './answers.ts';
+import { catchFailures, caught } from './answers.ts';
 
 type FleetTableOptions = {
   readonly table: MetadataTable;
@@ -19,12 +19,12 @@ export function fleetTablePort(options: FleetTableOptions): FleetTable {
   return {
     ...workerRows(options),
     read: async () => {
-      const scanned = await answered(() => table.scan());
+      const scanned = await catchFailures(() => table.scan());
       return scanned.kind === 'read' ? ok(scanned) : fail(scanned);
     },
     coordinate: async (before, after) => {
       const row = { ...after, updatedAt: timestamp(options) };
-      const written = await answered(() =>
+      const written = await catchFailures(() =>
         before === null ? table.createCoordinator(row) : table.updateCoordinator(row, before),
       );
       if (written.kind === 'unavailable') return fail(written);
@@ -52,7 +52,7 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
     ownInstanceId = instanceId;
     if (savedRest !== null) {
       const beat = { workerId, instanceId, heartbeat, leasesHeld, updatedAt: timestamp(options) };
-      const sent = await answered(() => table.beat(beat));
+      const sent = await catchFailures(() => table.beat(beat));
       if (sent.kind === 'unavailable') return fail(sent);
       if (sent.kind === 'done' && rest === savedRest) return ok('saved');
       const other = sent.kind === 'conflict' ? sent.current : null;

@@ -17,7 +17,7 @@ import { openKclTables } from './kcl-tables.ts';
 const nowMs = 1_795_190_792_000;
 const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 /** On a busy machine, an answer can take seconds. The tests count calls, so none may fail. */
-const answerMsMax = 60_000;
+const responseMsMax = 60_000;
 const newName = () => `app-${randomBytes(4).toString('hex')}`;
 
 let dynamodb: Dynamodb;
@@ -31,9 +31,9 @@ beforeAll(async () => {
     credentials: testCredentials,
     endpoint: own.current().url,
     onCall: (report) => calls.push(report),
-    connectDeadlineMs: answerMsMax,
-    tryDeadlineMs: answerMsMax,
-    retry: { callDeadlineMs: answerMsMax },
+    connectDeadlineMs: responseMsMax,
+    tryDeadlineMs: responseMsMax,
+    retry: { callDeadlineMs: responseMsMax },
   });
   stop = own.drop;
 });

@@ -21,7 +21,7 @@ import {
 } from '@windlass/lease-table';
 import type { LeaderLock } from '@windlass/stream-model';
 import type { KclFleet, KclRows, Time, Unavailable } from '../ports/index.ts';
-import { answered } from './answers.ts';
+import { catchFailures } from './answers.ts';
 
 /** How often to check which tables exist. KCL needs minutes to move from three tables to one. */
 const layoutMs = 60_000;
@@ -68,14 +68,14 @@ export async function openKclTables(options: KclTablesOptions): Promise<KclTable
 
   async function detect(): Promise<void> {
     layoutAskedMs = time.monotonicMs();
-    const outcome = await answered(() => detectKclLayout(dynamodb, application));
+    const outcome = await catchFailures(() => detectKclLayout(dynamodb, application));
     if (outcome.kind === 'detected') layout = outcome.layout;
     else failed(outcome.reason);
   }
 
   async function readOlder(): Promise<void> {
     olderAskedMs = time.monotonicMs();
-    const outcome = await answered(() => scanOlder(dynamodb, layout));
+    const outcome = await catchFailures(() => scanOlder(dynamodb, layout));
     if (outcome.kind === 'read') older = outcome.found;
     else failed(outcome.reason);
   }
@@ -162,7 +162,7 @@ function kclFleet({ dynamodb, time }: KclTablesOptions, layout: () => KclLayout)
 async function held(
   write: () => Promise<LeaderWritten>,
 ): Promise<Result<LeaderLock | null, Unavailable>> {
-  const outcome = await answered(write);
+  const outcome = await catchFailures(write);
   if (outcome.kind === 'done') return ok(outcome.lock);
   return outcome.kind === 'conflict' ? ok(null) : fail(outcome);
 }
@@ -171,7 +171,7 @@ async function held(
 async function plain(
   write: () => Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure>,
 ): Promise<Result<null, Unavailable>> {
-  const outcome = await answered(write);
+  const outcome = await catchFailures(write);
   return outcome.kind === 'unavailable' ? fail(outcome) : ok(null);
 }
 

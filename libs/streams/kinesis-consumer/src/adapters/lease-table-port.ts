@@ -9,7 +9,7 @@ import {
 } from '@windlass/lease-table';
 import { type Lease, trimHorizon, unownedLease } from '@windlass/stream-model';
 import type { LeaseTable as LeaseTablePort, LeaseWrite } from '../ports/index.ts';
-import { answered } from './answers.ts';
+import { catchFailures } from './answers.ts';
 import type { KclTables } from './kcl-tables.ts';
 
 /** @param unreadable called at each scan, for each row that can't be read */
@@ -20,7 +20,7 @@ export function leaseTablePort(
 ): LeaseTablePort {
   return {
     scan: async () => {
-      const scanned = await answered(() => table.scan());
+      const scanned = await catchFailures(() => table.scan());
       if (scanned.kind !== 'read') return fail(scanned);
       const { problems } = scanned;
       for (const problem of problems) unreadable(problemText(problem));
@@ -40,7 +40,7 @@ export function leaseTablePort(
     release: (lease, checkpoint) => written(() => table.unassign(lease, checkpoint)),
     finish: (lease, plan) => written(() => table.finishShard(lease, plan)),
     remove: async (lease) => {
-      const deleted = await answered(() => table.delete(lease));
+      const deleted = await catchFailures(() => table.delete(lease));
       return deleted.kind === 'done' ? { kind: 'written', lease } : deleted;
     },
   };
@@ -74,6 +74,6 @@ function withStandIns(leases: readonly Lease[], problems: readonly RowProblem[])
 }
 
 async function written(write: () => Promise<LeaseWritten>): Promise<LeaseWrite> {
-  const outcome = await answered(write);
+  const outcome = await catchFailures(write);
   return outcome.kind === 'done' ? { kind: 'written', lease: outcome.lease } : outcome;
 }

@@ -18,7 +18,7 @@ it('keeps checking without the permission, and reports this only once', async ()
 });
 
 /** Runs until there are no more answers. */
-async function followed(answers: readonly Result<StreamSummary, KinesisFailure>[]) {
+async function followed(responses: readonly Result<StreamSummary, KinesisFailure>[]) {
   const ending = new AbortController();
   const told: number[] = [];
   const failures: string[] = [];
@@ -26,14 +26,14 @@ async function followed(answers: readonly Result<StreamSummary, KinesisFailure>[
   await followRetention({
     directory: {
       describe: () => {
-        const answer = answers[asked];
+        const response = responses[asked];
         asked += 1;
-        return Promise.resolve(answer ?? fail({ kind: 'aborted', message: '' }));
+        return Promise.resolve(response ?? fail({ kind: 'aborted', message: '' }));
       },
     },
     timing: {
       sleep: () => {
-        if (asked === answers.length) ending.abort();
+        if (asked === responses.length) ending.abort();
         return Promise.resolve();
       },
     },

@@ -3,7 +3,7 @@ import type { KinesisFailure, StreamDirectory, Timing } from '@windlass/kinesis'
 
 /** It can change at any time. DescribeStreamSummary allows 20 calls/s per account. */
 const askEachMs = 300_000;
-const answerDeadlineMs = 30_000;
+const responseDeadlineMs = 30_000;
 
 type RetentionParts = {
   readonly directory: Pick<StreamDirectory, 'describe'>;
@@ -19,7 +19,7 @@ export async function followRetention(parts: RetentionParts): Promise<void> {
   const { directory, notTold, signal, timing, told } = parts;
   let toldFailure = '';
   while (!signal.aborted) {
-    const described = await directory.describe({ deadlineMs: answerDeadlineMs, signal });
+    const described = await directory.describe({ deadlineMs: responseDeadlineMs, signal });
     if (signal.aborted) return;
     if (described.ok) told(described.value.retentionHours * 3_600_000);
     else if (described.error.message !== toldFailure) notTold(described.error);

@@ -17,7 +17,7 @@ type ReachabilityParts = {
 const handoverDelay = 0.5;
 
 /** As a share of the failover time. A call that has been waiting for less may still be answered. */
-const answerShare = 0.25;
+const responseShare = 0.25;
 
 /** A service that hasn't answered since `sinceMs`. */
 type Outage = {
@@ -69,7 +69,7 @@ export class Reachability {
   async #call<Answer>(
     what: string,
     request: () => Promise<Answer>,
-    isAnswer: (answer: Answer) => boolean,
+    isSuccess: (result: Answer) => boolean,
   ): Promise<Answer> {
     const { time } = this.#parts.ports;
     const sentMs = time.monotonicMs();
@@ -78,10 +78,10 @@ export class Reachability {
       sinceMs: sentMs,
     };
     this.#outages.set(what, { sinceMs, failedMs, sentMs });
-    const answer = await request();
-    if (isAnswer(answer)) this.#outages.delete(what);
+    const result = await request();
+    if (isSuccess(result)) this.#outages.delete(what);
     else this.#outages.set(what, { sinceMs, sentMs: null, failedMs: time.monotonicMs() });
-    return answer;
+    return result;
   }
 
   /** Services without an answer for `ms`, as of the last call. They may be back by now. Sorted. */
@@ -89,7 +89,7 @@ export class Reachability {
     const { failoverMs, ports } = this.#parts;
     const nowMs = ports.time.monotonicMs();
     const isUnreachable = ({ sentMs, failedMs, sinceMs }: Outage) => {
-      const isWaiting = sentMs !== null && nowMs - sentMs >= answerShare * failoverMs;
+      const isWaiting = sentMs !== null && nowMs - sentMs >= responseShare * failoverMs;
       return (isWaiting ? nowMs : failedMs) - sinceMs >= ms;
     };
     return [...this.#outages]

@@ -50,7 +50,7 @@ describe('a processor with a fence', () => {
 
 function logModel() {
   const stored: string[] = [];
-  const answers: Publication[] = [];
+  const results: Publication[] = [];
   const late = (records: readonly ConsumedRecord[]) => {
     for (const { sequenceNumber } of records) stored.push(sequenceNumber);
   };
@@ -58,8 +58,8 @@ function logModel() {
     publish: (records, lastSequence) => {
       if (lastSequence !== stored.length) return Promise.resolve({ kind: 'stale' });
       late(records);
-      const answer = answers.shift() ?? { kind: 'stored', lastSequence: stored.length };
-      return Promise.resolve(answer);
+      const response = results.shift() ?? { kind: 'stored', lastSequence: stored.length };
+      return Promise.resolve(response);
     },
     last: () => {
       const sequenceNumber = stored.at(-1);
@@ -68,7 +68,7 @@ function logModel() {
       return Promise.resolve({ sequence: stored.length, place });
     },
   };
-  return { answers, late, log, stored };
+  return { answers: results, late, log, stored };
 }
 
 function meters() {

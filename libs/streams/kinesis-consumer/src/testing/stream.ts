@@ -155,13 +155,13 @@ export class StreamModel {
           next: async (signal, recordsMax = recordsPerCall) => {
             if (this.unreadable.has(shardId)) {
               await link.process.time.sleep(readTimeoutMs, signal);
-              return noAnswer('timed out');
+              return failedRead('timed out');
             }
             const called = await link.call(() =>
               this.#shards.has(shardId) ? this.#read(shardId, from, place, recordsMax) : null,
             );
-            if (!called.ok) return noAnswer(called.error);
-            if (called.value === null) return noAnswer('the shard is of a deleted stream');
+            if (!called.ok) return failedRead(called.error);
+            if (called.value === null) return failedRead('the shard is of a deleted stream');
             const { next, result } = called.value;
             place = next;
             if (result.records.length === 0 && !result.isEnd) {
@@ -258,7 +258,7 @@ const nothing: Records = {
   isExpired: false,
 };
 
-function noAnswer(message: string): ShardRead {
+function failedRead(message: string): ShardRead {
   return { kind: 'failed', failure: { kind: 'unavailable', message } };
 }
 

@@ -33,14 +33,14 @@ export async function callOnce<Output>(
     giveUp({ kind: 'unavailable', message: `no response within ${Math.round(tryTimeoutMs)} ms` });
   }, tryTimeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
-  const answer = async () => {
+  const request = async () => {
     try {
       ended.resolve(ok(await send({ abortSignal: controller.signal })));
     } catch (error) {
       ended.resolve(fail(failureOf(error)));
     }
   };
-  void answer();
+  void request();
   try {
     return await ended.promise;
   } finally {

@@ -128,8 +128,8 @@ async function ensure(
   );
   const command = new CreateStreamCommand({ ...address, ShardCount: shardCount });
   const { call } = callsUntil(directory, options);
-  const answer = await call((how) => client.send(command, how));
-  return answer.ok || answer.error.kind === 'conflict' ? ok(null) : answer;
+  const response = await call((how) => client.send(command, how));
+  return response.ok || response.error.kind === 'conflict' ? ok(null) : response;
 }
 
 async function describe(
@@ -139,9 +139,9 @@ async function describe(
   const { address, client } = directory;
   const command = new DescribeStreamSummaryCommand(address);
   const { call } = callsUntil(directory, options);
-  const answer = await call((how) => client.send(command, how));
-  if (!answer.ok) return answer;
-  return ok(summaryOf(required(answer.value.StreamDescriptionSummary, 'the stream summary')));
+  const response = await call((how) => client.send(command, how));
+  if (!response.ok) return response;
+  return ok(summaryOf(required(response.value.StreamDescriptionSummary, 'the stream summary')));
 }
 
 async function whenActive(

@@ -333,7 +333,7 @@ describe('a reader that is slow', () => {
     const reader = openReader(directory, shardId);
     expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(1));
     const [subscription] = subscriptions();
-    const sentBytes = () => subscription?.answerBytes ?? 0;
+    const sentBytes = () => subscription?.responseBytes ?? 0;
     await eventually(() => expect(sentBytes()).toBeGreaterThan(0), patience);
     // It sends as long as the client accepts data. After a second without a byte, it has stopped.
     for (let before = -1; sentBytes() > before; ) {

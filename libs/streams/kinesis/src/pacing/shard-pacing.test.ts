@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   defaultPacing,
-  type PacedAnswer,
+  type PacedResponse,
   type PacingSettings,
   ShardPacing,
 } from './shard-pacing.ts';
@@ -10,15 +10,25 @@ import { TokenBucket } from './token-bucket.ts';
 const mebibyte = 1024 * 1024;
 /** No other application reads the shard. */
 const alone = { ...defaultPacing, callsPerSecondMax: 5 };
-const quiet: PacedAnswer = { recordsCount: 0, bytes: 0, recordsLimit: 100, millisBehindLatest: 0 };
-const behind: PacedAnswer = { ...quiet, recordsCount: 10, bytes: 1_000, millisBehindLatest: 5_000 };
+const quiet: PacedResponse = {
+  recordsCount: 0,
+  bytes: 0,
+  recordsLimit: 100,
+  millisBehindLatest: 0,
+};
+const behind: PacedResponse = {
+  ...quiet,
+  recordsCount: 10,
+  bytes: 1_000,
+  millisBehindLatest: 5_000,
+};
 
 /** Makes each call as early as allowed. Returns the times of the calls. */
 function drive(
-  answer: (recordsLimit: number, calls: number) => PacedAnswer,
+  response: (recordsLimit: number, calls: number) => PacedResponse,
   durationMs: number,
   settings: Partial<PacingSettings> = {},
-  answerMs = 0,
+  responseMs = 0,
 ): number[] {
   let nowMs = 1_000;
   const pacing = new ShardPacing({ ...alone, ...settings }, nowMs);
@@ -30,8 +40,8 @@ function drive(
     expect(pacing.waitMs(nowMs)).toBe(0);
     times.push(nowMs - 1_000);
     pacing.onCall(nowMs);
-    nowMs += answerMs;
-    pacing.onAnswer(answer(pacing.recordsLimit(), times.length), nowMs);
+    nowMs += responseMs;
+    pacing.onResponse(response(pacing.recordsLimit(), times.length), nowMs);
   }
 }
 
@@ -85,8 +95,8 @@ describe('pauses', () => {
     ['records each time', { ...quiet, recordsCount: 10, bytes: 1_000, millisBehindLatest: 300 }],
   ])(
     'leave four of five calls a second to others once a shard is caught up: it brings %s',
-    (_, answer) => {
-      expect(drive(() => answer, 4_000)).toEqual([0, 1_000, 2_000, 3_000]);
+    (_, response) => {
+      expect(drive(() => response, 4_000)).toEqual([0, 1_000, 2_000, 3_000]);
     },
   );
 
@@ -94,7 +104,7 @@ describe('pauses', () => {
     const pacing = new ShardPacing(alone, 0);
     const waitAfter = (nowMs: number) => {
       pacing.onCall(nowMs);
-      pacing.onAnswer(behind, nowMs);
+      pacing.onResponse(behind, nowMs);
       return pacing.waitMs(nowMs);
     };
     expect(waitAfter(1_000)).toBe(200);
@@ -133,10 +143,15 @@ describe('pauses', () => {
 
 describe('applications that read one shard', () => {
   /** Applies the quota of Kinesis: calls above it are throttled. */
-  function share(answers: readonly PacedAnswer[], durationMs: number) {
+  function share(responses: readonly PacedResponse[], durationMs: number) {
     const quota = new TokenBucket({ ratePerSecond: 5, capacity: 5 }, 0);
-    const readers = answers.map((answer) => {
-      return { answer, pacing: new ShardPacing(defaultPacing, 0), reads: 0, rejections: 0 };
+    const readers = responses.map((response) => {
+      return {
+        respond: response,
+        pacing: new ShardPacing(defaultPacing, 0),
+        reads: 0,
+        rejections: 0,
+      };
     });
     for (let nowMs = 0; nowMs < durationMs; nowMs += 10) {
       for (const reader of readers) {
@@ -149,7 +164,7 @@ describe('applications that read one shard', () => {
         }
         quota.take(1, nowMs);
         reader.reads += 1;
-        reader.pacing.onAnswer(reader.answer, nowMs);
+        reader.pacing.onResponse(reader.respond, nowMs);
       }
     }
     return readers.map(({ reads, rejections }) => ({ reads, rejections }));
@@ -178,17 +193,17 @@ describe('the records of a call', () => {
   it('are fewer if they are large, and never more than Kinesis allows', () => {
     const pacing = new ShardPacing(defaultPacing, 0);
     expect(pacing.recordsLimit()).toBe(2_048);
-    const answer = (bytesEach: number) => {
+    const response = (bytesEach: number) => {
       for (let calls = 0; calls < 30; calls += 1) {
-        pacing.onAnswer({ ...behind, recordsCount: 100, bytes: 100 * bytesEach }, 0);
+        pacing.onResponse({ ...behind, recordsCount: 100, bytes: 100 * bytesEach }, 0);
       }
       return pacing.recordsLimit();
     };
-    expect(answer(20_000)).toBeLessThanOrEqual(105);
-    expect(answer(20_000)).toBeGreaterThanOrEqual(104);
-    expect(answer(100)).toBe(10_000);
-    expect(answer(8 * mebibyte)).toBe(1);
-    expect(answer(0)).toBe(10_000);
+    expect(response(20_000)).toBeLessThanOrEqual(105);
+    expect(response(20_000)).toBeGreaterThanOrEqual(104);
+    expect(response(100)).toBe(10_000);
+    expect(response(8 * mebibyte)).toBe(1);
+    expect(response(0)).toBe(10_000);
   });
 });
 

@@ -36,7 +36,7 @@ export const defaultPacing: PacingSettings = {
   idlePauseMs: 1_000,
 };
 
-export type PacedAnswer = {
+export type PacedResponse = {
   readonly recordsCount: number;
   /** Size of data and partition keys. */
   readonly bytes: number;
@@ -117,15 +117,15 @@ export class ShardPacing {
   }
 
   /** Call it after each response. Other errors need no call, because onCall() has counted them. */
-  onAnswer(answer: PacedAnswer, nowMs: number): void {
-    this.#bytes.take(answer.bytes, nowMs);
-    const callTimeMs = answer.recordsCount > 0 ? 0 : nowMs - this.#lastCallMs;
+  onResponse(response: PacedResponse, nowMs: number): void {
+    this.#bytes.take(response.bytes, nowMs);
+    const callTimeMs = response.recordsCount > 0 ? 0 : nowMs - this.#lastCallMs;
     this.#callTimesMs = [callTimeMs, this.#callTimesMs[0]];
-    if (answer.recordsCount > 0) {
-      const bytesEach = answer.bytes / answer.recordsCount;
+    if (response.recordsCount > 0) {
+      const bytesEach = response.bytes / response.recordsCount;
       this.#recordBytes += newestWeight * (bytesEach - this.#recordBytes);
     }
-    this.#pauseMs = this.#pauseAfter(answer);
+    this.#pauseMs = this.#pauseAfter(response);
   }
 
   #pauseAt(nowMs: number): number {
@@ -138,10 +138,10 @@ export class ShardPacing {
     return Math.min(busyPauseMaxMs, pausePerCallTime * Math.min(...this.#callTimesMs));
   }
 
-  #pauseAfter(answer: PacedAnswer): number {
+  #pauseAfter(response: PacedResponse): number {
     const { idlePauseMs } = this.#settings;
-    const isFull = answer.recordsCount >= answer.recordsLimit;
+    const isFull = response.recordsCount >= response.recordsLimit;
     // A busy shard is always slightly behind, because records arrive during the call.
-    return isFull || answer.millisBehindLatest >= idlePauseMs ? 0 : idlePauseMs;
+    return isFull || response.millisBehindLatest >= idlePauseMs ? 0 : idlePauseMs;
   }
 }

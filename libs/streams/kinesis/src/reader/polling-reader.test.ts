@@ -25,14 +25,14 @@ it('does not take an incomplete answer for the end of the shard', async () => {
 });
 
 /** A reader that gets these answers, and doesn't wait between its calls. */
-function readerOf(from: Position, answers: readonly object[]) {
-  const left = [...answers];
+function readerOf(from: Position, responses: readonly object[]) {
+  const left = [...responses];
   const inputs: object[] = [];
   const client = Object.assign(new KinesisClient({ region: 'eu-west-1' }), {
     send: ({ input }: { readonly input: object }) => {
       inputs.push(input);
-      const answer = required(left.shift(), 'an answer for each call');
-      return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
+      const response = required(left.shift(), 'an answer for each call');
+      return response instanceof Error ? Promise.reject(response) : Promise.resolve(response);
     },
   });
   let nowMs = 0;

@@ -27,7 +27,7 @@ export type PollingOptions = {
 };
 
 /** Maximum size of a GetRecords response. The first one can be as large. */
-const answerBytesMax = 10 * 1024 * 1024;
+const responseBytesMax = 10 * 1024 * 1024;
 /** 10 MiB take 5 s at 2 MiB/s. */
 const tryTimeoutMs = 15_000;
 /** If Kinesis is unavailable, a read returns the error after this many tries. */
@@ -52,7 +52,7 @@ export function pollingSource(
 ): ShardSource {
   const { pacing = {}, timing = systemTiming } = options;
   const source = { connection, directory, timing, pacing: { ...defaultPacing, ...pacing } };
-  return { firstReadBytes: answerBytesMax, open: (shard) => new PollingReader(source, shard) };
+  return { firstReadBytes: responseBytesMax, open: (shard) => new PollingReader(source, shard) };
 }
 
 /** The result for the caller, or null to continue. */
@@ -134,16 +134,16 @@ class PollingReader implements ShardReader {
       ShardId: this.shardId,
       ...iteratorInput(this.#place.position),
     });
-    const answer = await callOnce(
+    const response = await callOnce(
       (how) => connection.client.send(command, how),
       tryTimeoutMs,
       signal,
     );
-    if (!answer.ok) {
-      if (answer.error.kind === 'invalid') this.#place.onRejected();
-      return answer;
+    if (!response.ok) {
+      if (response.error.kind === 'invalid') this.#place.onRejected();
+      return response;
     }
-    const { ShardIterator } = answer.value;
+    const { ShardIterator } = response.value;
     assert(ShardIterator !== undefined, 'GetShardIterator returns an iterator');
     this.#place.onIterator(ShardIterator, askedAtMs);
     return ok(null);
@@ -165,18 +165,18 @@ class PollingReader implements ShardReader {
       Limit: recordsLimit,
     });
     this.#pacing.onCall(this.#nowMs());
-    const answer = await callOnce((how) => client.send(command, how), tryTimeoutMs, signal);
-    if (!answer.ok) return answer;
-    const nextIterator = answer.value.NextShardIterator ?? null;
-    const childShards = childShardsOf(answer.value.ChildShards ?? []);
+    const response = await callOnce((how) => client.send(command, how), tryTimeoutMs, signal);
+    if (!response.ok) return response;
+    const nextIterator = response.value.NextShardIterator ?? null;
+    const childShards = childShardsOf(response.value.ChildShards ?? []);
     // The end of a shard has child shards. The call is repeated with the same iterator, as in KCL.
     if (nextIterator === null && childShards.length === 0) return fail(incomplete);
-    const records = (answer.value.Records ?? []).map(recordOf);
-    const millisBehindLatest = answer.value.MillisBehindLatest ?? 0;
+    const records = (response.value.Records ?? []).map(recordOf);
+    const millisBehindLatest = response.value.MillisBehindLatest ?? 0;
     const nowMs = this.#nowMs();
     const bytes = weightOf(records);
     const recordsCount = records.length;
-    this.#pacing.onAnswer({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
+    this.#pacing.onResponse({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
     const readUntilMs = millisBehindLatest === 0 ? askedAtMs : null;
     const last = records.at(-1) ?? null;
     this.#place.onRead({ last, nextIterator, millisBehindLatest, readUntilMs });

@@ -62,7 +62,7 @@ export type ProxyCall = {
   readonly body: Readonly<Record<string, unknown>>;
   readonly atMs: number;
   /** Bytes of the response that were sent so far. */
-  answerBytes: number;
+  responseBytes: number;
   /** The response is complete, or one side has closed the connection. */
   isOver: boolean;
   readonly httpVersion: string;
@@ -89,7 +89,7 @@ export async function startFaultProxy(
       const body: Record<string, unknown> = JSON.parse(bytes.toString('utf8'));
       const { httpVersion } = incoming;
       const atMs = performance.now();
-      const call: ProxyCall = { action, body, atMs, answerBytes: 0, isOver: false, httpVersion };
+      const call: ProxyCall = { action, body, atMs, responseBytes: 0, isOver: false, httpVersion };
       calls.push(call);
       response.on('close', () => {
         call.isOver = true;
@@ -181,33 +181,33 @@ function hurt(fault: Fault, hurting: Hurt): void {
 }
 
 /** Handles a response of the stand-in. */
-type Answering = (answer: IncomingMessage) => void;
+type UpstreamHandler = (upstream: IncomingMessage) => void;
 
-function passThrough({ call, response }: Hurt): Answering {
-  return (answer) => {
+function passThrough({ call, response }: Hurt): UpstreamHandler {
+  return (upstream) => {
     // Before the listener of pipe(), so that data which the client doesn't accept isn't read.
-    answer.on('data', (chunk: Buffer) => {
-      call.answerBytes += chunk.length;
+    upstream.on('data', (chunk: Buffer) => {
+      call.responseBytes += chunk.length;
     });
-    answer.pipe(response);
+    upstream.pipe(response);
   };
 }
 
-function cutting(response: Response): Answering {
-  return (answer) => {
-    answer.once('data', (chunk: Buffer) => {
+function cutting(response: Response): UpstreamHandler {
+  return (upstream) => {
+    upstream.once('data', (chunk: Buffer) => {
       send(response, chunk.subarray(0, Math.max(1, chunk.length >> 1)), () => response.destroy());
     });
   };
 }
 
 /** Sends the first events, and then ends as the test says. */
-function ending({ call, response }: Hurt, events: number, end: StreamEnd): Answering {
-  return (answer) => {
+function ending({ call, response }: Hurt, events: number, end: StreamEnd): UpstreamHandler {
+  return (upstream) => {
     const splitter = new FrameSplitter();
     let seen = 0;
     let isOver = false;
-    answer.on('data', (chunk: Buffer) => {
+    upstream.on('data', (chunk: Buffer) => {
       for (const frame of splitter.take(chunk)) {
         if (isOver) return;
         if (isShardEvent(frame)) seen += 1;
@@ -230,7 +230,7 @@ function flood(call: ProxyCall, response: Response, frames: Iterable<Buffer>): v
   const iterator = frames[Symbol.iterator]();
   const push = () => {
     for (let next = iterator.next(); next.done !== true && !call.isOver; next = iterator.next()) {
-      call.answerBytes += next.value.length;
+      call.responseBytes += next.value.length;
       if (!send(response, next.value)) {
         response.once('drain', push);
         return;
@@ -252,7 +252,10 @@ function send(response: Response, bytes: Buffer, sent: () => void = () => undefi
   return response.write(bytes, sent);
 }
 
-function forward({ bytes, incoming, response, targetUrl }: Hurt, answering: Answering): void {
+function forward(
+  { bytes, incoming, response, targetUrl }: Hurt,
+  onUpstream: UpstreamHandler,
+): void {
   const { hostname, port } = new URL(targetUrl);
   const outgoing = request(
     {
@@ -262,10 +265,10 @@ function forward({ bytes, incoming, response, targetUrl }: Hurt, answering: Answ
       method: incoming.method,
       headers: plainHeaders(incoming.headers),
     },
-    (answer) => {
-      const headers = 'stream' in response ? answerHeaders(answer) : answer.headers;
-      begin(response, answer.statusCode ?? 500, headers);
-      answering(answer);
+    (upstream) => {
+      const headers = 'stream' in response ? responseHeaders(upstream) : upstream.headers;
+      begin(response, upstream.statusCode ?? 500, headers);
+      onUpstream(upstream);
     },
   );
   outgoing.on('error', () => response.destroy());
@@ -286,7 +289,7 @@ function plainHeaders(headers: Incoming['headers']): Record<string, string | str
   return plain;
 }
 
-function answerHeaders({ headers }: IncomingMessage): Record<string, string | string[]> {
+function responseHeaders({ headers }: IncomingMessage): Record<string, string | string[]> {
   const { connection: _, 'keep-alive': __, 'transfer-encoding': ___, ...rest } = headers;
   return plainHeaders(rest);
 }

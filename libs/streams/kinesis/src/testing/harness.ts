@@ -75,8 +75,8 @@ export async function putNumbered(
   for (let start = 0; start < entries.length; start += 500) {
     const Records = entries.slice(start, start + 500);
     const command = new PutRecordsCommand({ StreamName: streamName, Records });
-    const answer = await harness.direct.client.send(command);
-    assert(answer.FailedRecordCount === 0, 'the stand-in accepts all records');
+    const response = await harness.direct.client.send(command);
+    assert(response.FailedRecordCount === 0, 'the stand-in accepts all records');
   }
 }
 

@@ -16,7 +16,7 @@ const failedCondition = () =>
   new ConditionalCheckFailedException({ message: 'no', $metadata: {}, Item: { a: { S: 'b' } } });
 
 /** Gives these answers one after the other, then repeats the last one. Errors are thrown. */
-function setUp(...answers: (object | Error)[]) {
+function setUp(...responses: (object | Error)[]) {
   const reports: CallReport[] = [];
   let triesCount = 0;
   const caller = newCaller({
@@ -25,10 +25,10 @@ function setUp(...answers: (object | Error)[]) {
     onCall: (report) => reports.push(report),
   });
   const send = async () => {
-    const answer = answers[Math.min(triesCount, answers.length - 1)] ?? {};
+    const response = responses[Math.min(triesCount, responses.length - 1)] ?? {};
     triesCount += 1;
-    if (answer instanceof Error) throw answer;
-    return answer;
+    if (response instanceof Error) throw response;
+    return response;
   };
   return { call: (signal?: AbortSignal) => caller.call(spec, send, signal && { signal }), reports };
 }

@@ -104,7 +104,7 @@ export function newCaller(options: CallerOptions): Caller {
       const startedMs = performance.now();
       const deadline = AbortSignal.timeout(policy.callDeadlineMs);
       const ending = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
-      const { tries, result } = await tryUntilAnswered(policy, random, ending, send);
+      const { tries, result } = await sendWithRetries(policy, random, ending, send);
       const failed = result.kind === 'failed';
       options.onCall?.({
         ...spec,
@@ -127,7 +127,7 @@ function unitsOf(output: object): number | null {
   return typeof units === 'number' ? units : null;
 }
 
-type Answered<Output> =
+type CallOutcome<Output> =
   | { readonly kind: 'done'; readonly output: Output; readonly mayHaveHappened: boolean }
   | {
       readonly kind: 'condition-failed';
@@ -144,12 +144,12 @@ type Failed = {
   readonly cause: unknown;
 };
 
-async function tryUntilAnswered<Output>(
+async function sendWithRetries<Output>(
   policy: RetryPolicy,
   random: Pick<Random, 'next'>,
   ending: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
-): Promise<{ readonly tries: readonly TryOutcome[]; readonly result: Answered<Output> }> {
+): Promise<{ readonly tries: readonly TryOutcome[]; readonly result: CallOutcome<Output> }> {
   const tries: TryOutcome[] = [];
   let mayHaveHappened = false;
   for (;;) {
@@ -178,7 +178,7 @@ async function tryUntilAnswered<Output>(
     }
     // `throttled` promises that nothing was done.
     const throttled = trouble.kind === 'throttled' && !mayHaveHappened;
-    const result: Answered<Output> = throttled
+    const result: CallOutcome<Output> = throttled
       ? { kind: 'throttled' }
       : { kind: 'failed', outcome: 'unavailable', cause };
     return { tries, result };
@@ -195,7 +195,7 @@ function answerOf(
   trouble: Exclude<Trouble, TransientError>,
   cause: unknown,
   mayHaveHappened: boolean,
-): Exclude<Answered<never>, { kind: 'done' }> {
+): Exclude<CallOutcome<never>, { kind: 'done' }> {
   switch (trouble.kind) {
     case 'condition-failed':
       return { kind: 'condition-failed', item: trouble.item, mayHaveHappened };
@@ -212,7 +212,7 @@ function answerOf(
 }
 
 function withTable<Output>(
-  result: Exclude<Answered<Output>, Failed>,
+  result: Exclude<CallOutcome<Output>, Failed>,
   tableName: string,
   triesCount: number,
 ): CallResult<Output> {

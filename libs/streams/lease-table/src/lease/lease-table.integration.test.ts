@@ -18,9 +18,9 @@ const shard = 'shardId-000000000001';
 const at = (sequenceNumber: string) => ({ sequenceNumber, subSequenceNumber: 0 });
 
 async function done(result: Promise<LeaseWritten>): Promise<Lease> {
-  const answer = await result;
-  if (answer.kind !== 'done') throw new Error(JSON.stringify(answer));
-  return answer.lease;
+  const response = await result;
+  if (response.kind !== 'done') throw new Error(JSON.stringify(response));
+  return response.lease;
 }
 
 /** A table with one lease, which has the given owner or none. */

@@ -16,16 +16,16 @@ import { withSortedSets } from './rows.ts';
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
 /** On a busy machine, an answer can take seconds. Tests count the tries, so none may time out. */
-const answerMsMax = 60_000;
+const responseMsMax = 60_000;
 
 export function connectTo(endpoint: string, { retry, ...more }: DynamodbOptions = {}): Dynamodb {
   return connectDynamodb({
     region: 'us-east-1',
     credentials: testCredentials,
     endpoint,
-    connectDeadlineMs: answerMsMax,
-    tryDeadlineMs: answerMsMax,
-    retry: { callDeadlineMs: answerMsMax, ...retry },
+    connectDeadlineMs: responseMsMax,
+    tryDeadlineMs: responseMsMax,
+    retry: { callDeadlineMs: responseMsMax, ...retry },
     ...more,
   });
 }

@@ -58,7 +58,7 @@ export function answersOf(
 ): readonly LeaseView[] {
   const isOld = ({ settledOwner }: LeaseView) => settledOwner === workerId;
   const own = new Set(leases.filter(isOld));
-  const answers: LeaseView[] = [];
+  const returned: LeaseView[] = [];
   for (const arrival of leases) {
     const { settledOwner } = arrival;
     if (settledOwner === null || settledOwner === workerId) continue;
@@ -66,14 +66,14 @@ export function answersOf(
     const restOf = (lease: LeaseView) => restAfter(difference, arrival, lease);
     const [first, ...others] = own;
     if (first === undefined) break;
-    const answer = others.reduce(
+    const closest = others.reduce(
       (best, lease) => (restOf(lease) < restOf(best) ? lease : best),
       first,
     );
-    answers.push(answer);
-    own.delete(answer);
+    returned.push(closest);
+    own.delete(closest);
   }
-  return answers;
+  return returned;
 }
 
 type Pair = { readonly hot: LeaseView; readonly cool: LeaseView };

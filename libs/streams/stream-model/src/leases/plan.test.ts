@@ -258,7 +258,7 @@ describe('hot shards', () => {
     ['cool', 3, 'kds-0', 1],
   ])(
     'are balanced by another lease if only the %s half of a swap was done',
-    (_, moved, to, answer) => {
+    (_, moved, to, response) => {
       const leases = [
         ...heats([900, 300, 200], 'kds-0', 0),
         ...heats([1, 200, 250], 'kds-1', 3),
@@ -270,7 +270,7 @@ describe('hot shards', () => {
       const view = { leases, workers: pods(2), replicas: 2 };
       expect(planLeases(view, coverage).moves).toEqual([
         {
-          leaseKey: lease(answer).leaseKey,
+          leaseKey: lease(response).leaseKey,
           from: to,
           to: to === 'kds-0' ? 'kds-1' : 'kds-0',
           reason: 'hot',

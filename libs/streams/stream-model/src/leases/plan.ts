@@ -184,13 +184,13 @@ function shedBy(
   if (worker.isSurplus)
     return movable.slice(-excess).map((lease) => ({ lease, reason: 'scale-down' }));
   if (!worker.isAble) return movable.slice(-excess).map((lease) => ({ lease, reason: 'unable' }));
-  const answers = answersOf(worker.workerId, movable, settled).slice(0, excess);
-  const others = movable.filter((lease) => !answers.includes(lease)).toReversed();
+  const returned = answersOf(worker.workerId, movable, settled).slice(0, excess);
+  const others = movable.filter((lease) => !returned.includes(lease)).toReversed();
   const overMaximum = slot.held - policy.leasesPerWorkerMax;
   return [
-    ...answers.map((lease): Waiting => ({ lease, reason: 'hot' })),
-    ...others.slice(0, excess - answers.length).map((lease, index): Waiting => {
-      return { lease, reason: index < overMaximum - answers.length ? 'over-maximum' : 'balance' };
+    ...returned.map((lease): Waiting => ({ lease, reason: 'hot' })),
+    ...others.slice(0, excess - returned.length).map((lease, index): Waiting => {
+      return { lease, reason: index < overMaximum - returned.length ? 'over-maximum' : 'balance' };
     }),
   ];
 }

@@ -190,13 +190,13 @@ function isStoodFor(walk: Walk, shard: Shard): boolean {
   const known = walk.stoodFor.get(shard.shardId);
   if (known !== undefined) return known;
   const range = hashRangeOf(shard);
-  const answer =
+  const result =
     walk.leases.has(shard.shardId) ||
     parentIdsOf(shard).some((id) => walk.leases.has(id)) ||
     walk.lostRanges.some((lost) => overlap(lost, range)) ||
     listedParents(walk, shard).some((parent) => isStoodFor(walk, parent));
-  walk.stoodFor.set(shard.shardId, answer);
-  return answer;
+  walk.stoodFor.set(shard.shardId, result);
+  return result;
 }
 
 /** Where a shard starts. The leases of its parents must be in the table or planned. */

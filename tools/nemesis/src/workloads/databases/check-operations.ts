@@ -13,7 +13,7 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
   const detail = `${unsentOutbox} rows were not sent`;
   return [
     ...ledger.incidents,
-    ...[...ledger.unanswered].map(([key, { database, type }]) => ({
+    ...[...ledger.pending].map(([key, { database, type }]) => ({
       rule: 'unanswered',
       subject: database,
       detail: `${type} got no answer, although it was repeated`,
@@ -43,15 +43,15 @@ function lost({ promised }: Ledger, operations: readonly OperationRow[]): readon
 
 /** Finds operations of users that no answer has mentioned. */
 function doubled(
-  { promised, rejectedLate, unanswered }: Ledger,
+  { promised, rejectedLate, pending }: Ledger,
   operations: readonly OperationRow[],
   databases: ReadonlyMap<string, DatabaseRow>,
 ): readonly Violation[] {
-  const answered = new Set(promised.map(({ operationId }) => operationId));
-  const open = new Set([...unanswered.values()].map(({ database }) => database));
+  const acceptedIds = new Set(promised.map(({ operationId }) => operationId));
+  const open = new Set([...pending.values()].map(({ database }) => database));
   return operations.flatMap((row) => {
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
-    const isKnown = answered.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
+    const isKnown = acceptedIds.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
     if (row.origin !== 'user' || isKnown) return [];
     const detail = `no accepted call requested this ${row.type}`;
     return [{ rule: 'doubled', subject, detail, fields: { ...row } }];

@@ -97,8 +97,8 @@ describe('the checks of the databases workload', () => {
     expect(operationsBrokenBy({ operations: [scaling] })).toEqual(['lost']);
     const changed = [creation, { ...scaling, type: 'restart' as const }];
     expect(operationsBrokenBy({ operations: changed })).toEqual(['changed']);
-    const forget = ({ unanswered }: Ledger) =>
-      void unanswered.set('key-9', { database: name, type: 'restart' });
+    const forget = ({ pending }: Ledger) =>
+      void pending.set('key-9', { database: name, type: 'restart' });
     expect(operationsBrokenBy({}, forget)).toEqual(['unanswered']);
   });
 

@@ -28,7 +28,7 @@ export type DatabasesOptions = {
 
 const usersCount = 3;
 /** After all faults have ended, the API has answered every call within this time. */
-const answersDeadlineMs = 60_000;
+const responsesDeadlineMs = 60_000;
 /** Short, so that a progress line appears every 10 s even if PostgreSQL is frozen. */
 const progressDeadlineMs = 2_000;
 const succeededText = `
@@ -67,7 +67,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
     },
     stir: users.stir,
     stop: async () => {
-      await Promise.all([users.stop(answersDeadlineMs), meddler.stop()]);
+      await Promise.all([users.stop(responsesDeadlineMs), meddler.stop()]);
     },
     progress: () => progress(databaseUrl, prefix, ledger.promised.length),
     countFromNow: () => countRowsFromNow(databaseUrl, succeededText, [`${prefix}%`]),

@@ -28,7 +28,7 @@ export type Ledger = {
   readonly incidents: Violation[];
   readonly meddlings: Meddling[];
   /** Calls without an answer so far, by their X-Request-ID. */
-  readonly unanswered: Map<string, { readonly database: string; readonly type: OperationType }>;
+  readonly pending: Map<string, { readonly database: string; readonly type: OperationType }>;
   /**
    * Calls that were refused when they were repeated, by their X-Request-ID. A replica that was
    * frozen or cut off may still carry out the first attempt.
@@ -46,7 +46,7 @@ export function createLedger(): Ledger {
     promised: [],
     incidents: [],
     meddlings: [],
-    unanswered: new Map(),
+    pending: new Map(),
     rejectedLate: new Set(),
     refused: new Map(),
     cancellations: 0,

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
-import { type Answer, type Api, type Call, member } from '../api.ts';
+import { type Api, type ApiResponse, type Call, member } from '../api.ts';
 import type { Ledger } from './ledger.ts';
 import { deletion, nextOrder, type Order, viewOf } from './orders.ts';
 
@@ -110,18 +110,18 @@ export function createUsers(options: UsersOptions): Users {
 function createClient({ api, ledger, random, prefix }: UsersOptions, signal: AbortSignal) {
   let nextKey = 0;
   const ask = (slot: Slot, method: Call['method'], path: string) =>
-    api.untilAnswered({ userId: slot.userId, method, path, key: null, body: null }, signal);
+    api.sendWithRetries({ userId: slot.userId, method, path, key: null, body: null }, signal);
 
   const send = async (slot: Slot, order: Order): Promise<void> => {
     nextKey += 1;
     const { type, ...request } = order;
     const key = `${prefix}${nextKey}`;
-    ledger.unanswered.set(key, { database: slot.name, type });
-    const answer = await api.untilAnswered({ ...request, userId: slot.userId, key }, signal);
-    if (answer === null) return;
-    ledger.unanswered.delete(key);
-    if (answer.tries > 1) ledger.repeatedCalls += 1;
-    note(ledger, slot, { type, key }, answer);
+    ledger.pending.set(key, { database: slot.name, type });
+    const response = await api.sendWithRetries({ ...request, userId: slot.userId, key }, signal);
+    if (response === null) return;
+    ledger.pending.delete(key);
+    if (response.tries > 1) ledger.repeatedCalls += 1;
+    note(ledger, slot, { type, key }, response);
   };
 
   /** Retries an operation that has ended without success, as the API tells its users to do. */
@@ -140,10 +140,10 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
   const cancel = async (slot: Slot): Promise<void> => {
     if (slot.lastOperationId === null || !random.chance(cancelProbability)) return;
     await sleep(random.integer(cancelAfterMs.min, cancelAfterMs.max));
-    const answer = await ask(slot, 'POST', `/operations/${slot.lastOperationId}/cancel`);
-    if (answer === null) return;
-    if (answer.status === 202) ledger.cancellations += 1;
-    else recordRejection(ledger, slot, 'cancel', answer);
+    const response = await ask(slot, 'POST', `/operations/${slot.lastOperationId}/cancel`);
+    if (response === null) return;
+    if (response.status === 202) ledger.cancellations += 1;
+    else recordRejection(ledger, slot, 'cancel', response);
   };
 
   return {
@@ -166,22 +166,27 @@ function note(
   ledger: Ledger,
   slot: Slot,
   { type, key }: Pick<Order, 'type'> & { readonly key: string },
-  answer: Answer,
+  response: ApiResponse,
 ): void {
-  if (answer.status !== 202 && answer.status !== 200) {
-    if (answer.tries > 1) ledger.rejectedLate.add(key);
-    recordRejection(ledger, slot, type, answer);
+  if (response.status !== 202 && response.status !== 200) {
+    if (response.tries > 1) ledger.rejectedLate.add(key);
+    recordRejection(ledger, slot, type, response);
     return;
   }
-  const database = member(answer.body, 'database');
-  const operationId = String(member(member(answer.body, 'operation'), 'id'));
+  const database = member(response.body, 'database');
+  const operationId = String(member(member(response.body, 'operation'), 'id'));
   slot.resourceName = String(member(database, 'resourceName'));
   slot.namespace = String(member(database, 'namespace'));
   slot.lastOperationId = operationId;
   ledger.promised.push({ database: slot.name, key, type, operationId });
 }
 
-function recordRejection(ledger: Ledger, slot: Slot, what: string, { body, status }: Answer): void {
+function recordRejection(
+  ledger: Ledger,
+  slot: Slot,
+  what: string,
+  { body, status }: ApiResponse,
+): void {
   const code = String(member(body, 'code'));
   if (expectedRejections.has(code)) {
     ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);

@@ -15,7 +15,7 @@ export function checkRequests(
 ): readonly Violation[] {
   return [
     ...ledger.incidents,
-    ...unanswered(ledger),
+    ...findPending(ledger),
     ...lost(ledger, snapshot),
     ...doubled(ledger, snapshot),
     ...repeated(snapshot, setBack),
@@ -27,7 +27,7 @@ export function checkRequests(
   ];
 }
 
-function unanswered({ unanswered: calls }: Ledger): readonly Violation[] {
+function findPending({ pending: calls }: Ledger): readonly Violation[] {
   return [...calls].map(([key, { identifier, operation }]) => ({
     rule: 'unanswered',
     subject: identifier,
@@ -84,7 +84,7 @@ function doubled(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   }
   const repeats = repeatedBySystem(snapshot);
   const wished = Map.groupBy(ledger.promised, ({ identifier }) => identifier);
-  const open = Map.groupBy([...ledger.unanswered.values()], ({ identifier }) => identifier);
+  const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
   for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
     const asked = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
     const promises = wished.get(identifier) ?? [];

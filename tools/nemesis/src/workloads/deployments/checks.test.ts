@@ -205,7 +205,7 @@ describe('the checks of the deployments workload', () => {
 
   it('report calls that were never answered', () => {
     const { ledger, snapshot } = sound();
-    ledger.unanswered.set('key-9', { identifier, operation: 'SCALE' });
+    ledger.pending.set('key-9', { identifier, operation: 'SCALE' });
     expect(rules(ledger, snapshot)).toEqual(['unanswered']);
   });
 });

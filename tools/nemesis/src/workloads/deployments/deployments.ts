@@ -38,7 +38,7 @@ const slotsPerUser = 10;
 /** Time for a server to start after an outage. Then a duplicate wake does the most harm. */
 const wakeMarginMs = 30_000;
 /** After all faults have ended, the API has answered every call within this time. */
-const answersDeadlineMs = 60_000;
+const responsesDeadlineMs = 60_000;
 const succeededText = `
 SELECT 1 FROM revisions WHERE created_at > $1 AND identifier LIKE $2 AND status = 'SUCCESS'`;
 
@@ -80,7 +80,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     },
     stir: traffic.stir,
     stop: async () => {
-      await traffic.stop(answersDeadlineMs);
+      await traffic.stop(responsesDeadlineMs);
       await wakes.stop();
     },
     progress: () => progress(databaseUrl, prefix, ledger.promised.length),
@@ -96,7 +96,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
         ...(last === null ? [] : outcomes(last, ledger.promised)),
         { name: 'calls repeated until answered', value: String(ledger.repeatedCalls) },
         { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
-        { name: 'slowest answer', value: seconds(ledger.slowestAnswerMs) },
+        { name: 'slowest answer', value: seconds(ledger.slowestResponseMs) },
         {
           name: 'wakes published twice',
           value: `${counts.published} (${counts.notPublished} not)`,

@@ -28,11 +28,11 @@ export type Ledger = {
   readonly promised: Promised[];
   readonly incidents: Incident[];
   /** Calls without an answer so far, by their X-Request-ID. */
-  readonly unanswered: Map<string, { readonly identifier: string; readonly operation: string }>;
+  readonly pending: Map<string, { readonly identifier: string; readonly operation: string }>;
   /** Expected refusals by code, for example a change during a deletion. */
   readonly refused: Map<string, number>;
   repeatedCalls: number;
-  slowestAnswerMs: number;
+  slowestResponseMs: number;
   racesRun: number;
 };
 
@@ -40,10 +40,10 @@ export function createLedger(): Ledger {
   return {
     promised: [],
     incidents: [],
-    unanswered: new Map(),
+    pending: new Map(),
     refused: new Map(),
     repeatedCalls: 0,
-    slowestAnswerMs: 0,
+    slowestResponseMs: 0,
     racesRun: 0,
   };
 }

@@ -50,14 +50,14 @@ async function race(
   const key = `${runId}-race-${place}`;
   const path = '/deployments/requests/create';
   const call: Call = { userId, method: 'POST', path, key, body: wish.body };
-  ledger.unanswered.set(key, { identifier, operation: 'CREATE' });
-  const answers = await Promise.all(
-    Array.from({ length: clients }, () => api.untilAnswered(call, signal)),
+  ledger.pending.set(key, { identifier, operation: 'CREATE' });
+  const responses = await Promise.all(
+    Array.from({ length: clients }, () => api.sendWithRetries(call, signal)),
   );
-  const given = answers.filter((answer) => answer !== null);
+  const given = responses.filter((response) => response !== null);
   const first = given.find(({ status }) => status === 202) ?? given[0];
   if (first === undefined) return;
-  ledger.unanswered.delete(key);
+  ledger.pending.delete(key);
   const ids = new Set(given.map(({ body }) => member(body, 'id')));
   const accepted = given.filter(({ status }) => status === 202).length;
   const others = given.filter(({ status }) => status !== 202 && status !== 200);

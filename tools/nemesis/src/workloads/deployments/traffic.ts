@@ -4,7 +4,7 @@
  * Different deployments change in parallel.
  */
 import type { Random } from '@windlass/base';
-import { type Answer, type Api, type Call, member } from '../api.ts';
+import { type Api, type ApiResponse, type Call, member } from '../api.ts';
 import { change, creation, type Intent, type Wish } from './intent.ts';
 import { countRejection, type Ledger, type Promised } from './ledger.ts';
 
@@ -139,13 +139,13 @@ async function carryOut(
   const { operation, after } = wish;
   const key = call.key ?? '';
   const startedMs = performance.now();
-  ledger.unanswered.set(key, { identifier, operation });
-  const answer = await api.untilAnswered(call, signal);
-  if (answer === null) return;
-  ledger.unanswered.delete(key);
-  ledger.slowestAnswerMs = Math.max(ledger.slowestAnswerMs, performance.now() - startedMs);
-  if (answer.tries > 1) ledger.repeatedCalls += 1;
-  const promised = promisedBy(answer, { userId, identifier, key, operation, after });
+  ledger.pending.set(key, { identifier, operation });
+  const response = await api.sendWithRetries(call, signal);
+  if (response === null) return;
+  ledger.pending.delete(key);
+  ledger.slowestResponseMs = Math.max(ledger.slowestResponseMs, performance.now() - startedMs);
+  if (response.tries > 1) ledger.repeatedCalls += 1;
+  const promised = promisedBy(response, { userId, identifier, key, operation, after });
   if (promised !== null) {
     ledger.promised.push(promised);
     slot.intent = after;
@@ -153,7 +153,7 @@ async function carryOut(
     onPromised(promised);
     return;
   }
-  const code = String(member(answer.body, 'code'));
+  const code = String(member(response.body, 'code'));
   const isCreation = operation === 'CREATE';
   // A creation can conflict with a deletion in progress. A change can only find the queue full.
   if (expectedRejections.has(code) && (isCreation || code === 'queue-full')) {
@@ -163,14 +163,14 @@ async function carryOut(
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: identifier,
-    detail: `${operation} got the answer ${answer.status} ${code} after ${answer.tries} tries`,
-    fields: { userId, key, body: answer.body },
+    detail: `${operation} got the answer ${response.status} ${code} after ${response.tries} tries`,
+    fields: { userId, key, body: response.body },
   });
 }
 
 /** Null if the answer promises nothing. */
 export function promisedBy(
-  { status, body }: Answer,
+  { status, body }: ApiResponse,
   wish: Pick<Promised, 'userId' | 'identifier' | 'key' | 'operation' | 'after'>,
 ): Promised | null {
   if (status !== 202 && status !== 200) return null;

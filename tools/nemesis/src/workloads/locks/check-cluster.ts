@@ -62,9 +62,9 @@ export async function leftLocks(
   const request = { prefix, pageSize: pageSizeMax };
   const untilMs = performance.now() + readMs;
   const ask = { tryMs: 1_000, untilMs, random };
-  const answer = await nodes.ask((calls, call) => calls.list(request, call), ask);
-  if (answer.kind !== 'answered') throw new Error(`the locks can't be listed: ${answer.kind}`);
-  return answer.value.locks.map(({ key, holderCount, waiterCount }) => {
+  const response = await nodes.ask((calls, call) => calls.list(request, call), ask);
+  if (response.kind !== 'answered') throw new Error(`the locks can't be listed: ${response.kind}`);
+  return response.value.locks.map(({ key, holderCount, waiterCount }) => {
     return { key, holders: holderCount, waiters: waiterCount };
   });
 }

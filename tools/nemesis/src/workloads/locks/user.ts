@@ -116,9 +116,9 @@ async function hold(
     if (held.remainingMs() === 0) return false;
     if (holding.kind.mode === 'exclusive') witness.writes(holding);
     if (random.chance(validateProbability)) {
-      const answer = await isValid(nodes, holding, random);
+      const isStillValid = await isValid(nodes, holding, random);
       // The lock is still held after the answer, so it was also held when the node was asked.
-      if (answer === false && held.remainingMs() > 0) {
+      if (isStillValid === false && held.remainingMs() > 0) {
         const detail = `token ${holding.token} isn't valid while it is held`;
         witness.tells('grant-lost', holding.key, detail, { user: holding.user });
       }

@@ -77,19 +77,22 @@ async function ask(
   body: object | null,
 ): Promise<string | null> {
   const { userId } = subject;
-  const answer = await api.untilAnswered({ userId, method, path, key: newUuid(), body }, signal);
-  if (answer === null) return null;
-  if (answer.status !== 202 && answer.status !== 200) {
-    return `${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`;
+  const response = await api.sendWithRetries(
+    { userId, method, path, key: newUuid(), body },
+    signal,
+  );
+  if (response === null) return null;
+  if (response.status !== 202 && response.status !== 200) {
+    return `${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`;
   }
-  subject.requestId = String(member(answer.body, 'id'));
+  subject.requestId = String(member(response.body, 'id'));
   while (!signal.aborted) {
     const read = {
       userId,
       method: 'GET',
       path: `/deployments/requests/${subject.requestId}`,
     } as const;
-    const now = await api.untilAnswered({ ...read, key: null, body: null }, signal);
+    const now = await api.sendWithRetries({ ...read, key: null, body: null }, signal);
     const status = member(now?.body, 'status');
     if (status === 'SUCCESS') return null;
     if (status === 'FAILURE') return JSON.stringify(member(now?.body, 'error'));

@@ -105,7 +105,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       const deadline = AbortSignal.timeout(shownDeadlineMs);
       for (const { name, userId } of subjects) {
         const call = { userId, method: 'DELETE', path: `/deployments/${name}` } as const;
-        await hands.api.untilAnswered({ ...call, key: null, body: null }, deadline);
+        await hands.api.sendWithRetries({ ...call, key: null, body: null }, deadline);
       }
     },
     close: () => Promise.resolve(),
@@ -131,9 +131,9 @@ async function shownByApi({ api, signal }: Hands, { name, userId }: Subject): Pr
     key: null,
     body: null,
   } as const;
-  const answer = await api.untilAnswered(call, signal);
-  if (answer?.status !== 200) return null;
-  return { image: member(answer.body, 'image'), replicas: member(answer.body, 'replicas') };
+  const response = await api.sendWithRetries(call, signal);
+  if (response?.status !== 200) return null;
+  return { image: member(response.body, 'image'), replicas: member(response.body, 'replicas') };
 }
 
 function violation(rule: string, subject: Subject, detail: string, seen: object): Violation {
