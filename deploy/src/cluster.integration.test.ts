@@ -98,8 +98,8 @@ describe('the API server', () => {
   it.each(chartNames)('accepts all objects of %s', async (chart) => {
     const { namespace } = cluster;
     const manifests = await render(chart, { namespace, set: allOptions[chart] });
-    const said = await dryRun(manifests);
-    expect(said.trim().split('\n')).toHaveLength(manifests.length);
+    const output = await dryRun(manifests);
+    expect(output.trim().split('\n')).toHaveLength(manifests.length);
     const workload = only(manifests, workloadKind(chart));
     await dryRun([podFrom(workload)]);
   });
@@ -108,8 +108,8 @@ describe('the API server', () => {
   it.each(files.filter((file) => file.endsWith('.yaml')))('accepts %s', async (file) => {
     const text = readFileSync(join(manifestsDir, file), 'utf8');
     const manifests = parseManifests(text.replaceAll(/dep-manager|kds-test/g, cluster.namespace));
-    const said = await dryRun(manifests);
-    expect(said.trim().split('\n')).toHaveLength(manifests.length);
+    const output = await dryRun(manifests);
+    expect(output.trim().split('\n')).toHaveLength(manifests.length);
     for (const workload of manifests.filter(({ spec }) => spec?.template !== undefined)) {
       await dryRun([podFrom(workload)]);
     }

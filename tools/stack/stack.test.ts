@@ -46,15 +46,15 @@ function program(name: string, script: string): void {
   chmodSync(join(bin, name), 0o755);
 }
 
-async function make(command: string): Promise<{ exitCode: number; said: string }> {
+async function make(command: string): Promise<{ exitCode: number; output: string }> {
   const script = join(checkout, 'tools/stack/stack.sh');
   const env = { PATH: bin, HOME: checkout };
   try {
     const { stdout } = await promisify(execFile)('/bin/sh', [script, command], { env });
-    return { exitCode: 0, said: stdout };
+    return { exitCode: 0, output: stdout };
   } catch (error) {
     if (!(error instanceof Error) || !('stderr' in error) || !('code' in error)) throw error;
-    return { exitCode: Number(error.code), said: String(error.stderr) };
+    return { exitCode: Number(error.code), output: String(error.stderr) };
   }
 }
 
@@ -73,9 +73,9 @@ const timeout = 100_000;
 
 describe('make run names a missing requirement, and exits with 1', { timeout }, () => {
   it('without Node.js', async () => {
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toMatch(/^Node\.js is missing: install version 20 or later/);
+    expect(output).toMatch(/^Node\.js is missing: install version 20 or later/);
   });
 
   it('with a Node.js that is too old', async () => {
@@ -88,9 +88,9 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
         *) echo SyntaxError >&2; exit 1 ;;
       esac`,
     );
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toMatch(/^Node\.js v12\.22\.9 is too old: install version 20 or later/);
+    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old: install version 20 or later/);
   });
 
   it('with node_modules from another system', async () => {
@@ -98,34 +98,34 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     const node = join(checkout, 'node_modules/.bin/node');
     // The first bytes of a program for macOS.
     writeFileSync(node, Buffer.from('cffaedfe0c000001', 'hex'), { mode: 0o755 });
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toContain('if node_modules is from another system, delete this folder');
+    expect(output).toContain('if node_modules is from another system, delete this folder');
   });
 
   it('without Go, before it installs anything', async () => {
     symlinkSync(process.execPath, join(bin, 'node'));
     program('npm', `echo installed > ${checkout}/npm-ran`);
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toMatch(/Go is missing: install Go 1\.\d+.* or later/);
+    expect(output).toMatch(/Go is missing: install Go 1\.\d+.* or later/);
     expect(existsSync(join(checkout, 'npm-ran'))).toBe(false);
   });
 
   it('with a Go that is too old', async () => {
     symlinkSync(process.execPath, join(bin, 'node'));
     program('go', 'echo go version go1.19.8 linux/amd64');
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toMatch(/Go 1\.19 is too old: install Go 1\.\d+.* or later/);
+    expect(output).toMatch(/Go 1\.19 is too old: install Go 1\.\d+.* or later/);
   });
 
   it('without npm', async () => {
     symlinkSync(process.execPath, join(bin, 'node'));
     program('go', 'exit 0');
-    const { exitCode, said } = await make('run');
+    const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(said).toContain('npm is missing: it comes with Node.js');
+    expect(output).toContain('npm is missing: it comes with Node.js');
   });
 });
 
@@ -137,20 +137,20 @@ describe('the first make run', { timeout }, () => {
     // The loop also ends when the checkout is deleted.
     const isDone = '[ -s download ] && [ -s compile ] || [ ! -e package.json ]';
     program('npm', `until ${isDone}; do /bin/sleep 0.02; done`);
-    const { said } = await make('run');
+    const { output } = await make('run');
     const read = (name: string) => readFileSync(join(checkout, name), 'utf8');
     expect(read('download')).toContain('--download-only');
     expect(read('compile')).not.toContain('./kubernetes');
     // This npm installs nothing, as on a platform without the optional package.
-    expect(said).toContain("npm didn't install Node.js 24 for");
+    expect(output).toContain("npm didn't install Node.js 24 for");
   });
 });
 
 describe('make run with packages that must be updated', { timeout }, () => {
   it('refuses to update them while a stack is running', async () => {
     installedWith(JSON.stringify(ownIdentity()));
-    const { said } = await make('run');
-    expect(said).toContain(
+    const { output } = await make('run');
+    expect(output).toContain(
       'a stack is running: use make restart CLUSTER=local STACK=default first',
     );
     expect(existsSync(join(checkout, 'npm-ran'))).toBe(false);

@@ -14,8 +14,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(bin, { recursive: true, force: true }));
 
-function program(name: string, says: string): void {
-  writeFileSync(join(bin, name), `#!/bin/sh\necho '${says}'\n`);
+function program(name: string, output: string): void {
+  writeFileSync(join(bin, name), `#!/bin/sh\necho '${output}'\n`);
   chmodSync(join(bin, name), 0o755);
 }
 

@@ -145,17 +145,17 @@ describe('nobody reads or changes what is out of the scope', () => {
     const resources = await createdEarlier('owner', 'shop', 'viewed');
     expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
     const withId = routes.filter((each) => each.includes('{id}'));
-    const ask = (user: string, route: string) =>
+    const probe = (user: string, route: string) =>
       probeRoute(user, route, resources, resources.names[kindOf(route)][0] ?? '');
     const isRead = (route: string) => route.startsWith('GET ') && !route.endsWith('/credentials');
     for (const route of withId.filter(isRead)) {
-      const { status } = await ask('root', route);
-      expect(await ask('viewer', route)).toMatchObject({ route, status });
+      const { status } = await probe('root', route);
+      expect(await probe('viewer', route)).toMatchObject({ route, status });
     }
     for (const route of withId.filter(mayCreate)) await expectTaken('viewer', route, resources);
     for (const route of withId.filter((each) => !isRead(each) && !mayCreate(each))) {
       await expectMissing('viewer', route, resources);
-      const { text } = await ask('viewer', route);
+      const { text } = await probe('viewer', route);
       expect(text).toContain('viewers need to be its owner or in its team');
     }
   });
@@ -320,12 +320,12 @@ describe('the audit trail', () => {
       expect(items).toHaveLength(5);
       return items;
     });
-    const told = entries.map((entry: Record<string, unknown>) => [
+    const recorded = entries.map((entry: Record<string, unknown>) => [
       entry['action'],
       entry['target'],
       entry['outcome'],
     ]);
-    expect(told).toEqual([
+    expect(recorded).toEqual([
       ['request.read', 'no-such-request', 'not-found'],
       ['request.update', made.id, 'policy-violation'],
       ['request.create', 'audited-web', 'identifier-taken'],
@@ -427,8 +427,14 @@ async function expectTaken(user: string, route: string, resources: Resources): P
   for (const more of [{}, { key: name }, { namespace: 'default' }]) {
     const { status, body } = await callRoute(api, user, route, { ...resources, id: name, ...more });
     const ids = Object.values(names).flatMap((each) => each.filter((id) => id !== name));
-    const told = [...ids, 'already exists'].filter((text) => JSON.stringify(body).includes(text));
+    const recorded = [...ids, 'already exists'].filter((text) =>
+      JSON.stringify(body).includes(text),
+    );
     const rejected = expect.toBeOneOf([409, 422]);
-    expect({ route, status, told }).toEqual({ route, status: rejected, told: [] });
+    expect({ route, status, onRetention: recorded }).toEqual({
+      route,
+      status: rejected,
+      onRetention: [],
+    });
   }
 }

@@ -8,7 +8,7 @@ export type Io = {
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
   /** Asks on stderr, and returns the answer. Null if there is no terminal to ask. */
-  readonly ask: ((question: string) => Promise<string>) | null;
+  readonly prompt: ((question: string) => Promise<string>) | null;
   /** Ctrl+C prints the text before it ends the process, until the returned function is called. */
   readonly onInterrupt: (text: string) => () => void;
 };

@@ -20,7 +20,7 @@ stdout.on('error', (error: NodeJS.ErrnoException) => {
 // A change, or a command under a lock, goes on even if nobody reads its progress.
 stderr.on('error', () => undefined);
 
-async function ask(question: string): Promise<string> {
+async function prompt(question: string): Promise<string> {
   const { createInterface } = await import('node:readline');
   stderr.write(question);
   // Without `output`, the terminal itself handles typing and Ctrl+C.
@@ -38,7 +38,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
   stderr: (text) => void stderr.write(text),
   readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
   isTerminal: stdout.isTTY,
-  ask: stdin.isTTY && stderr.isTTY ? ask : null,
+  prompt: stdin.isTTY && stderr.isTTY ? prompt : null,
   onInterrupt: (text) => {
     const end = () => {
       endWithSigint();

@@ -25,12 +25,12 @@ const colours = { critical: 31, warning: 33, heading: 1 };
  * pipes get stdout unchanged.
  */
 export function protectTerminal(io: Io): Io {
-  const { ask } = io;
+  const { prompt } = io;
   return {
     ...io,
     stdout: (text) => io.stdout(io.isTerminal ? keepOnlyColours(text) : text),
     stderr: (text) => io.stderr(keepOnlyColours(text)),
-    ask: ask && ((question) => ask(keepOnlyColours(question))),
+    prompt: prompt && ((question) => prompt(keepOnlyColours(question))),
     onInterrupt: (text) => io.onInterrupt(keepOnlyColours(text)),
   };
 }

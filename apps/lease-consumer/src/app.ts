@@ -153,7 +153,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
       bytesMax: settings.outputBytesMax,
     },
   };
-  tellLargeRecords(bus, output.largeRecords.bucket, log);
+  warnAboutLargeRecords(bus, output.largeRecords.bucket, log);
   const space = { bus, stream: output.stream, maxAgeMs: settings.outputMaxAgeMs, log, metrics };
   const onUsed = (ratio: number) => {
     tracker.outputRatio = ratio;
@@ -163,7 +163,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
 }
 
 /** Warns at startup, before the first large record arrives. */
-function tellLargeRecords(bus: Bus, bucket: string, log: Log): void {
+function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   const max_payload = payloadBytesMax(bus);
   if (max_payload >= messageBytesMax) return;
   const hint = `larger records are put into the object store, bucket ${bucket}, and the stream gets a reference`;

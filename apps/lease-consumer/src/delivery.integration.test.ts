@@ -183,8 +183,11 @@ describe('the startup', () => {
     const fleet = await testFleet(servers, { shards: 1 });
     const waiting = await fleet.launch('consumer-0', { STREAM_NAME: 'not-there' });
     const reason = expect.stringContaining('not-there');
-    const said = expect.objectContaining({ level: 'warn', what: 'shards', reason });
-    await eventually(() => expect(waiting.entries('unavailable')).toContainEqual(said), patience);
+    const warning = expect.objectContaining({ level: 'warn', what: 'shards', reason });
+    await eventually(
+      () => expect(waiting.entries('unavailable')).toContainEqual(warning),
+      patience,
+    );
     expect(await waiting.ready()).toMatchObject({ status: 503 });
     expect(await waiting.stop()).toEqual({ code: 0, signal: null });
   });

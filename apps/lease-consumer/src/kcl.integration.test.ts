@@ -31,12 +31,12 @@ describe('beside a worker of KCL 3.x that leads', () => {
     await expectMetrics(fleet, ['consumer-0', 'kcl']);
     // The metrics may appear before the worker logs which KCL workers it has seen.
     await eventually(async () => {
-      const told = first.entries('kcl_workers_changed').at(-1);
-      expect(told).toMatchObject({ workers: 'kcl', mode: 'kcl-leader' });
+      const reported = first.entries('kcl_workers_changed').at(-1);
+      expect(reported).toMatchObject({ workers: 'kcl', mode: 'kcl-leader' });
       expect(await first.metric('stream_kcl_workers_live')).toBe(1);
     }, patience);
 
-    await kcl.askForHandover({ leaseKey: shards[0], owner: 'consumer-0' }, 'kcl');
+    await kcl.requestHandover({ leaseKey: shards[0], owner: 'consumer-0' }, 'kcl');
     await expectHandedOver(fleet, shards[0]);
     await fleet.expectOwners({ 'consumer-0': 2, kcl: 1 });
     keepRenewing(fleet, kcl, shards[0]);
@@ -45,7 +45,7 @@ describe('beside a worker of KCL 3.x that leads', () => {
     await expectMetrics(fleet, ['consumer-0', 'consumer-1', 'kcl']);
     // The new worker has read the tables. Without KCL, it would have taken a lease by now.
     await fleet.expectOwners({ 'consumer-0': 2, kcl: 1 });
-    await kcl.askForHandover({ leaseKey: shards[1], owner: 'consumer-0' }, 'consumer-1');
+    await kcl.requestHandover({ leaseKey: shards[1], owner: 'consumer-0' }, 'consumer-1');
     await expectHandedOver(fleet, shards[1]);
     await fleet.expectOwners({ 'consumer-0': 1, 'consumer-1': 1, kcl: 1 });
     await eventually(() => {

@@ -26,19 +26,19 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
   try {
     switch (command) {
       case '--leader':
-        say(await describeLeader(store));
+        print(await describeLeader(store));
         break;
       case '--clear-leader':
-        say(`was: ${await describeLeader(store)}`);
+        print(`was: ${await describeLeader(store)}`);
         await store.depose();
-        say('cleared; a new leader takes over within a second');
+        print('cleared; a new leader takes over within a second');
         break;
       case '--dry-run': {
         const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
         const { signal } = new AbortController();
         const readCluster = createClusterReader(kube);
         const deps = { store, readCluster, log, settings, signal };
-        say(JSON.stringify(await reconcileAll(deps, null)));
+        print(JSON.stringify(await reconcileAll(deps, null)));
         kube.close();
         break;
       }
@@ -57,6 +57,6 @@ async function describeLeader(store: ReturnType<typeof createReconcilerStore>): 
   return `${instanceId} is the leader in term ${term}, until ${leasedUntil?.toISOString()}`;
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${escapeControls(line)}\n`);
 }

@@ -271,12 +271,12 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const paths = ['', '/orders', '/orders/connection', '/orders/operations', '/orders/events'];
     const responses = await Promise.all(paths.map((path) => call('GET', `/databases${path}`)));
     const audit = await call('GET', '/audit');
-    const said = [
+    const outputs = [
       ...responses.map(({ text }) => text),
       audit.text,
       ...pods.map((pod) => pod.output()),
     ];
-    const places = [...said, await everyRow(database.url)].join('\n');
+    const places = [...outputs, await everyRow(database.url)].join('\n');
     expect(places).toContain('database.credentials');
     for (const secret of [password, changed.password]) expect(places).not.toContain(secret);
     const foreign = await call('GET', '/databases/orders/credentials', undefined, 'bob');

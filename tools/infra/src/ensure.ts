@@ -40,7 +40,7 @@ export async function ensureParts(
   { output, env = process.env, signal }: BuildOptions,
 ): Promise<void> {
   const context = { env, signal, progress: createProgress(output) };
-  const say = (line: string) => {
+  const print = (line: string) => {
     context.progress.clear();
     output.write(`${line}\n`);
   };
@@ -52,17 +52,17 @@ export async function ensureParts(
       await withLock(condaPrefix(conda, env), context, async () => {
         if (!shouldInstall(conda, env)) return;
         context.progress.show('installing programs from conda-forge');
-        say(await install(conda, context));
+        print(await install(conda, context));
       });
     }
     const mayCompile = go !== undefined && (env['WINDLASS_INFRA'] !== 'path' || part === 'cnpg');
     if (mayCompile && !servers.has(part)) {
       if (conda !== undefined && hint === null) {
         hint = describeFasterStart(conda, env);
-        if (hint !== null) say(hint);
+        if (hint !== null) print(hint);
       }
       await withLock(infraDir(part, env), context, async () => {
-        if (!servers.has(part)) say(await build(part, context));
+        if (!servers.has(part)) print(await build(part, context));
       });
     }
     // Throws with instructions if one is still missing.

@@ -9,7 +9,7 @@ const stuck: Violation = { rule: 'stuck', subject: 'web', detail: 'still open', 
 
 function setUp(results: readonly (readonly Violation[])[]) {
   const events: string[] = [];
-  const said = (event: string) => {
+  const record = (event: string) => {
     events.push(event);
     return Promise.resolve();
   };
@@ -17,17 +17,17 @@ function setUp(results: readonly (readonly Violation[])[]) {
   const workload: Workload = {
     name: 'test',
     faults: [],
-    start: () => said('start'),
+    start: () => record('start'),
     stir: () => undefined,
-    stop: () => said('stop'),
+    stop: () => record('stop'),
     progress: () => Promise.resolve(''),
     check: async () => {
-      await said('check');
+      await record('check');
       return waiting.length > 1 ? (waiting.shift() ?? []) : (waiting[0] ?? []);
     },
     summary: () => Promise.resolve([]),
-    clear: () => said('clear'),
-    close: () => said('close'),
+    clear: () => record('clear'),
+    close: () => record('close'),
   };
   const processes: StackProcesses = {
     own: () => [],
@@ -44,9 +44,9 @@ function setUp(results: readonly (readonly Violation[])[]) {
     isOutage: false,
     component: null,
     inject: async () => {
-      await said('inject');
+      await record('inject');
       interruption.abort();
-      return () => said('undo');
+      return () => record('undo');
     },
   };
   const run = (faults: readonly Fault[], durationMs: number) => {

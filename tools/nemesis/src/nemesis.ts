@@ -43,28 +43,28 @@ export async function runNemesis(options: RunOptions): Promise<RunResult> {
     print(`  ${number}. ${clock(atMs)} ${fault.name}${holdMs > 0 ? ` for ${clock(holdMs)}` : ''}`);
   }
   const startedMs = performance.now();
-  const say = (line: string) => print(`${clock(performance.now() - startedMs)} ${line}`);
+  const log = (line: string) => print(`${clock(performance.now() - startedMs)} ${line}`);
   await workload.start();
   const quiet = new AbortController();
-  const progressing = reportProgress(workload, say, quiet.signal);
+  const progressing = reportProgress(workload, log, quiet.signal);
   const faultCounts = new Map<string, number>();
   try {
-    await carryOut({ ...options, say, startedMs, faultCounts });
+    await carryOut({ ...options, log, startedMs, faultCounts });
   } finally {
     processes.thawAll();
-    say('ending all faults');
-    await heal(processes, say);
+    log('ending all faults');
+    await heal(processes, log);
     quiet.abort();
     await progressing;
   }
   await workload.stop();
   if (signal.aborted) return { violations: [], faultCounts, settledAfterMs: null };
-  const settled = await settle(options, say);
+  const settled = await settle(options, log);
   return { ...settled, faultCounts };
 }
 
 type CarryOut = RunOptions & {
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   readonly startedMs: number;
   readonly faultCounts: Map<string, number>;
 };
@@ -90,8 +90,8 @@ async function carryOut(options: CarryOut): Promise<void> {
 
 async function doOne(scheduled: ScheduledFault, options: CarryOut): Promise<void> {
   const { number, holdMs, fault } = scheduled;
-  const { say, signal, faultCounts, processes, random, workload } = options;
-  const note = (text: string) => say(`fault ${number} ${fault.name}: ${text}`);
+  const { log, signal, faultCounts, processes, random, workload } = options;
+  const note = (text: string) => log(`fault ${number} ${fault.name}: ${text}`);
   faultCounts.set(fault.name, (faultCounts.get(fault.name) ?? 0) + 1);
   const undo: Undo = await fault.inject(
     { processes, note, stir: workload.stir },
@@ -103,45 +103,45 @@ async function doOne(scheduled: ScheduledFault, options: CarryOut): Promise<void
 
 async function reportProgress(
   workload: Workload,
-  say: (line: string) => void,
+  log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
     await pause(progressMs, signal);
-    if (!signal.aborted) say(await workload.progress());
+    if (!signal.aborted) log(await workload.progress());
   }
 }
 
 /** Waits until all components are running again. */
-async function heal(processes: StackProcesses, say: (line: string) => void): Promise<void> {
+async function heal(processes: StackProcesses, log: (line: string) => void): Promise<void> {
   const endMs = performance.now() + healDeadlineMs;
   let unready = processes.unready();
   while (unready !== null && performance.now() < endMs) {
     await sleep(healPollMs);
     unready = processes.unready();
   }
-  say(unready === null ? 'all components are running again' : `still not ready: ${unready}`);
+  log(unready === null ? 'all components are running again' : `still not ready: ${unready}`);
 }
 
 /** Repeats the checks until they pass, or until the deadline. */
 export async function settle(
   { workload, settleMs, signal }: Pick<RunOptions, 'workload' | 'settleMs' | 'signal'>,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<Omit<RunResult, 'faultCounts'>> {
   const startedMs = performance.now();
   let violations: readonly Violation[] = [];
-  let saidAtMs = startedMs;
+  let reportedAtMs = startedMs;
   do {
     violations = await workload.check();
     if (violations.length === 0) {
       const settledAfterMs = performance.now() - startedMs;
-      say('all checks passed');
+      log('all checks passed');
       return { violations, settledAfterMs };
     }
-    if (performance.now() - saidAtMs >= progressMs) {
-      saidAtMs = performance.now();
+    if (performance.now() - reportedAtMs >= progressMs) {
+      reportedAtMs = performance.now();
       const [first] = violations;
-      say(
+      log(
         `${violations.length} violations so far, for example ${first?.subject}: ${first?.detail}`,
       );
     }

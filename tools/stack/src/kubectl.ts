@@ -45,8 +45,8 @@ export function kubectl(cluster: {
       if (input !== null) running.child.stdin?.on('error', () => undefined).end(input);
       return (await running).stdout.trim();
     } catch (error) {
-      const said = errorOutput(error) || errorMessage(error);
-      throw new Error(`kubectl ${args.join(' ')}: ${said}`, { cause: error });
+      const message = errorOutput(error) || errorMessage(error);
+      throw new Error(`kubectl ${args.join(' ')}: ${message}`, { cause: error });
     }
   };
   return {

@@ -10,18 +10,18 @@ function paint(style: Style, text: string): string {
 }
 
 /** The logs of the servers can contain anything that a user has sent. */
-export function say(line = ''): void {
+export function print(line = ''): void {
   process.stdout.write(`${keepOnlyColours(line)}\n`);
 }
 
 /** A success. */
 export function good(line: string): void {
-  say(`${paint('green', '✓')} ${line}`);
+  print(`${paint('green', '✓')} ${line}`);
 }
 
 /** Something that the user must know or do. */
 export function warn(line: string): void {
-  say(`${paint('yellow', '!')} ${line}`);
+  print(`${paint('yellow', '!')} ${line}`);
 }
 
 /** A failure. It goes to standard error. */

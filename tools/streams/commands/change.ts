@@ -9,7 +9,7 @@ import {
   workersNow,
 } from '../fleet/scenarios.ts';
 import { showMetadata } from './open.ts';
-import { say, seconds } from './print.ts';
+import { print, seconds } from './print.ts';
 
 /** Null leaves a number unchanged. Returns exit code 0 when the fleet has the expected maximum. */
 export async function change(
@@ -21,7 +21,7 @@ export async function change(
   const workers = wanted.workers ?? workersBefore;
   const expected = maxLeasesPerWorker(shards, workers);
   await showMetadata(fleet, 'before:');
-  say(
+  print(
     `${shardsBefore} shards and ${workersBefore} workers → ${shards} and ${workers}: expected ` +
       `max_leases_per_worker = min(80, ceil(${shards} / ${workers})) = ${expected}`,
   );
@@ -31,7 +31,7 @@ export async function change(
   const changedMs = performance.now() - startedMs;
   const settled = await untilSettled(fleet, shards, workers);
   await showMetadata(fleet, 'after:');
-  say(
+  print(
     `✓ ${settled.max}: changed in ${seconds(changedMs)}, agreed ${seconds(settled.agreedMs)} later, ` +
       `balanced ${seconds(settled.balancedMs)} later`,
   );

@@ -5,7 +5,7 @@ import { readLag, readPods } from '../fleet/read-fleet.ts';
 import { type FleetSeen, fleetLines, leaseCounts } from '../fleet/render.ts';
 import type { Fleet } from '../fleet/scenarios.ts';
 import { withFleet } from './open.ts';
-import { runScript, say } from './print.ts';
+import { print, runScript } from './print.ts';
 
 const pollMs = 1_000;
 /** Ages and lag are shown this often, even if nothing else changes. */
@@ -55,6 +55,6 @@ function digest({ consumers, leases, metadata }: FleetSeen): string {
 function show(seen: FleetSeen, place: string, isLive: boolean): void {
   const clear = '\u001b[2J\u001b[H';
   if (isLive) process.stdout.write(clear);
-  say(`${new Date().toISOString()}, ${place}`);
-  for (const line of fleetLines(seen)) say(line);
+  print(`${new Date().toISOString()}, ${place}`);
+  for (const line of fleetLines(seen)) print(line);
 }

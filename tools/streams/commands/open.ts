@@ -4,7 +4,7 @@ import { connectFleet } from '../fleet/read-fleet.ts';
 import { metadataLines } from '../fleet/render.ts';
 import type { Fleet } from '../fleet/scenarios.ts';
 import { streamsSettings } from '../fleet/settings.ts';
-import { say } from './print.ts';
+import { print } from './print.ts';
 
 export async function withFleet(work: (fleet: Fleet) => Promise<number>): Promise<number> {
   const settings = loadSettings(streamsSettings, {
@@ -20,6 +20,6 @@ export async function withFleet(work: (fleet: Fleet) => Promise<number>): Promis
 }
 
 export async function showMetadata(fleet: Fleet, title: string): Promise<void> {
-  say(title);
-  for (const line of metadataLines(await fleet.metadata())) say(`  ${line}`);
+  print(title);
+  for (const line of metadataLines(await fleet.metadata())) print(`  ${line}`);
 }

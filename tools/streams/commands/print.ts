@@ -2,7 +2,7 @@
 import { keepOnlyColours } from '@windlass/base';
 
 /** Anybody who can write to the lease table controls the names of workers and shards. */
-export function say(line = ''): void {
+export function print(line = ''): void {
   process.stdout.write(`${keepOnlyColours(line)}\n`);
 }
 

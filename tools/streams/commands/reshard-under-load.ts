@@ -14,7 +14,7 @@ import {
   temporaryFolder,
 } from '@windlass/testkit';
 import { reshardUnderLoad } from '../fleet/reshard-under-load.ts';
-import { runScript, say } from './print.ts';
+import { print, runScript } from './print.ts';
 
 const stepDeadlineMs = 300_000;
 
@@ -46,9 +46,9 @@ await runScript(async () => {
       },
       folder: join(folder.path, 'logs'),
       deadlineMs: stepDeadlineMs,
-      onStep: say,
+      onStep: print,
     });
-    say(JSON.stringify(report));
+    print(JSON.stringify(report));
     const { doubled, early, missing, outOfOrder } = report;
     return missing + doubled + outOfOrder + early.length === 0 ? 0 : 1;
   } finally {

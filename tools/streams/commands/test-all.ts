@@ -2,21 +2,21 @@
 import { scaleShards, scaleWorkers, scenarios, untilSettled } from '../fleet/scenarios.ts';
 import { change } from './change.ts';
 import { withFleet } from './open.ts';
-import { runScript, say } from './print.ts';
+import { print, runScript } from './print.ts';
 
 const start = scenarios[0];
 
 await runScript(() =>
   withFleet(async (fleet) => {
     for (const { expected, shards, workers } of scenarios) {
-      say(
+      print(
         `\n${shards} shards, ${workers} workers: ${expected}, from ${start.shards}/${start.workers}`,
       );
       await Promise.all([scaleShards(fleet, start.shards), scaleWorkers(fleet, start.workers)]);
       await untilSettled(fleet, start.shards, start.workers);
       await change(fleet, { shards, workers });
     }
-    say(`\n✓ all ${scenarios.length} scenarios`);
+    print(`\n✓ all ${scenarios.length} scenarios`);
     return 0;
   }),
 );

@@ -13,7 +13,7 @@ import { type Fleet, scaleShards, scaleWorkers, untilAgreed } from '../fleet/sce
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
 import { withFleet } from './open.ts';
-import { runScript, say, seconds } from './print.ts';
+import { print, runScript, seconds } from './print.ts';
 
 /** 80 / 1 also gives 80, and is easier for the stand-in for Kinesis than 300 / 3. */
 const steps = [
@@ -108,5 +108,5 @@ async function step(
 }
 
 function show(took: string, line: string): void {
-  say(`✓ ${took.padStart(7)}  ${line}`);
+  print(`✓ ${took.padStart(7)}  ${line}`);
 }

@@ -68,11 +68,11 @@ async function tool(command: string, args: readonly string[]): Promise<void> {
   try {
     await run(command, [...args], { timeout: buildDeadlineMs, maxBuffer: outputBytesMax });
   } catch (error) {
-    const said =
+    const output =
       error instanceof Error && 'stdout' in error
         ? `${error.message}\n${String(error.stdout)}`
         : '';
-    throw new Error(`${command} failed; Java 17 or later and Maven are needed\n${said}`, {
+    throw new Error(`${command} failed; Java 17 or later and Maven are needed\n${output}`, {
       cause: error,
     });
   }

@@ -55,10 +55,10 @@ export function watchTable(url: string, application: string): TableWatch {
   };
   const watching = (async () => {
     while (!over.signal.aborted) {
-      const askedMs = Date.now();
+      const requestedMs = Date.now();
       try {
         rows = await scan(application, 'leaseKey');
-        seenMs = askedMs;
+        seenMs = requestedMs;
       } catch {
         // The stand-in is overloaded, so keep the result of the last read.
       }

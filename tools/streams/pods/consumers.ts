@@ -38,7 +38,7 @@ export class Consumers {
   /** Processes that exited by themselves, by the UID of their pod. */
   readonly #failures = new Map<string, Failures>();
   /** The last status that was written for each pod, by UID. */
-  readonly #told = new Map<string, string>();
+  readonly #reported = new Map<string, string>();
   readonly #starting = new Set<string>();
   #isStopping = false;
   #unreadySinceMs: number | null = null;
@@ -55,7 +55,7 @@ export class Consumers {
   podGone({ name, uid }: Pick<PodSeen, 'name' | 'uid'>): void {
     if (this.#pods.get(name)?.uid === uid) this.#pods.delete(name);
     this.#failures.delete(uid);
-    this.#told.delete(uid);
+    this.#reported.delete(uid);
     this.reconcile();
   }
 
@@ -143,19 +143,19 @@ export class Consumers {
         this.#options.note(`${running.pod}: ${isReady ? 'ready' : 'not ready'}`);
         this.#write();
       }
-      await this.#tell(running);
+      await this.#reportStatus(running);
       await Promise.race([running.exited, new Promise((resolve) => setTimeout(resolve, probeMs))]);
     }
   }
 
-  async #tell({ isReady, pod, startedAtMs, uid }: ConsumerProcess): Promise<void> {
+  async #reportStatus({ isReady, pod, startedAtMs, uid }: ConsumerProcess): Promise<void> {
     const restarts = this.#failures.get(uid)?.count ?? 0;
-    const told = `${isReady} ${restarts}`;
-    if (this.#told.get(uid) === told) return;
+    const reported = `${isReady} ${restarts}`;
+    if (this.#reported.get(uid) === reported) return;
     try {
       const readiness = { isReady, restarts, startedAtMs, nowMs: Date.now() };
       await this.#options.patchStatus(pod, podStatus(readiness));
-      this.#told.set(uid, told);
+      this.#reported.set(uid, reported);
     } catch (error) {
       this.#options.note(`${pod}: can't write the pod's status: ${String(error)}`);
     }

@@ -314,9 +314,9 @@ async function startKeyServer() {
   const own = await generateKeyPair('ES256', { extractable: true });
   const other = await generateKeyPair('ES256');
   const jwk = { ...(await exportJWK(own.publicKey)), kid: 'one', alg: 'ES256', use: 'sig' };
-  let asked = 0;
+  let requestCount = 0;
   const server = createServer((request, response) => {
-    asked += 1;
+    requestCount += 1;
     response.writeHead(request.url === '/keys' ? 200 : 404, { 'content-type': 'application/json' });
     response.end(JSON.stringify({ keys: [jwk] }));
   });
@@ -327,7 +327,7 @@ async function startKeyServer() {
   assert(typeof address === 'object' && address !== null, 'it listens on a port');
   return {
     url: `http://127.0.0.1:${address.port}/keys`,
-    asked: () => asked,
+    asked: () => requestCount,
     sign: signWith(own.privateKey, 'ES256'),
     signElsewhere: signWith(other.privateKey, 'ES256'),
     signSymmetric: signWith(new TextEncoder().encode(JSON.stringify(jwk)), 'HS256'),

@@ -141,7 +141,7 @@ function stuckFinding({ database, operations, nowMs, age }: Context): Finding | 
     state: 'operation-stuck',
     since,
     summary: `${describeOperation(oldest)} ${what} ${age(since)}${reason}`,
-    causes: [askedBy(oldest, age), ...(open.length > 1 ? [`${behind} behind it`] : [])],
+    causes: [describeRequester(oldest, age), ...(open.length > 1 ? [`${behind} behind it`] : [])],
     next: [...showEvents(database), runbook('operation-stuck')],
   };
 }
@@ -170,7 +170,7 @@ function failureFindings({ database, operations, age }: Context): readonly Findi
         state: 'operation-failed',
         since,
         summary: `${describeOperation(operation)} failed ${age(since)} ago: ${operation.reason}`,
-        causes: [askedBy(operation, age)],
+        causes: [describeRequester(operation, age)],
         next: [
           ...showEvents(database),
           ...(hasTarget && canRetry(operation, database) ? [retry] : []),
@@ -238,6 +238,9 @@ function driftFinding({ operations, nowMs }: Context): Finding | null {
   };
 }
 
-function askedBy({ createdBy, createdAt }: DatabaseOperation, age: Context['age']): string {
+function describeRequester(
+  { createdBy, createdAt }: DatabaseOperation,
+  age: Context['age'],
+): string {
   return `${createdBy} asked for it ${age(createdAt)} ago`;
 }

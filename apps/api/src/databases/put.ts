@@ -58,7 +58,7 @@ async function prepare(
         };
   const schedule = scheduleProblem(body.backupSchedule);
   if (schedule !== null) throw errorOf({ kind: 'invalid', problems: [schedule] });
-  const asked = {
+  const requested = {
     engine: body.engine,
     namespace: body.namespace ?? null,
     backup: body.restore?.backup ?? null,
@@ -68,7 +68,7 @@ async function prepare(
     creation,
     // Also needed for a free name, because another call may take it first.
     plan: (target) => {
-      const planned = planPut(target, asked, offer?.offers ?? null);
+      const planned = planPut(target, requested, offer?.offers ?? null);
       return planned.ok ? planned : fail(errorOf(planned.error));
     },
   };

@@ -20,7 +20,7 @@ function put(name: string, body: object, headers: Record<string, string> = {}, u
   return api.call(user, 'PUT', `${deployments}/${name}`, { body, headers });
 }
 
-function told({ status, body }: Response): string {
+function summarize({ status, body }: Response): string {
   return `${status} ${body.code ?? `${body.operation} ${body.revision}`}`;
 }
 
@@ -40,13 +40,13 @@ async function remove(name: string): Promise<void> {
 describe('PUT /deployments/:id', () => {
   it('creates, then changes nothing, also while it is applied, then updates', async () => {
     const created = await put('web', { image: web.image });
-    expect(told(created)).toBe('202 CREATE 1');
+    expect(summarize(created)).toBe('202 CREATE 1');
     expect(created.body).toMatchObject({ namespace: 'default', spec: { replicas: 1 } });
-    expect(told(await put('web', { image: web.image }))).toBe('200 CREATE 1');
+    expect(summarize(await put('web', { image: web.image }))).toBe('200 CREATE 1');
     await endOldest(api, 'web');
-    expect(told(await put('web', { image: web.image, replicas: 1 }))).toBe('200 CREATE 1');
+    expect(summarize(await put('web', { image: web.image, replicas: 1 }))).toBe('200 CREATE 1');
     const updated = await put('web', newer);
-    expect(told(updated)).toBe('202 UPDATE 2');
+    expect(summarize(updated)).toBe('202 UPDATE 2');
     expect(updated.body).toMatchObject({ id: created.body.id, spec: newer });
   });
 
@@ -64,8 +64,8 @@ describe('PUT /deployments/:id', () => {
 
   it('changes nothing even if the queue is full', async () => {
     for (const replicas of [0, 1, 2]) await put('full', { ...web, replicas });
-    expect(told(await put('full', web))).toBe('200 UPDATE 3');
-    expect(told(await put('full', newer))).toBe('409 queue-full');
+    expect(summarize(await put('full', web))).toBe('200 UPDATE 3');
+    expect(summarize(await put('full', newer))).toBe('409 queue-full');
   });
 
   it('tries again after a failed creation, update or deletion', async () => {
@@ -77,7 +77,7 @@ describe('PUT /deployments/:id', () => {
     expect((await applied('failing', newer)).revision).toBe(4);
     await api.call('alice', 'DELETE', `${deployments}/failing`);
     await endOldest(api, 'failing', { kind: 'failure' });
-    expect(told(await put('failing', newer))).toBe('202 UPDATE 6');
+    expect(summarize(await put('failing', newer))).toBe('202 UPDATE 6');
   });
 
   it('keeps a pause and a restart, but undoes a scale and a rollback', async () => {
@@ -89,7 +89,7 @@ describe('PUT /deployments/:id', () => {
     await applied('operated', newer);
     await operate('restart');
     await operate('pause');
-    expect(told(await put('operated', newer))).toBe('200 PAUSE 4');
+    expect(summarize(await put('operated', newer))).toBe('200 PAUSE 4');
     await operate('scale', { replicas: 5 });
     expect((await applied('operated', newer)).spec).toMatchObject({ ...newer, paused: true });
     await operate('rollback', { revision: 1 });
@@ -99,10 +99,10 @@ describe('PUT /deployments/:id', () => {
   it('is refused during a deletion, and creates again after it', async () => {
     const first = await applied('reborn');
     await api.call('alice', 'DELETE', `${deployments}/reborn`);
-    expect(told(await put('reborn', web))).toBe('409 deletion-in-progress');
+    expect(summarize(await put('reborn', web))).toBe('409 deletion-in-progress');
     await endOldest(api, 'reborn');
     const second = await put('reborn', web);
-    expect(told(second)).toBe('202 CREATE 3');
+    expect(summarize(second)).toBe('202 CREATE 3');
     expect(second.body.id).not.toBe(first.id);
   });
 
@@ -110,7 +110,7 @@ describe('PUT /deployments/:id', () => {
     const { id } = await applied('private');
     for (const headers of [{}, { 'if-none-match': '*' }]) {
       const rejected = await put('private', web, headers, 'mallory');
-      expect(told(rejected)).toBe('409 identifier-taken');
+      expect(summarize(rejected)).toBe('409 identifier-taken');
       expect(JSON.stringify(rejected.body)).not.toContain(id);
     }
     expect((await put('private', newer, {}, 'root')).body).toMatchObject({ id, userId: 'alice' });
@@ -127,19 +127,19 @@ describe('PUT /deployments/:id', () => {
 
   it('respects If-Match and If-None-Match', async () => {
     const mismatch = '412 version-mismatch';
-    expect(told(await put('guarded', web, { 'if-match': '*' }))).toBe(mismatch);
-    expect(told(await put('guarded', web, { 'if-match': '"1"' }))).toBe(mismatch);
-    expect(told(await put('guarded', web, { 'if-none-match': '"1"' }))).toMatch(/^400/);
+    expect(summarize(await put('guarded', web, { 'if-match': '*' }))).toBe(mismatch);
+    expect(summarize(await put('guarded', web, { 'if-match': '"1"' }))).toBe(mismatch);
+    expect(summarize(await put('guarded', web, { 'if-none-match': '"1"' }))).toMatch(/^400/);
     const onlyNew = { 'if-none-match': '*', 'x-request-id': 'only-new' };
-    expect(told(await put('guarded', web, onlyNew))).toBe('202 CREATE 1');
-    expect(told(await put('guarded', web, onlyNew))).toBe('200 CREATE 1');
-    expect(told(await put('guarded', web, { 'if-none-match': '*' }))).toBe(mismatch);
-    expect(told(await put('guarded', newer, { 'if-match': '"1"' }))).toBe('202 UPDATE 2');
-    expect(told(await put('guarded', newer, { 'if-match': '"1"' }))).toBe(mismatch);
+    expect(summarize(await put('guarded', web, onlyNew))).toBe('202 CREATE 1');
+    expect(summarize(await put('guarded', web, onlyNew))).toBe('200 CREATE 1');
+    expect(summarize(await put('guarded', web, { 'if-none-match': '*' }))).toBe(mismatch);
+    expect(summarize(await put('guarded', newer, { 'if-match': '"1"' }))).toBe('202 UPDATE 2');
+    expect(summarize(await put('guarded', newer, { 'if-match': '"1"' }))).toBe(mismatch);
   });
 
   it('checks the rules, the policy and the quota, and is in the audit trail', async () => {
-    const call = async (body: object) => told(await put('checked', body, {}, 'carol'));
+    const call = async (body: object) => summarize(await put('checked', body, {}, 'carol'));
     const rejections = async () => [
       await call({ ...web, identifier: 'checked' }),
       await call({ ...web, securityContext: { privileged: true } }),
@@ -178,10 +178,10 @@ describe('PUT /deployments/:id', () => {
   it('repairs the cluster once, even if the repair has ended and is not recorded yet', async () => {
     await applied('vanished');
     await hideDeployment(api, 'default', 'vanished');
-    expect(told(await put('vanished', web))).toBe('202 UPDATE 2');
-    expect(told(await put('vanished', web))).toBe('200 UPDATE 2');
+    expect(summarize(await put('vanished', web))).toBe('202 UPDATE 2');
+    expect(summarize(await put('vanished', web))).toBe('200 UPDATE 2');
     await endOldest(api, 'vanished');
-    expect(told(await put('vanished', web))).toBe('200 UPDATE 2');
+    expect(summarize(await put('vanished', web))).toBe('200 UPDATE 2');
   });
 
   it('restores a removed field, but only once if a webhook removes it again', async () => {
@@ -196,11 +196,11 @@ describe('PUT /deployments/:id', () => {
     await runs({});
     await runs({ command: ['sh'] });
     await runs({ command: ['sh'] });
-    expect(told(await put('stripped', spec))).toBe('202 UPDATE 2');
+    expect(summarize(await put('stripped', spec))).toBe('202 UPDATE 2');
     await endOldest(api, 'stripped');
     await runs({});
     await runs({ command: ['sh'] });
-    expect(told(await put('stripped', spec))).toBe('200 UPDATE 2');
+    expect(summarize(await put('stripped', spec))).toBe('200 UPDATE 2');
   });
 
   it("compares an adopted deployment's own container, and only the labels of its pods", async () => {
@@ -238,9 +238,9 @@ describe('PUT /deployments/:id', () => {
       return showDeployment(api, { id }, { ...shown, outsideChanges });
     };
     await runs(web.image);
-    expect(told(await put('adopted', spec))).toBe('200 ADOPT 1');
+    expect(summarize(await put('adopted', spec))).toBe('200 ADOPT 1');
     await runs('nginx:edited');
-    expect(told(await put('adopted', spec))).toBe('202 UPDATE 2');
+    expect(summarize(await put('adopted', spec))).toBe('202 UPDATE 2');
   });
 
   it.each([
@@ -252,7 +252,7 @@ describe('PUT /deployments/:id', () => {
       Array.from({ length: 50 }, (_, index) => put(name, web, headersOf(index))),
     );
     const repeated = Array.from({ length: 49 }, () => '200 CREATE 1');
-    expect(responses.map(told).toSorted()).toEqual([...repeated, '202 CREATE 1']);
+    expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 CREATE 1']);
   });
 
   it('makes one revision of 50 updates at once', async () => {
@@ -261,12 +261,12 @@ describe('PUT /deployments/:id', () => {
       Array.from({ length: 50 }, () => put('raced-update', newer)),
     );
     const repeated = Array.from({ length: 49 }, () => '200 UPDATE 2');
-    expect(responses.map(told).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
+    expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
   });
 
   it('applies both of two different creations at once', async () => {
     const responses = await Promise.all([put('rivals', web), put('rivals', newer)]);
-    expect(responses.map(told).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
+    expect(responses.map(summarize).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
   });
 });
 
@@ -276,14 +276,14 @@ describe('a retry with the same request ID', () => {
   it('undoes no later change, whether the PUT created, updated or did nothing', async () => {
     await applied('retried', web, id('created'));
     await applied('retried', newer, id('updated'));
-    expect(told(await put('retried', newer, id('unchanged')))).toBe('200 UPDATE 2');
+    expect(summarize(await put('retried', newer, id('unchanged')))).toBe('200 UPDATE 2');
     await applied('retried', { image: 'nginx:1.29' });
-    expect(told(await put('retried', web, id('created')))).toBe('200 UPDATE 3');
-    expect(told(await put('retried', newer, id('updated')))).toBe('200 UPDATE 3');
-    expect(told(await put('retried', newer, id('unchanged')))).toBe('200 UPDATE 3');
+    expect(summarize(await put('retried', web, id('created')))).toBe('200 UPDATE 3');
+    expect(summarize(await put('retried', newer, id('updated')))).toBe('200 UPDATE 3');
+    expect(summarize(await put('retried', newer, id('unchanged')))).toBe('200 UPDATE 3');
     const mismatch = '422 idempotency-payload-mismatch';
-    expect(told(await put('retried', newer, id('created')))).toBe(mismatch);
-    expect(told(await put('another', web, id('created')))).toBe(mismatch);
+    expect(summarize(await put('retried', newer, id('created')))).toBe(mismatch);
+    expect(summarize(await put('another', web, id('created')))).toBe(mismatch);
   });
 
   it('is a conflict after the deletion, and creates nothing', async () => {
@@ -306,7 +306,7 @@ describe('a retry with the same request ID', () => {
       await put('late', newer, id('late-3')),
     ];
     expect(await retries()).toMatchObject([posted, old, old].map(conflictWith));
-    expect(told(await put('late', { image: 'nginx:1.29' }))).toBe('202 CREATE 6');
+    expect(summarize(await put('late', { image: 'nginx:1.29' }))).toBe('202 CREATE 6');
     expect(await retries()).toMatchObject([posted, old, old].map(conflictWith));
   });
 });

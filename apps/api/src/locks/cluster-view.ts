@@ -106,8 +106,8 @@ function nodeOf(member: Member, { scope, region, all, best, leaderId }: Known): 
   const logIndex = index === 0n ? null : Number(index);
   const entriesBehind = logIndex === null ? null : Math.max(0, Number(best.commitIndex) - logIndex);
   const node = { name, isVoter: member.role === MemberRole.VOTER, logIndex, entriesBehind };
-  const isAsked = scope === 'REGIONAL' || name.startsWith(`${region}/`);
-  const isUp = member.active ?? (own !== undefined || (isAsked ? false : null));
+  const isInRegion = scope === 'REGIONAL' || name.startsWith(`${region}/`);
+  const isUp = member.active ?? (own !== undefined || (isInRegion ? false : null));
 
   if (id === leaderId) return { ...node, state: 'leading', summary: 'leads' };
   if (isUp === null) return { ...node, state: 'unknown', summary: 'unknown' };

@@ -31,7 +31,7 @@ export function watchCluster(
   /** The newest read that has ended, also if it has failed. */
   const ended = new Map<ScopeName, Promise<LockCluster>>();
 
-  async function ask(scope: ScopeName): Promise<LockCluster> {
+  async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
     const view = clusterViewOf(scope, await nodes.statuses(scope));
     const history = historyWith(histories.get(scope) ?? null, view, systemClock.nowMs());
     histories.set(scope, history);
@@ -41,7 +41,7 @@ export function watchCluster(
 
   function read(scope: ScopeName): Promise<LockCluster> {
     return calls.get(scope, () => {
-      const reading = ask(scope).finally(() => ended.set(scope, reading));
+      const reading = fetchCluster(scope).finally(() => ended.set(scope, reading));
       return reading;
     });
   }

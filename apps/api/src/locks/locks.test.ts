@@ -23,8 +23,8 @@ function status(
 ) {
   const members = names.map((name, index) => {
     const [match = 0, active] = progress[index] ?? [];
-    const told = { matchIndex: BigInt(match), ...(active === undefined ? {} : { active }) };
-    return { id: BigInt(index + 1), name, role: MemberRole.VOTER, ...told };
+    const reported = { matchIndex: BigInt(match), ...(active === undefined ? {} : { active }) };
+    return { id: BigInt(index + 1), name, role: MemberRole.VOTER, ...reported };
   });
   const log = { term: 2n, commitIndex: 9_000n, lastIndex: 9_000n };
   const node = { memberId: BigInt(own + 1), name: names[own] ?? '', region: 'east' };
@@ -49,7 +49,7 @@ const withEu = (available: boolean) =>
   });
 
 /** The sentences, when the API has seen this state for 14 minutes, since its start. */
-function told(view: ClusterView) {
+function reported(view: ClusterView) {
   const history = historyWith(historyWith(null, view, 0), view, 14 * minuteMs);
   const parts = view.scope === 'GLOBAL' ? view.regions : view.nodes;
   return [
@@ -85,7 +85,7 @@ describe('the cluster', () => {
   it("is the leader's view, even if the API only reaches a follower", () => {
     const follower = status(nodes, 0, { ...follows, leader: withThird([4_789, true]) });
     expect(isConclusive('REGIONAL', follower)).toBe(true);
-    expect(told(clusterViewOf('REGIONAL', [follower]))).toEqual([
+    expect(reported(clusterViewOf('REGIONAL', [follower]))).toEqual([
       '3 of 3 answer, 1 may fail',
       'lockmgr-1: leads',
       'lockmgr-0: up to date',
@@ -96,13 +96,13 @@ describe('the cluster', () => {
 
   it('has no number for a node without data, because a log does not start at 0', () => {
     const empty = status(nodes, 2, { ...follows, lastIndex: 0n, leader: withThird([0, true]) });
-    expect(told(clusterViewOf('REGIONAL', [empty]))).toContain('lockmgr-2: catching up');
+    expect(reported(clusterViewOf('REGIONAL', [empty]))).toContain('lockmgr-2: catching up');
   });
 
   it('asks all nodes if they are of an older version', () => {
     const leader = status(nodes, 1, leads, [[9_000], [9_000], [8_000]]);
     expect(isConclusive('REGIONAL', leader)).toBe(false);
-    expect(told(clusterViewOf('REGIONAL', [status(nodes, 0, follows), leader]))).toEqual([
+    expect(reported(clusterViewOf('REGIONAL', [status(nodes, 0, follows), leader]))).toEqual([
       '2 of 3 answer, no other may fail',
       'lockmgr-1: leads',
       'lockmgr-0: up to date',
@@ -112,7 +112,7 @@ describe('the cluster', () => {
   });
 
   it('says which nodes answer without a leader, as one problem', () => {
-    expect(told(clusterViewOf('REGIONAL', [status(nodes, 0, alone)]))).toEqual([
+    expect(reported(clusterViewOf('REGIONAL', [status(nodes, 0, alone)]))).toEqual([
       'no leader: 1 of 3 answers, 2 are needed',
       'lockmgr-0: answers, has no leader',
       'lockmgr-1: no answer',
@@ -122,7 +122,7 @@ describe('the cluster', () => {
   });
 
   it('names a lost region', () => {
-    expect(told(clusterViewOf('GLOBAL', [withEu(false)]))).toEqual([
+    expect(reported(clusterViewOf('GLOBAL', [withEu(false)]))).toEqual([
       '2 of 3 regions answer, no other region may fail',
       'east: available',
       'eu: no answer: no other region may fail',
@@ -137,7 +137,7 @@ describe('the cluster', () => {
     [status([], 0, { role: 'forming', name: 'east/lockmgr-0' }), /^critical .* work together yet/],
     [withThird(current), /^no GLOBAL locks/],
   ])('says why there are no GLOBAL locks (%#)', (response, expected) => {
-    expect(told(clusterViewOf('GLOBAL', [response])).at(-1)).toMatch(expected);
+    expect(reported(clusterViewOf('GLOBAL', [response])).at(-1)).toMatch(expected);
   });
 
   it('knows since when a problem exists, if the API has seen it begin', () => {
@@ -213,16 +213,16 @@ describe('a shared call', () => {
   it('is made once while it runs, and once in 2 s, even if it fails', async () => {
     let nowMs = 0;
     const calls = createSharedCalls<never>(() => nowMs);
-    const ask = vi.fn<() => Promise<never>>(() => Promise.reject(new Error('away')));
+    const load = vi.fn<() => Promise<never>>(() => Promise.reject(new Error('away')));
     const get = (atMs: number) => {
       nowMs = atMs;
-      return expect(calls.get('a', ask)).rejects.toThrow('away');
+      return expect(calls.get('a', load)).rejects.toThrow('away');
     };
     await Promise.all([get(0), get(5_000)]);
-    expect(ask).toHaveBeenCalledTimes(1);
+    expect(load).toHaveBeenCalledTimes(1);
     await get(5_000);
     await get(6_999);
-    expect(ask).toHaveBeenCalledTimes(2);
+    expect(load).toHaveBeenCalledTimes(2);
   });
 
   it('is refused after 50 different ones', async () => {

@@ -41,28 +41,29 @@ export class LockNodes {
    */
   statuses(scope: ScopeName): Promise<readonly StatusResponse[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly StatusResponse[]>();
-    const asked = new Set<string>();
+    const requested = new Set<string>();
     const responses: StatusResponse[] = [];
     const failures: unknown[] = [];
-    const askNew = () => {
-      for (const address of this.#addresses()) if (!asked.has(address)) void ask(address);
+    const requestFromNewNodes = () => {
+      for (const address of this.#addresses())
+        if (!requested.has(address)) void requestStatus(address);
     };
-    const ask = async (address: string) => {
-      asked.add(address);
+    const requestStatus = async (address: string) => {
+      requested.add(address);
       try {
         const status = await this.#status(address, scope);
         responses.push(status);
         if (isConclusive(scope, status)) resolve([...responses]);
-        askNew();
+        requestFromNewNodes();
       } catch (error) {
         failures.push(error);
       }
-      if (responses.length + failures.length < asked.size) return;
+      if (responses.length + failures.length < requested.size) return;
       if (responses.length > 0) resolve(responses);
       else reject(toUnreachableError(this.#configured, failures[0]));
     };
     this.#forgetOldMembers();
-    askNew();
+    requestFromNewNodes();
     return promise;
   }
 

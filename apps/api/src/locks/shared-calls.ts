@@ -10,7 +10,7 @@ type Call<Value> = { readonly result: Promise<Value>; readonly startMs: number; 
 
 export type SharedCalls<Value> = {
   /** Rejects with `rate-limited` if there are too many different questions. */
-  readonly get: (question: string, ask: () => Promise<Value>) => Promise<Value>;
+  readonly get: (question: string, load: () => Promise<Value>) => Promise<Value>;
   /** After a change. Calls in flight are no longer shared either. */
   readonly clear: () => void;
 };
@@ -18,7 +18,7 @@ export type SharedCalls<Value> = {
 export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls<Value> {
   const calls = new Map<string, Call<Value>>();
   return {
-    get: (question, ask) => {
+    get: (question, load) => {
       const nowMs = monotonicMs();
       for (const [each, { isOver, startMs }] of calls) {
         if (isOver && nowMs - startMs >= sharedMs) calls.delete(each);
@@ -31,7 +31,7 @@ export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls
           new WindlassError('rate-limited', detail, { retryAfterMs: sharedMs }),
         );
       }
-      const result = ask().finally(() => {
+      const result = load().finally(() => {
         call.isOver = true;
       });
       const call: Call<Value> = { result, startMs: nowMs, isOver: false };

@@ -414,14 +414,14 @@ describe('a part that hangs', () => {
     const log = createLog({ app: 'api', level: 'error', format: 'json' });
     const slow = () => new Promise((resolve) => setTimeout(resolve, 2_000, 'late'));
     const reader = timedReader(slow, { nowMs: Date.now, log });
-    const ask = async (waitMs?: number) => {
+    const read = async (waitMs?: number) => {
       const reading = reader({ userId: 'alice' }, waitMs);
       await vi.advanceTimersByTimeAsync(6_000);
       return reading;
     };
-    await ask();
-    expect(await ask()).toMatchObject({ failure: { isCertain: false } });
-    expect(await ask(6_000)).toEqual({ value: 'late', failure: null });
+    await read();
+    expect(await read()).toMatchObject({ failure: { isCertain: false } });
+    expect(await read(6_000)).toEqual({ value: 'late', failure: null });
   });
 
   it('gets 500 ms and one call, and only those who see everything get its last answer', async () => {

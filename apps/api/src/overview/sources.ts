@@ -145,8 +145,8 @@ async function why(
   name: string,
   waitMs: number,
 ) {
-  const asked = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
-  const stored = await readWithin(asked, Math.max(waitMs, diagnoseDeadlineMs));
+  const diagnoses = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
+  const stored = await readWithin(diagnoses, Math.max(waitMs, diagnoseDeadlineMs));
   const seesAll = scope.userId === null;
   const named = [...(stored ?? []).flat(), ...(seesAll ? streams.diagnose(name) : [])];
   // An outage of the lock manager must not delay the answer about something else.

@@ -47,7 +47,7 @@ function listening(seconds = 60) {
       if (isConnected) roster.listenedUntil(nowMs);
       else roster.interrupted();
     },
-    said: () => `${first().diagnosis.severity}: ${first().diagnosis.summary}`,
+    headline: () => `${first().diagnosis.severity}: ${first().diagnosis.summary}`,
     workers: () => first().workers.map(({ name, summary }) => `${name} ${summary}`),
   };
   api.pass(0);
@@ -70,9 +70,9 @@ describe('a stream that was deleted', () => {
     const api = listening();
     api.send('a', { shards: [shard(0)] });
     api.send('a', { error });
-    expect(api.said()).toMatch(/^critical: .*not found\.$/);
+    expect(api.headline()).toMatch(/^critical: .*not found\.$/);
     api.send('a', { error, ...stopped });
-    expect(api.said()).toMatch(/^warning: /);
+    expect(api.headline()).toMatch(/^warning: /);
     api.pass(600);
     expect(reportStreams(api.knowledge()).problems).toEqual([]);
   });
@@ -88,11 +88,11 @@ describe('a stream that was deleted', () => {
 describe('workers', () => {
   it('one that dies is a problem until the others have its shards', () => {
     const api = pair();
-    expect(api.said()).toBe('none: reads orders: 2 shards, 2 workers, at most 1 each');
+    expect(api.headline()).toBe('none: reads orders: 2 shards, 2 workers, at most 1 each');
     api.pass(11);
     api.send('a', { shards: [shard(0)] });
     api.pass(1);
-    expect(api.said()).toBe('warning: b is silent for 12 s: 1 shard is not taken over yet');
+    expect(api.headline()).toBe('warning: b is silent for 12 s: 1 shard is not taken over yet');
     const unread = [{ shardId: idOf(1) }];
     api.send('a', { shards: [shard(0)], fleet: fleet({ owners: ['a'], unread }) });
     expect(api.first()).toMatchObject({
@@ -107,7 +107,7 @@ describe('workers', () => {
     ]);
     expect(api.first().diagnosis.causes).toEqual([expect.stringMatching(/^b is silent for 12 s/)]);
     api.send('a', stopped);
-    expect(api.said()).toBe('none: has stopped reading orders');
+    expect(api.headline()).toBe('none: has stopped reading orders');
     api.pass(600);
     expect(presentStreams(api.knowledge()).summary).toBe('not connected');
   });
@@ -120,9 +120,9 @@ describe('workers', () => {
     api.send('b', stopped);
     api.pass(5);
     api.send('a', { shards: [shard(0), shard(1)] });
-    expect(api.said()).toMatch(/^critical: shard 1 is 95 s behind and stuck/);
+    expect(api.headline()).toMatch(/^critical: shard 1 is 95 s behind and stuck/);
     api.send('a', { shards: [shard(0), shard(1, { heldSeconds: 5 })] });
-    expect(api.said()).toBe('none: reads orders: 2 shards, 1 worker, above the usual 1 each');
+    expect(api.headline()).toBe('none: reads orders: 2 shards, 1 worker, above the usual 1 each');
   });
 
   it('one whose shards were taken before it counts as silent is never a problem', () => {
@@ -152,12 +152,12 @@ describe('workers', () => {
   it('if all are silent, that stays critical, and their lag grows', () => {
     const api = pair();
     api.pass(3_000);
-    expect(api.said()).toBe(
+    expect(api.headline()).toBe(
       'critical: all 2 workers are silent for 50 min; records will be lost in 23 h',
     );
     expect(api.first().workers[0]?.shards).toMatchObject([{ lagSeconds: 3_000, lag: 'long' }]);
     api.pass(3 * 86_400);
-    expect(api.said()).toMatch(/^critical: .* records are being lost$/);
+    expect(api.headline()).toMatch(/^critical: .* records are being lost$/);
   });
 
   it('a restart keeps the moves, and late words of the old process change nothing', () => {
@@ -183,9 +183,9 @@ describe('workers', () => {
     api.send('a', { ...stopped, fleet: undefined, error: 'access\u001b denied' });
     api.pass(30);
     api.send('a', { phase: WorkerPhase.STARTING, fleet: undefined, incarnation: '2' });
-    expect(api.said()).toBe('critical: not read for 30 s: access  denied');
+    expect(api.headline()).toBe('critical: not read for 30 s: access  denied');
     api.send('b');
-    expect(api.said()).toBe('warning: a: access  denied');
+    expect(api.headline()).toBe('warning: a: access  denied');
     api.send('a', { incarnation: '2' });
     expect(api.first().diagnosis.state).toBe('healthy');
   });
@@ -308,7 +308,7 @@ describe('problems', () => {
   ])('%#: says what is wrong', (status, said) => {
     const api = listening();
     api.send('a', status);
-    expect(api.said()).toBe(said);
+    expect(api.headline()).toBe(said);
   });
 
   it.each<Status>([

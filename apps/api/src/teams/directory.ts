@@ -33,16 +33,16 @@ export function startTeamDirectory(options: {
   readonly log: Log;
 }): TeamDirectory {
   const { store, rules, monotonicMs, log } = options;
-  let known: { readonly membership: Membership; readonly askedAtMs: number } | null = null;
+  let known: { readonly membership: Membership; readonly readStartedAtMs: number } | null = null;
   const none = membershipOf([], rules);
   const latest = () => known?.membership ?? none;
-  const isFresh = () => known !== null && monotonicMs() - known.askedAtMs <= teamsAgeMsMax;
+  const isFresh = () => known !== null && monotonicMs() - known.readStartedAtMs <= teamsAgeMsMax;
 
   const read = async () => {
-    const askedAtMs = monotonicMs();
+    const readStartedAtMs = monotonicMs();
     const rows = await store.listNamespaces();
-    if (known !== null && known.askedAtMs > askedAtMs) return;
-    known = { membership: membershipOf(rows, rules), askedAtMs };
+    if (known !== null && known.readStartedAtMs > readStartedAtMs) return;
+    known = { membership: membershipOf(rows, rules), readStartedAtMs };
   };
   let reading: Promise<void> | null = null;
   const readTogether = () => {

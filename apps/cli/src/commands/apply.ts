@@ -135,15 +135,15 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
 /** A database can be unchanged and still not ready. A degraded one serves. */
 async function untilSettled(session: Session, name: string, options: WaitOptions) {
   const endMs = performance.now() + options.timeout;
-  for (let told = ''; performance.now() < endMs; await sleep(READY_INTERVAL_MS)) {
+  for (let reported = ''; performance.now() < endMs; await sleep(READY_INTERVAL_MS)) {
     const database = await databaseOf(session, name).catch((error: unknown) => {
       if (failureOf(error, session.advice).exitCode === ExitCode.TryAgain) return null;
       throw error;
     });
     const health = database?.healthStatus ?? 'unknown';
     if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
-    if (health !== told) session.out.note(`Waiting for database ${name}, which is ${health}…`);
-    told = health;
+    if (health !== reported) session.out.note(`Waiting for database ${name}, which is ${health}…`);
+    reported = health;
   }
   throw timedOut(session, { kind: 'database', name }, options);
 }

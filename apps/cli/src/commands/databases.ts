@@ -120,9 +120,11 @@ export async function retry(session: Session, id: string, options: WaitOptions) 
 
 export async function cancel(session: Session, id: string, options: WaitOptions) {
   const { api } = session;
-  const asked = await bodyOf(api.POST('/api/v1/operations/{id}/cancel', { ...at(id), body: {} }));
-  if (!options.wait) return print(session, asked);
-  const owner = { kind: 'database', name: asked.database } as const;
+  const cancelling = await bodyOf(
+    api.POST('/api/v1/operations/{id}/cancel', { ...at(id), body: {} }),
+  );
+  if (!options.wait) return print(session, cancelling);
+  const owner = { kind: 'database', name: cancelling.database } as const;
   const end = () => api.waitForOperation(id, { deadlineMs: options.timeout });
   const last = await waiting(session, owner, end, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);

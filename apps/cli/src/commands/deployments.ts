@@ -57,7 +57,7 @@ async function setImage(
   const { api } = session;
   const request = await requestOf(session, name);
   if (request === null) {
-    if (!create && session.io.ask === null) {
+    if (!create && session.io.prompt === null) {
       const text = `There is no deployment "${name}" that you can see. To create it, add --create.`;
       throw new Failure('not-found', text);
     }

@@ -38,14 +38,14 @@ export async function readLog({ api }: Session, { kind, name }: Owner, options: 
 export async function logs(session: Session, text: string, options: LogsOptions) {
   const { api, io, out } = session;
   const owner = await ownerOf(session, text);
-  const tellPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
+  const reportPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
     if (pods.length >= podCount || options.pod !== undefined) return;
     const hint = options.allPods ? '' : ' For the others, add --all-pods.';
     out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);
   };
   if (!options.follow) {
     const log = await readLog(session, owner, options);
-    tellPods(log);
+    reportPods(log);
     if (out.format !== undefined) out.print({ data: log, names: log.pods, lines: [] });
     else if (log.lines.length === 0) out.note('The log is empty.');
     else io.stdout(`${log.lines.join('\n')}\n`);
@@ -54,7 +54,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
   if (out.format === 'name') throw new Failure('usage', "--follow can't be used with -o name.");
   const of = owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
   for await (const event of api.followLogs(of, queryOf(options))) {
-    if (event.kind === 'ready') tellPods(event);
+    if (event.kind === 'ready') reportPods(event);
     else if (event.kind === 'warning') out.note(`${event.pod}: ${event.message}`);
     else if (event.kind === 'line') {
       // One line per line in both formats: JSON is also YAML.

@@ -66,7 +66,7 @@ export async function waiting<Result>(
 
 export async function confirm({ io, place }: Session, action: string, yes: boolean | undefined) {
   if (yes) return;
-  if (io.ask === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
-  const answer = await io.ask(`${place.context ?? place.url}: ${action}? [y/N] `);
+  if (io.prompt === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
+  const answer = await io.prompt(`${place.context ?? place.url}: ${action}? [y/N] `);
   if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
 }

@@ -14,7 +14,7 @@ import { endWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
-import { say } from './say.ts';
+import { printNotice } from './say.ts';
 import { endingSignals } from './signals.ts';
 import { exitCodeOfSignal, supervise } from './supervise.ts';
 
@@ -44,7 +44,7 @@ export async function lockRun(
     return await runWithLock(key, command, options);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    say(error.message);
+    printNotice(error.message);
     if (options.output === 'json' || options.output === 'yaml') {
       stdout((await import('../output.ts')).errorText(options.output, error));
     }
@@ -62,7 +62,7 @@ async function runWithLock(
   if (!read.ok) throw new Failure('usage', read.error.join('; '));
   const config = read.value;
   // The other commands may be talking to a real region.
-  if (config.isLocal) say("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
+  if (config.isLocal) printNotice("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
   // If a signal ended this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
@@ -116,7 +116,9 @@ async function take(
   if (free !== null) return free;
   const held = `${key} is held by ${await holderOf(client, key)}`;
   if (waitMs === 0) throw new LockError('Held', held);
-  say(`${held}. Waiting${Number.isFinite(waitMs) ? ` up to ${formatDuration(waitMs)}` : ''}`);
+  printNotice(
+    `${held}. Waiting${Number.isFinite(waitMs) ? ` up to ${formatDuration(waitMs)}` : ''}`,
+  );
   try {
     return await client.acquire(key, { waitMs, signal });
   } catch (error) {

@@ -8,7 +8,7 @@ import { type Lock, LockError } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
 import { nextSignal, termBeforeEndMs } from './next-signal.ts';
 import { ProcessGroup } from './process-group.ts';
-import { say } from './say.ts';
+import { printNotice } from './say.ts';
 import { endingSignals } from './signals.ts';
 
 const passedSignals = [...endingSignals, 'SIGWINCH', 'SIGCONT'] as const;
@@ -54,7 +54,7 @@ export async function supervise(
   for (const signal of passedSignals.filter((each) => !ignored.includes(each))) {
     process.on(signal, () => group?.signal(signal));
   }
-  process.on('SIGTSTP', () => say(`can't be suspended while it holds ${lock.key}`));
+  process.on('SIGTSTP', () => printNotice(`can't be suspended while it holds ${lock.key}`));
   // These also suspend a process. A whole pipeline gets them if a part of it uses the terminal.
   for (const signal of ['SIGTTIN', 'SIGTTOU']) process.on(signal, () => undefined);
   // After a bug in this program, nobody would watch the command.
@@ -99,14 +99,14 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     const isInTrouble = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
     if (isInTrouble && troubleCode === null) {
       const { message, exitCode } = troubleOf(lock);
-      say(
+      printNotice(
         `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
       );
       troubleCode = exitCode;
     }
     if (commandCode !== null && !group.isAlive()) finish(troubleCode ?? commandCode);
     else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
-      say(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
+      printNotice(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
       child.unref();
       finish(ExitCode.Failure);
     }

@@ -24,7 +24,7 @@ export async function runWindlass(
     },
     readStdin: async () => Buffer.from(stdin),
     isTerminal: false,
-    ask: null,
+    prompt: null,
     onInterrupt: () => () => undefined,
     ...io,
   });

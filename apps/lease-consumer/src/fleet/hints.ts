@@ -13,15 +13,15 @@ export type NatsHints = Hints & { readonly stop: () => void };
 export function natsHints(bus: Bus, subject: string, worker: string): NatsHints {
   const listeners = new Set<() => void>();
   let pending: NodeJS.Timeout | null = null;
-  const tell = () => {
+  const notify = () => {
     for (const hinted of listeners) hinted();
   };
   const subscription = subscribeCore(bus, {
     subject,
     onMessage: ({ payload }) => {
-      if (fromBinary(LeasesChangedSchema, payload).worker !== worker) tell();
+      if (fromBinary(LeasesChangedSchema, payload).worker !== worker) notify();
     },
-    onGap: tell,
+    onGap: notify,
   });
   function send(): void {
     pending = null;

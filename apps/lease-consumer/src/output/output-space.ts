@@ -76,14 +76,14 @@ async function spaceOnceRead({ bus, log, stream }: OutputSpaceParts): Promise<St
 /** Logs once how long the space lasts, after the first minute with records. */
 function forecaster({ log, maxAgeMs, stream }: OutputSpaceParts): (space: StreamSpace) => void {
   let first: { readonly space: StreamSpace; readonly atMs: number } | null = null;
-  let isTold = false;
+  let isLogged = false;
   return (space) => {
     first ??= { space, atMs: performance.now() };
     const passedMs = performance.now() - first.atMs;
-    if (isTold || passedMs < rateMs) return;
+    if (isLogged || passedMs < rateMs) return;
     const forecast = forecastOf(first.space, space, passedMs, maxAgeMs);
     if (forecast === null) return;
-    isTold = true;
+    isLogged = true;
     log[forecast.isTooSmall ? 'warn' : 'info']('output_space', {
       stream,
       bytes_max: space.bytesMax,

@@ -10,11 +10,11 @@ export const machineVersionMax = Math.max(...versionTable.keys());
 
 /** The error for a rejected node, and for its operator: FAILED_PRECONDITION. */
 export function programTooOld(name: string, known: number, running: number): WindlassError {
-  const said =
+  const support =
     known === 0
       ? "doesn't report which versions of the lock machine it supports"
       : `only supports versions of the lock machine up to ${known}`;
-  const message = `The program of ${name} ${said}, but this cluster runs version ${running}. Install a newer version there.`;
+  const message = `The program of ${name} ${support}, but this cluster runs version ${running}. Install a newer version there.`;
   return new WindlassError('conflict', message);
 }
 

@@ -26,7 +26,7 @@ export async function runCommand(
       process.stdout.write(`${commandUsage.join('\n')}\n`);
       return 0;
     case 'wrong':
-      say(`${command.message}\n${commandUsage.join('\n')}`);
+      print(`${command.message}\n${commandUsage.join('\n')}`);
       return ExitCode.Usage;
     case 'backup':
       return backup(command, readSettings());
@@ -61,12 +61,12 @@ async function backup(
         httpProxy: settings.peerHttpProxy,
       },
     });
-    say(
+    print(
       `${file}: ${bytes} bytes from ${address}, index ${index}: ${sessions} sessions, ${holds} holds, ${waiters} waits`,
     );
     return 0;
   } catch (error) {
-    say(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
     return permanentStatuses.includes(error.code) ? ExitCode.Refused : ExitCode.TryAgain;
   }
@@ -91,11 +91,11 @@ async function restore(file: string, settings: LockmgrSettings): Promise<number>
     newId: randomId,
   });
   if (!restored.ok) {
-    say(`restore failed, nothing was changed: ${restored.error}`);
+    print(`restore failed, nothing was changed: ${restored.error}`);
     return ExitCode.Refused;
   }
   const { clusterId, nodeId, sessions, locks, waiters, tokenAfter, tokenBefore } = restored.value;
-  say(`${dataFolder} now contains a new cluster (${clusterId}) with one node: ${nodeName} (${nodeId}) at ${address}.
+  print(`${dataFolder} now contains a new cluster (${clusterId}) with one node: ${nodeName} (${nodeId}) at ${address}.
 It has ${sessions} sessions with ${locks} locks and ${waiters} waits. The TTL of each session starts again.
 New tokens start after ${tokenAfter}. The newest token in the backup is ${tokenBefore}.
 
@@ -112,21 +112,21 @@ Then start ${nodeName}, start the others with empty data folders, and add each o
 /** @param file a backup of GLOBAL locks; null: start without any */
 async function replace(file: string | null, settings: LockmgrSettings): Promise<number> {
   try {
-    const replaced = await replaceRegions(settings, file, say);
+    const replaced = await replaceRegions(settings, file, print);
     if (!replaced.ok) {
-      say(`nothing was changed: ${replaced.error}`);
+      print(`nothing was changed: ${replaced.error}`);
       return ExitCode.Refused;
     }
     const { locks = 0, sessions = 0 } = replaced.value ?? {};
-    say(`${settings.nodeName} replaces its GLOBAL locks when it restarts. The new state has ${sessions} sessions
+    print(`${settings.nodeName} replaces its GLOBAL locks when it restarts. The new state has ${sessions} sessions
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    say(`nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }
 
-function say(text: string): void {
+function print(text: string): void {
   process.stderr.write(`${escapeControls(text)}\n`);
 }

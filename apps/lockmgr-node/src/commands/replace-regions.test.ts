@@ -15,7 +15,7 @@ async function waitedMs(commitIndexAt: (nowMs: number) => bigint): Promise<numbe
       });
     },
     ttlMaxMs: 60_000,
-    say: () => undefined,
+    print: () => undefined,
     nowMs: () => nowMs,
     sleep: (durationMs) => {
       nowMs += durationMs;

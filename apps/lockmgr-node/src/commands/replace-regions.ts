@@ -26,9 +26,9 @@ type Replaced = Result<Restored | null, string>;
 export async function replaceRegions(
   settings: LockmgrSettings,
   file: string | null,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<Replaced> {
-  const problem = await clientsGaveUp(settings, say);
+  const problem = await clientsGaveUp(settings, print);
   if (problem !== null) return fail(problem);
   return prepareNext(settings.dataFolder, async (folder): Promise<Replaced> => {
     if (file === null) return ok(null);
@@ -48,7 +48,7 @@ export async function replaceRegions(
 
 async function clientsGaveUp(
   settings: LockmgrSettings,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<string | null> {
   const address = addressOf(settings);
   const client = grpcClient(ClusterService, address, {
@@ -61,7 +61,7 @@ async function clientsGaveUp(
     return await waitForClients({
       status: () => client.calls.status({}, options),
       ttlMaxMs: settingsOf(settings).maxTimeoutMs,
-      say,
+      print,
       nowMs: systemClock.monotonicMs,
       sleep,
     });
@@ -75,7 +75,7 @@ type WaitParts = {
     Pick<StatusResponse, 'commitIndex' | 'leaderAddress' | 'leaderId' | 'name'>
   >;
   readonly ttlMaxMs: number;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
   readonly nowMs: () => number;
   readonly sleep: (durationMs: number) => Promise<unknown>;
 };
@@ -85,7 +85,7 @@ type WaitParts = {
  * Returns a problem if there is a leader.
  */
 export async function waitForClients(parts: WaitParts): Promise<string | null> {
-  const { nowMs, say, sleep: pause, status, ttlMaxMs } = parts;
+  const { nowMs, print, sleep: pause, status, ttlMaxMs } = parts;
   let untilMs = nowMs() + ttlMaxMs;
   let known: bigint | null = null;
   for (;;) {
@@ -98,7 +98,7 @@ export async function waitForClients(parts: WaitParts): Promise<string | null> {
     known = commitIndex;
     const leftMs = untilMs - nowMs();
     if (leftMs <= 0) return null;
-    say(`Clients may still hold locks for ${Math.ceil(leftMs / 1_000)} s. Waiting.`);
+    print(`Clients may still hold locks for ${Math.ceil(leftMs / 1_000)} s. Waiting.`);
     await pause(Math.min(leftMs, pollIntervalMs));
   }
 }

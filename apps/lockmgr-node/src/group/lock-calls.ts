@@ -57,7 +57,7 @@ export class LockCalls {
   }
 
   /** Asks this node. It refuses if it isn't the leader. */
-  ask(request: CallRequest, context: CallContext): Promise<CallResponse> {
+  submit(request: CallRequest, context: CallContext): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#hasEnded) throw shuttingDown();
       let isSettled = false;

@@ -50,13 +50,13 @@ export function announceAddress(parts: AnnouncementParts): () => void {
   const { calls, configured, replica, self } = parts;
   const { address, id, name } = self;
   const request = create(ProbeRequestSchema, { name, memberId: BigInt(id), address });
-  const tell = () => {
+  const announce = () => {
     replica.memberAddress(id, address);
     const addresses = new Set([...replica.members, ...configured].map((each) => each.address));
     addresses.delete(address);
     for (const other of addresses) void calls.probe(other, request, probeDeadlineMs);
   };
-  tell();
-  const timer = setInterval(tell, roundMs);
+  announce();
+  const timer = setInterval(announce, roundMs);
   return () => clearInterval(timer);
 }

@@ -51,9 +51,9 @@ export function createPeerGuard({
   settings,
 }: PeerGuardParts): PeerGuard {
   const { peerNames, peerTokens, tokenSetting } = settings;
-  const asksToken = peerTokens().length > 0;
-  const asksName = hasNodeCertificates(settings);
-  const isGuarded = asksToken || asksName;
+  const requiresToken = peerTokens().length > 0;
+  const requiresName = hasNodeCertificates(settings);
+  const isGuarded = requiresToken || requiresName;
   const bearer = {
     get authorization() {
       return `Bearer ${peerTokens()[0]}`;
@@ -67,9 +67,9 @@ export function createPeerGuard({
   const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
 
   function lacks(metadata: Metadata, peer: PeerIdentity): Reason | null {
-    if (asksToken && !isAmong(peerTokens().map(hashOf), bearerToken(metadata))) return 'token';
+    if (requiresToken && !isAmong(peerTokens().map(hashOf), bearerToken(metadata))) return 'token';
     const hasName = () => namesOf(peer).some((name) => peerNames.includes(name));
-    return asksName && !hasName() ? 'certificate' : null;
+    return requiresName && !hasName() ? 'certificate' : null;
   }
 
   function count(reason: Reason, { address }: PeerIdentity): void {
@@ -80,7 +80,7 @@ export function createPeerGuard({
 
   return {
     isGuarded,
-    headers: asksToken ? bearer : {},
+    headers: requiresToken ? bearer : {},
     isNode: (metadata, peer) => isGuarded && lacks(metadata, peer) === null,
     require: (metadata, peer) => {
       const reason = lacks(metadata, peer);

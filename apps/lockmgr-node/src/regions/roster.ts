@@ -39,7 +39,7 @@ export function createRoster({ calls, log, settings }: RosterParts) {
     logged.set(region, problem);
   }
 
-  async function ask(region: string): Promise<void> {
+  async function probeRegion(region: string): Promise<void> {
     const address = memberName(region, '');
     const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
     const problem = probed.ok ? problemOf(own, region, probed.value.region) : whyNot(probed.error);
@@ -48,7 +48,7 @@ export function createRoster({ calls, log, settings }: RosterParts) {
   }
 
   return async (): Promise<readonly PeerAddress[]> => {
-    await Promise.all(own.peers.filter((region) => !known.has(region)).map(ask));
+    await Promise.all(own.peers.filter((region) => !known.has(region)).map(probeRegion));
     const self = memberName(own.id, settings.nodeName);
     const names = [own.id, ...own.peers].flatMap((region) =>
       (region === own.id ? own.nodes : (known.get(region) ?? [])).map((node) =>

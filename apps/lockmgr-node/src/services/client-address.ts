@@ -18,8 +18,8 @@ const goneAddress = 'unknown';
 
 export function clientAddresses(peers: Pick<PeerGuard, 'isNode'>): ClientOf {
   return (metadata, peer) => {
-    const [told] = metadata.get(clientKey);
-    if (told !== undefined && peers.isNode(metadata, peer)) return told.toString();
+    const [forwarded] = metadata.get(clientKey);
+    if (forwarded !== undefined && peers.isNode(metadata, peer)) return forwarded.toString();
     return peer.address === goneAddress ? null : networkOf(peer.address);
   };
 }

@@ -223,7 +223,7 @@ function progressIn(calls: LockCalls): RaftStatus['progress'] {
 
 /** Only the leader knows for certain who is a member. Other nodes throw, and forward the call. */
 async function readConfiguration(calls: LockCalls, context: CallContext): Promise<Configuration> {
-  const leads = await calls.ask({ kind: 'barrier' }, context);
+  const leads = await calls.submit({ kind: 'barrier' }, context);
   if (leads.kind !== 'barrier') throw unexpected(leads);
   return calls.runner().replica.raft.status().configuration;
 }
@@ -298,7 +298,7 @@ async function transferLeadership(
       'The cluster has only one voter, so no other node can take over.',
     );
   }
-  const response = await calls.ask({ kind: 'transfer', to }, context);
+  const response = await calls.submit({ kind: 'transfer', to }, context);
   if (response.kind !== 'transferring') throw unexpected(response);
   // Another node takes over within an election timeout, or this one stays the leader.
   const leader = await calls.successor(context);
@@ -313,7 +313,7 @@ async function change(
 ): Promise<Configuration> {
   const untilMs = performance.now() + pendingChangeMsMax;
   for (;;) {
-    const response = await calls.ask(request, context);
+    const response = await calls.submit(request, context);
     if (response.kind === 'members') return response.configuration;
     if (response.kind === 'program-too-old' && request.kind === 'add-member') {
       const { machineVersionMax, member } = request;

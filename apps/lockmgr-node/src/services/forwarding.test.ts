@@ -88,9 +88,9 @@ it("doesn't forward a call whose client is gone (invariant 9)", async () => {
 });
 
 it('returns a LockError with UNAVAILABLE if the leader shuts down before it answers', async () => {
-  const { promise: asked, resolve: tellAsked } = Promise.withResolvers<void>();
+  const { promise: asked, resolve: onRequest } = Promise.withResolvers<void>();
   const leader = await startLeader(() => {
-    tellAsked();
+    onRequest();
     return new Promise<never>(() => undefined);
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);

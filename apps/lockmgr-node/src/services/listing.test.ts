@@ -34,7 +34,7 @@ async function leaderWithLocks() {
   for (const key of keys) operate(machine, acquire({ sequence: 0, key }));
 
   class CallsOfLeader extends LockCalls {
-    override ask(): Promise<CallResponse> {
+    override submit(): Promise<CallResponse> {
       return Promise.resolve({ kind: 'barrier', index: machine.appliedIndex });
     }
   }

@@ -39,7 +39,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
     }
     const afterKey = keyOf(pageToken);
     const limit = pageSize === 0 ? pageSizeDefault : pageSize;
-    const response = await calls.ask({ kind: 'barrier' }, context);
+    const response = await calls.submit({ kind: 'barrier' }, context);
     if (response.kind !== 'barrier') throw unexpected(response);
     const reading = newest.then(() => {
       const { machine } = calls.runner().replica;

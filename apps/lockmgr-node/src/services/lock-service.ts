@@ -117,9 +117,9 @@ export function lockService(parts: LockServiceParts): ServedService {
         const { election: key, scope } = stream.request;
         checks.requireScope(scopeOf(scope));
         const caughtUp = () => catchUp(key, contextOf(stream));
-        const told = watches.observe(stream, caughtUp, admit(stream));
+        const observing = watches.observe(stream, caughtUp, admit(stream));
         endWithNode(calls, stream);
-        await told;
+        await observing;
       },
       resign: unary(method.resign, (request, context) => locks.resign(request, context)),
     },

@@ -138,10 +138,10 @@ function probe({ describeRegion, group }: RaftServiceParts, request: ProbeReques
   const { replica } = runner;
   const { configuration, raft } = replica;
   const { leader, term } = raft.status();
-  const asker = Number(request.memberId);
-  const known = replica.members.find(({ id }) => id === asker);
+  const callerId = Number(request.memberId);
+  const known = replica.members.find(({ id }) => id === callerId);
   if (request.address !== '' && known !== undefined && known.address !== request.address) {
-    void updateAddress(group, replica, asker, request.address);
+    void updateAddress(group, replica, callerId, request.address);
   }
   return create(ProbeResponseSchema, {
     ...common,
@@ -149,7 +149,7 @@ function probe({ describeRegion, group }: RaftServiceParts, request: ProbeReques
     leaderAddress: replica.leaderAddress,
     term: BigInt(term),
     // Only committed members. If another leader undid the change, the caller would wait forever.
-    listsAsker: configuration.members.some(({ id }) => id === asker),
+    listsAsker: configuration.members.some(({ id }) => id === callerId),
   });
 }
 
@@ -195,7 +195,7 @@ async function join(
   }
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;
-  const response = await group.calls.ask(addition, context);
+  const response = await group.calls.submit(addition, context);
   if (response.kind === 'program-too-old') {
     throw programTooOld(name, supported, response.machineVersion);
   }

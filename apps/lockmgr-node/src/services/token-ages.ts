@@ -32,13 +32,13 @@ export class TokenAges {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** @param askedMs this node has applied all that was committed before this time */
-  note(newestToken: number, askedMs: number): void {
+  /** @param requestedMs this node has applied all that was committed before this time */
+  note(newestToken: number, requestedMs: number): void {
     const notes = this.#notes;
     const nowMs = this.#monotonicMs();
     const last = notes.at(-1);
-    if (last?.token === newestToken) last.untilMs = askedMs;
-    else notes.push({ token: newestToken, fromMs: nowMs, untilMs: askedMs });
+    if (last?.token === newestToken) last.untilMs = requestedMs;
+    else notes.push({ token: newestToken, fromMs: nowMs, untilMs: requestedMs });
     while ((notes[0]?.untilMs ?? nowMs) < nowMs - keptMs) notes.shift();
   }
 
@@ -78,12 +78,12 @@ type NotingParts = {
  */
 export async function noteTokens({ ages, runner, catchUp, log, signal }: NotingParts) {
   while (!signal.aborted) {
-    const askedMs = systemClock.monotonicMs();
+    const requestedMs = systemClock.monotonicMs();
     const context = ownContext(catchUpDeadlineMs);
     try {
       await catchUp('any', context);
       context.signal.throwIfAborted();
-      ages.note(runner.replica.machine.counts().lastToken, askedMs);
+      ages.note(runner.replica.machine.counts().lastToken, requestedMs);
       await pause(noteIntervalMs, signal);
     } catch (error) {
       log.debug('token_not_noted', { error });

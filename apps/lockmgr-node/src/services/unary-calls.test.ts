@@ -93,7 +93,7 @@ it('accepts retries after a lost answer, but no session of another scope', async
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const codes: LockCode[] = [];
   class CallsOfLeader extends LockCalls {
-    override ask(): Promise<CallResponse> {
+    override submit(): Promise<CallResponse> {
       const code = codes.shift() ?? LockCode.Invalid;
       const holdCount = code === LockCode.Ok ? 1 : 0;
       const unused = { sequence: 0, token: 0, lastExclusiveToken: 0, position: 0, message: '' };

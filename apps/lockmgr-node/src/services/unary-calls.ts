@@ -118,7 +118,7 @@ export class UnaryLockCalls {
     const opened = this.#quota.open(this.#clientOf(context.metadata, context.peer()));
     let sessionId: number | null = null;
     try {
-      const response = await this.#calls.ask({ kind: 'open', ttlMs, clientName }, uncancellable);
+      const response = await this.#calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
       if (response.kind !== 'opened') throw unexpected(response);
       sessionId = response.sessionId;
       return create(OpenSessionResponseSchema, {
@@ -136,7 +136,7 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<RenewSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
-    const response = await this.#calls.ask({ kind: 'renew', sessionId }, context);
+    const response = await this.#calls.submit({ kind: 'renew', sessionId }, context);
     if (response.kind !== 'renewed') throw unexpected(response);
     return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
   }
@@ -197,7 +197,7 @@ export class UnaryLockCalls {
     const { key } = request;
     this.#checkRead(key, request.scope);
     const token = integer('token', request.token);
-    const response = await this.#calls.ask({ kind: 'validate', key, token }, context);
+    const response = await this.#calls.submit({ kind: 'validate', key, token }, context);
     if (response.kind !== 'validity') throw unexpected(response);
     const lastExclusiveToken = BigInt(response.lastExclusiveToken);
     return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
@@ -211,7 +211,7 @@ export class UnaryLockCalls {
   ): Promise<GetResponse> {
     const { key } = request;
     this.#checkRead(key, request.scope);
-    const response = await this.#calls.ask({ kind: 'get', key }, context);
+    const response = await this.#calls.submit({ kind: 'get', key }, context);
     if (response.kind !== 'lock') throw unexpected(response);
     return create(GetResponseSchema, {
       lock: lockOf(key, response.lock, showsSessions, this.#ages),
@@ -232,7 +232,7 @@ export class UnaryLockCalls {
       throw new LockFailure(LockCode.Invalid, message);
     }
     const token = integer('token', request.token);
-    const response = await this.#calls.ask(
+    const response = await this.#calls.submit(
       { kind: 'force-release', key, token, actor, reason },
       context,
     );
@@ -314,7 +314,7 @@ export class UnaryLockCalls {
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
     const request = { kind: 'operation', sessionId, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
-    return resultOf(await (isAcquire ? this.#unwanted : this.#calls).ask(request, context));
+    return resultOf(await (isAcquire ? this.#unwanted : this.#calls).submit(request, context));
   }
 
   #checkRead(key: string, scope: number): void {

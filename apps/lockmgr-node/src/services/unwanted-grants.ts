@@ -27,14 +27,14 @@ export class UnwantedGrants {
   }
 
   /** Sends an acquire to this node, and watches over its grant if the caller goes away. */
-  async ask(call: AcquireCall, context: CallContext): Promise<CallResponse> {
+  async submit(call: AcquireCall, context: CallContext): Promise<CallResponse> {
     // Without a sequence, there can't be a retry, and the request leaves the queue at once.
-    if (call.operation.sequence === 0) return this.#calls.ask(call, context);
+    if (call.operation.sequence === 0) return this.#calls.submit(call, context);
     const place = placeOf(call);
     this.#newest.set(place, call);
     let isGone = false;
     try {
-      return await this.#calls.ask(call, context);
+      return await this.#calls.submit(call, context);
     } catch (error) {
       isGone = error instanceof LockFailure && error.code === LockCode.Cancelled;
       throw error;
@@ -58,13 +58,13 @@ export class UnwantedGrants {
     if (this.#newest.get(place) !== call) return;
     try {
       // Look first, because a Cancel renews the session, and its client may have crashed.
-      const response = await this.#calls.ask({ kind: 'get', key: operation.key }, uncancellable);
+      const response = await this.#calls.submit({ kind: 'get', key: operation.key }, uncancellable);
       const holders = response.kind === 'lock' ? (response.lock?.holders ?? []) : [];
       const isHeld = holders.some((holder) => holder.sessionId === sessionId);
       // A retry may have come meanwhile. If there was another leader, it may have come there.
       if (!isHeld || this.#newest.get(place) !== call || term !== this.#term()) return;
       const release = cancel({ sequence: 0, acquireSequence: operation.sequence });
-      await this.#calls.ask({ kind: 'operation', sessionId, operation: release }, uncancellable);
+      await this.#calls.submit({ kind: 'operation', sessionId, operation: release }, uncancellable);
     } catch (error) {
       // This node isn't the leader any more, or is shutting down.
       if (!(error instanceof LockFailure)) throw error;

@@ -140,7 +140,7 @@ export class Watches {
     let value: Uint8Array = noBytes;
     let isCurrent = false;
     let isGone = false;
-    const tell = () => {
+    const notify = () => {
       // While this node is disconnected, its last known holder may no longer be the leader.
       if (!isCurrent || runner.replica.raft.leader === 0) return;
       const holder = runner.replica.machine.get(election)?.holders[0];
@@ -153,9 +153,9 @@ export class Watches {
       write([create(ObserveResponseSchema, { term: BigInt(now), sessionId, value })]);
     };
     const stopEvents = runner.onEvents(({ events }) => {
-      if (events.some(({ key }) => key === election)) tell();
+      if (events.some(({ key }) => key === election)) notify();
     });
-    const stopNotices = onNotice(runner, ['state-received', 'leader-changed'], tell);
+    const stopNotices = onNotice(runner, ['state-received', 'leader-changed'], notify);
     const stopPolling = endWithoutLeader(runner, stream);
     whenGone(stream, () => {
       isGone = true;
@@ -165,7 +165,7 @@ export class Watches {
     });
     await caughtUp();
     isCurrent = true;
-    if (!isGone) tell();
+    if (!isGone) notify();
   }
 }
 

@@ -7,7 +7,7 @@ const deadlineMs = 120_000;
 export type CommandEnd = {
   readonly exitCode: number | null;
   readonly stdout: string;
-  readonly said: string;
+  readonly stderr: string;
 };
 
 export async function runCommand(
@@ -17,8 +17,8 @@ export async function runCommand(
   const program = await lockmgrProgram();
   return new Promise((resolve) => {
     const options = { env: { ...plainEnv(), ...env }, timeout: deadlineMs };
-    const child = execFile(process.execPath, [program, ...argv], options, (_, stdout, said) =>
-      resolve({ exitCode: child.exitCode, stdout, said }),
+    const child = execFile(process.execPath, [program, ...argv], options, (_, stdout, stderr) =>
+      resolve({ exitCode: child.exitCode, stdout, stderr }),
     );
   });
 }

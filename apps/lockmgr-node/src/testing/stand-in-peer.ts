@@ -14,7 +14,7 @@ export type StandInPeer = { readonly address: string; readonly close: () => Prom
 
 /** @param join throws the error with which the call is rejected */
 export async function standInPeer(
-  says: MessageInitShape<typeof ProbeResponseSchema>,
+  probeResponse: MessageInitShape<typeof ProbeResponseSchema>,
   join: (request: JoinRequest) => void = unheard,
 ): Promise<StandInPeer> {
   const server = await startGrpcServer({
@@ -25,7 +25,7 @@ export async function standInPeer(
         exchange: unheard,
         installSnapshot: unheard,
         form: unheard,
-        probe: () => create(ProbeResponseSchema, says),
+        probe: () => create(ProbeResponseSchema, probeResponse),
         join: (request) => {
           join(request);
           return create(JoinResponseSchema);

@@ -98,7 +98,7 @@ async function setUp(operator: Operator, kube: object, { isCreated = true } = {}
 
 async function createDatabase(store: DatabaseStore, operator: Operator): Promise<void> {
   await store.createDatabase({
-    asked: {},
+    requested: {},
     scope: { userId: 'alice' },
     actor: { userId: 'alice', role: 'user', remoteAddress: null },
     key: null,

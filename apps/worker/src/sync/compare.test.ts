@@ -28,16 +28,16 @@ function createForbiddenError(kinds: string): KubeError {
 
 /** The cluster denies reads in the namespace `closed`. Deployments in `foreign` aren't ours. */
 function syncDeps(failure: Error = createForbiddenError('pods')) {
-  const asked = new Set<string | null>();
+  const requested = new Set<string | null>();
   const recorded: string[] = [];
   const list = async (_resource: unknown, { namespace }: { namespace: string | null }) => {
-    asked.add(namespace);
+    requested.add(namespace);
     if (namespace === 'closed') throw failure;
     const items = namespace === null ? ['closed', 'foreign', 'open'].map(deployment) : [];
     return { items, resourceVersion: '9', continue: null };
   };
   const get = async (_resource: unknown, { namespace }: { namespace: string }) => {
-    asked.add(namespace);
+    requested.add(namespace);
     throw failure;
   };
   const store = {
@@ -61,7 +61,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
     wakeActivity: () => undefined,
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
-  return { deps: deps as unknown as SyncDeps, asked, recorded };
+  return { deps: deps as unknown as SyncDeps, asked: requested, recorded };
 }
 
 it('continues with the other namespaces if one denies access', async () => {

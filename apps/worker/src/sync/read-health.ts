@@ -36,7 +36,7 @@ const podsMax = 5_000;
 const templateHash = 'pod-template-hash';
 
 /** Pods whose events are read, with one list per pod. The others usually have the same problem. */
-const podsAskedMax = 3;
+const podsWithEventsMax = 3;
 /** Kubernetes combines repeated events into one. */
 const eventsPerObjectMax = 50;
 
@@ -133,7 +133,7 @@ async function readEvents(
 ): Promise<readonly KubeEvent[]> {
   const newest = newestPods(input.deployment, input);
   const owners = isComplete(input.deployment) ? [] : [input.deployment, newest.replicaSet];
-  const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsAskedMax);
+  const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsWithEventsMax);
   const lists = await Promise.all(
     [...owners, ...unstable].flatMap((object) => {
       const uid = object?.metadata.uid;

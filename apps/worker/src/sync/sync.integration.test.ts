@@ -51,8 +51,11 @@ describe('the state of the cluster', { timeout }, () => {
       }),
     );
     // Crashing pods count as Progressing for the first 30 seconds, and then as Degraded.
-    const isTold = ({ healthReason }: DeploymentRecord) => healthReason === 'CrashLoopBackOff';
-    expect((await rowWhen('crashing', isTold)).health).toMatch(/^(?:Progressing|Degraded)$/);
+    const isCrashLooping = ({ healthReason }: DeploymentRecord) =>
+      healthReason === 'CrashLoopBackOff';
+    expect((await rowWhen('crashing', isCrashLooping)).health).toMatch(
+      /^(?:Progressing|Degraded)$/,
+    );
   });
 
   it("shows why an image can't be pulled", async () => {
@@ -61,8 +64,9 @@ describe('the state of the cluster', { timeout }, () => {
         labels: { 'pod-image-pull-failure.stage.kwok.x-k8s.io': 'true' },
       }),
     );
-    const isTold = ({ healthReason }: DeploymentRecord) => healthReason === 'ImagePullBackOff';
-    expect((await rowWhen('no-image', isTold)).readyReplicas).toBe(0);
+    const isCrashLooping = ({ healthReason }: DeploymentRecord) =>
+      healthReason === 'ImagePullBackOff';
+    expect((await rowWhen('no-image', isCrashLooping)).readyReplicas).toBe(0);
   });
 
   it('shows a rollout whose pods never become ready as Progressing, then as Degraded', async () => {

@@ -56,7 +56,7 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
     });
   const create: DatabaseFixture['create'] = async (name, spec = {}) => {
     const outcome = await databases.createDatabase({
-      asked: {},
+      requested: {},
       ...accepting,
       name,
       namespace,

@@ -175,7 +175,7 @@ export type CreateDatabaseInput = Accepting & {
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
   /** The fields that the caller set. The others come from the defaults, or from the kept data. */
-  readonly asked: SpecChange;
+  readonly requested: SpecChange;
   readonly deletionProtection: boolean;
 };
 

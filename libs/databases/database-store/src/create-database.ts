@@ -59,7 +59,7 @@ export async function create(
   // Kept data still counts for the user who created the database.
   const creator = holder?.userId ?? actor.userId;
   await lockUsers(client, [creator]);
-  const spec = holder === null ? input.spec : takenUpSpec(holder.spec, input.asked);
+  const spec = holder === null ? input.spec : takenUpSpec(holder.spec, input.requested);
   const bytes = storageBytes(spec);
   const exceeded = await exceededDatabaseQuota(client, creator, quota, {
     databases: holder === null ? 1 : 0,
@@ -76,7 +76,7 @@ export async function create(
     planned:
       holder === null
         ? { type: OperationType.Create, change: {} }
-        : { type: OperationType.Recreate, change: changeTo(spec, input.asked) },
+        : { type: OperationType.Recreate, change: changeTo(spec, input.requested) },
     origin: 'user',
     actor,
     key,
@@ -137,18 +137,18 @@ function isTakenUp(holder: DatabaseRecord, input: CreateDatabaseInput): boolean 
     holder.namespace === input.namespace &&
     holder.engine === input.engine &&
     input.spec.restoredFrom === null &&
-    (input.asked.version ?? holder.spec.version) === holder.spec.version
+    (input.requested.version ?? holder.spec.version) === holder.spec.version
   );
 }
 
 /** The kept spec with the requested changes. The kept volumes only grow with an operation. */
-function takenUpSpec(kept: DatabaseSpec, asked: SpecChange): DatabaseSpec {
-  return { ...kept, halted: false, ...asked, storage: kept.storage };
+function takenUpSpec(kept: DatabaseSpec, requested: SpecChange): DatabaseSpec {
+  return { ...kept, halted: false, ...requested, storage: kept.storage };
 }
 
 /** The requested changes, with the values that the database gets. */
-function changeTo(spec: DatabaseSpec, asked: SpecChange): SpecChange {
-  const fields = new Set<string>(['halted', ...Object.keys(asked)]);
+function changeTo(spec: DatabaseSpec, requested: SpecChange): SpecChange {
+  const fields = new Set<string>(['halted', ...Object.keys(requested)]);
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.has(field)));
 }
 

@@ -47,9 +47,9 @@ const accepting = {
 const leaseMs = 60_000;
 const fix = { type: OperationType.Scale, change: { replicas: 1 } };
 
-async function create(name: string, asked: SpecChange = {}): Promise<DatabaseRecord> {
+async function create(name: string, requested: SpecChange = {}): Promise<DatabaseRecord> {
   const outcome = await databases.createDatabase({
-    asked,
+    requested,
     ...accepting,
     name,
     namespace: 'default',
@@ -225,15 +225,15 @@ describe('the health', () => {
 it('tells each concurrent caller the owners of only its own resources', async () => {
   const names = ['first', 'second'].map((name) => `${name}-abc12`);
   await Promise.all([create('first'), create('second')]);
-  const asked = [['unknown'], ...names.map((name) => [name, 'unknown'])];
-  expect(await Promise.all(asked.map((each) => databases.ownersOfResources(each)))).toEqual([
+  const requested = [['unknown'], ...names.map((name) => [name, 'unknown'])];
+  expect(await Promise.all(requested.map((each) => databases.ownersOfResources(each)))).toEqual([
     new Map(),
     ...names.map((name) => new Map([[name, alice.userId]])),
   ]);
 });
 
 describe('a deletion', () => {
-  const ask = (target: string, type: OperationType) =>
+  const requestOperation = (target: string, type: OperationType) =>
     databases.acceptOperation({
       ...accepting,
       target,
@@ -249,7 +249,7 @@ describe('a deletion', () => {
       await lease(database),
       result({ kind: 'open', step: 'progressing', reason: '', recheckMs: 0, hasFailed: false }),
     );
-    await ask('hasty', OperationType.Delete);
+    await requestOperation('hasty', OperationType.Delete);
     expect((await lease(database)).operation).toMatchObject({ type: 'delete' });
     const page = { limit: 5, after: null };
     const { items } = await databases.listOperations({ userId: null }, database.id, {}, page);
@@ -258,31 +258,35 @@ describe('a deletion', () => {
 
   it('continues after its deadline, until another deletion takes over', async () => {
     const database = await settledDatabase('clinging');
-    await ask('clinging', OperationType.Delete);
+    await requestOperation('clinging', OperationType.Delete);
     const overdue = { kind: 'overdue', reason: 'late', recheckMs: 0 } as const;
     await databases.recordAndRelease(await lease(database), result(overdue));
     const held = await lease(database);
     expect(held.operation).toMatchObject({ type: 'delete', status: 'deadline', isSettled: false });
     await databases.recordAndRelease(held, result(overdue));
-    await ask('clinging', OperationType.Delete);
+    await requestOperation('clinging', OperationType.Delete);
     const { operation } = await lease(database);
     expect(operation).toMatchObject({ type: 'delete', status: 'running' });
   });
 
   it("can't be cancelled once it has begun", async () => {
     const database = await settledDatabase('resolute');
-    const asked = await ask('resolute', OperationType.Delete);
-    if (!('operation' in asked)) throw new Error(asked.kind);
+    const requested = await requestOperation('resolute', OperationType.Delete);
+    if (!('operation' in requested)) throw new Error(requested.kind);
     await lease(database);
-    const cancelled = await databases.cancelOperation({ userId: null }, asked.operation.id, alice);
+    const cancelled = await databases.cancelOperation(
+      { userId: null },
+      requested.operation.id,
+      alice,
+    );
     expect(cancelled.kind).toBe('too-late');
   });
 });
 
 describe('the deadline of an operation', () => {
   const dayMs = 24 * 3_600_000;
-  const ask = async (target: string, type: OperationType, deadlineMs: number) => {
-    const asked = await databases.acceptOperation({
+  const requestOperation = async (target: string, type: OperationType, deadlineMs: number) => {
+    const requested = await databases.acceptOperation({
       ...accepting,
       deadlineMs,
       target,
@@ -291,8 +295,8 @@ describe('the deadline of an operation', () => {
       openOperationsMax: 5,
       plan: () => ok({ type, change: {} }),
     });
-    if (!('operation' in asked)) throw new Error(asked.kind);
-    return asked.operation;
+    if (!('operation' in requested)) throw new Error(requested.kind);
+    return requested.operation;
   };
   const age = (id: string) =>
     db.postgres.pool.query(
@@ -302,9 +306,9 @@ describe('the deadline of an operation', () => {
 
   it("doesn't pass while it waits behind another one, for up to a day", async () => {
     const database = await settledDatabase('patient');
-    const hanging = await ask('patient', OperationType.Restart, 1);
-    const next = await ask('patient', OperationType.Backup, 1);
-    const late = await ask('patient', OperationType.RotateCredentials, 1);
+    const hanging = await requestOperation('patient', OperationType.Restart, 1);
+    const next = await requestOperation('patient', OperationType.Backup, 1);
+    const late = await requestOperation('patient', OperationType.RotateCredentials, 1);
     await sleep(10);
     const overdueBefore = await databases.countOverdue();
     await age(late.id);
@@ -327,7 +331,7 @@ describe('the deadline of an operation', () => {
 
   it('only comes closer while the cluster answers, or after a day', async () => {
     const database = await settledDatabase('unreachable');
-    const { id, createdAt } = await ask('unreachable', OperationType.Restart, 60_000);
+    const { id, createdAt } = await requestOperation('unreachable', OperationType.Restart, 60_000);
     const held = await lease(database);
     const waits = { startedAt: null, deadline: new Date(createdAt.getTime() + dayMs) };
     expect(held.operation).toMatchObject(waits);

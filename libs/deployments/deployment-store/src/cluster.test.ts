@@ -35,11 +35,11 @@ it('only reads an Ingress if the deployment may have one, and only needs the per
   const published = { ...plain, ingress: { host: 'shop.example.com' } };
   /** Revision 3, after revision 1 was applied. */
   const read = async (spec: typeof plain, applied: typeof plain, shown = '1') => {
-    let wasAsked = false;
+    let wasCalled = false;
     const get = async ({ plural }: { readonly plural: string }) => {
       const metadata = { annotations: { 'windlass.dev/revision': shown } };
       if (plural !== 'ingresses') return { metadata, spec: { replicas: 1 } };
-      wasAsked = true;
+      wasCalled = true;
       throw new KubeError({
         operation: 'get',
         status: 403,
@@ -55,7 +55,7 @@ it('only reads an Ingress if the deployment may have one, and only needs the per
       applied: { revision: 1, spec: applied },
     };
     await readDeploymentState({ get } as unknown as KubeClient, change, {});
-    return wasAsked;
+    return wasCalled;
   };
   expect(await read(plain, plain)).toBe(false);
   await expect(read(published, plain)).rejects.toMatchObject({ status: 403 });

@@ -139,13 +139,13 @@ class RenewedCertificates implements experimental.CertificateProvider {
 
   replace(options: FileOptions): void {
     this.#options = options;
-    for (const listener of this.#ca) this.#tellCa(listener);
-    for (const listener of this.#identity) this.#tellIdentity(listener);
+    for (const listener of this.#ca) this.#notifyCa(listener);
+    for (const listener of this.#identity) this.#notifyIdentity(listener);
   }
 
   addCaCertificateListener(listener: experimental.CaCertificateUpdateListener): void {
     this.#ca.add(listener);
-    this.#tellCa(listener);
+    this.#notifyCa(listener);
   }
 
   removeCaCertificateListener(listener: experimental.CaCertificateUpdateListener): void {
@@ -154,7 +154,7 @@ class RenewedCertificates implements experimental.CertificateProvider {
 
   addIdentityCertificateListener(listener: experimental.IdentityCertificateUpdateListener): void {
     this.#identity.add(listener);
-    this.#tellIdentity(listener);
+    this.#notifyIdentity(listener);
   }
 
   removeIdentityCertificateListener(
@@ -163,11 +163,11 @@ class RenewedCertificates implements experimental.CertificateProvider {
     this.#identity.delete(listener);
   }
 
-  #tellCa(listener: experimental.CaCertificateUpdateListener): void {
+  #notifyCa(listener: experimental.CaCertificateUpdateListener): void {
     listener({ caCertificate: this.#options.ca ?? systemAuthorities() });
   }
 
-  #tellIdentity(listener: experimental.IdentityCertificateUpdateListener): void {
+  #notifyIdentity(listener: experimental.IdentityCertificateUpdateListener): void {
     const { cert, key } = this.#options;
     listener(cert && key ? { certificate: cert, privateKey: key } : null);
   }

@@ -155,15 +155,15 @@ export function assembleClient(
     preferred: () => session.address,
   };
 
-  async function ask(key: string, wanted: Wanted, wait: WaitOptions): Promise<HeldLock> {
+  async function acquire(key: string, wanted: Wanted, wait: WaitOptions): Promise<HeldLock> {
     const nested = functions.nested(key, wanted, wait.waitMs === 0);
     const nowMs = surroundings.nowMs();
     return session.acquire(acquireRequest(key, nested, wait, callDeadlineMs, nowMs));
   }
 
-  async function tryAsk(key: string, wanted: Wanted, wait: WaitOptions): Promise<Lock | null> {
+  async function tryAcquire(key: string, wanted: Wanted, wait: WaitOptions): Promise<Lock | null> {
     try {
-      return await ask(key, wanted, { ...wait, waitMs: 0 });
+      return await acquire(key, wanted, { ...wait, waitMs: 0 });
     } catch (error) {
       if (error instanceof LockError && error.code === 'Held') return null;
       throw error;
@@ -182,19 +182,19 @@ export function assembleClient(
   }
 
   return {
-    acquire: async (key, wait = {}) => ask(key, wantedOf(wait), wait),
-    tryAcquire: async (key, wait = {}) => tryAsk(key, wantedOf(wait), wait),
+    acquire: async (key, wait = {}) => acquire(key, wantedOf(wait), wait),
+    tryAcquire: async (key, wait = {}) => tryAcquire(key, wantedOf(wait), wait),
     withLock: async (key, run, wait = {}) => {
-      await using lock = await ask(key, wantedOf(wait), wait);
+      await using lock = await acquire(key, wantedOf(wait), wait);
       return await functions.run(lock, run);
     },
     semaphore: (key, limit) => ({
-      acquire: (wait = {}) => ask(key, permitsOf(limit, wait), wait),
-      tryAcquire: (wait = {}) => tryAsk(key, permitsOf(limit, wait), wait),
+      acquire: (wait = {}) => acquire(key, permitsOf(limit, wait), wait),
+      tryAcquire: (wait = {}) => tryAcquire(key, permitsOf(limit, wait), wait),
     }),
     elect: (election, wait = {}) =>
       campaign({ value: options.clientName || 'leader', ...wait }, (wanted) =>
-        ask(election, wantedExclusive, wanted),
+        acquire(election, wantedExclusive, wanted),
       ),
     observe: (election, { signal } = {}) => observeLeader(calls, election, signal),
     get: (key) => readLock(calls, key),

@@ -99,18 +99,18 @@ export class HeldLock {
   }
 
   /** Aborts the signal, but keeps the lock until its user has stopped. */
-  tellToStop(reason: LockError): void {
+  requestStop(reason: LockError): void {
     this.#stopReason = reason;
     this.#controller?.abort(reason);
   }
 
-  /** Called once by the client. tellLost() follows. */
+  /** Called once by the client. notifyLost() follows. */
   markLost(error: LockError): void {
     this.#loss = error;
   }
 
   /** Aborts the signal. The listeners can call any method of the client. */
-  tellLost(): void {
+  notifyLost(): void {
     this.#controller?.abort(this.#loss);
   }
 }

@@ -27,9 +27,9 @@ export type Leadership = {
 
 export async function campaign(
   { signal, value, waitMs = Number.POSITIVE_INFINITY }: ElectOptions,
-  ask: (wait: WaitOptions) => Promise<HeldLock>,
+  acquire: (wait: WaitOptions) => Promise<HeldLock>,
 ): Promise<Leadership> {
-  const lock = await ask({
+  const lock = await acquire({
     waitMs,
     ...(value === undefined ? {} : { metadata: value }),
     ...(signal === undefined ? {} : { signal }),

@@ -46,8 +46,8 @@ const explanations: ReadonlyMap<LockErrorCode, string> = new Map([
 /** The error of an operation that ended with a code other than Ok and Queued. */
 export function lockErrorOf(code: LockCode, message: string, about: string): LockError {
   const name = names.get(code) ?? 'Unimplemented';
-  const said = message || (explanations.get(name) ?? name);
-  return new LockError(name, `${about}: ${said}`);
+  const detail = message || (explanations.get(name) ?? name);
+  return new LockError(name, `${about}: ${detail}`);
 }
 
 /** The cluster was restored or created again. Its answers aren't about the old session. */

@@ -110,7 +110,7 @@ export class LockSession {
     const unused = holds.filter(({ isForFunction }) => !isForFunction);
     for (const hold of unused) this.#engine.submit(new ReleaseOperation(hold, noop, noop, noop));
     this.#lose(unused, error);
-    for (const hold of holds) if (hold.isForFunction) hold.tellToStop(error);
+    for (const hold of holds) if (hold.isForFunction) hold.requestStop(error);
     this.#schedule();
   }
 
@@ -252,7 +252,7 @@ export class LockSession {
       hold.markLost(error);
     }
     for (const hold of holds) {
-      hold.tellLost();
+      hold.notifyLost();
       this.#leaveAfter(hold);
     }
   }
@@ -313,8 +313,8 @@ export class LockSession {
     for (const task of over) {
       const { key, waitEndMs } = task.request;
       // A task without a sequence number has only waited for others of this client.
-      const said = reasons.length === 0 && task.sequence === 0 ? heldHere : describe(reasons);
-      const reason = said === '' ? '' : `; ${said}`;
+      const detail = reasons.length === 0 && task.sequence === 0 ? heldHere : describe(reasons);
+      const reason = detail === '' ? '' : `; ${detail}`;
       const error =
         waitEndMs === Number.NEGATIVE_INFINITY
           ? new LockError('Unavailable', `${key}: no answer in time${reason}`, cause)

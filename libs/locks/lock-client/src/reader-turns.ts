@@ -28,7 +28,7 @@ export class ReaderTurns {
 
   /** A reader has joined others. */
   joined(key: string): void {
-    if (!this.#timers.has(key)) this.#askLater(key, 0);
+    if (!this.#timers.has(key)) this.#scheduleCheck(key, 0);
   }
 
   stop(): void {
@@ -37,12 +37,12 @@ export class ReaderTurns {
   }
 
   /** @param turns for how many turns the current readers have kept others waiting */
-  #askLater(key: string, turns: number): void {
-    const stop = this.#parts.after(readersTurnMs, () => void this.#ask(key, turns));
+  #scheduleCheck(key: string, turns: number): void {
+    const stop = this.#parts.after(readersTurnMs, () => void this.#check(key, turns));
     this.#timers.set(key, stop);
   }
 
-  async #ask(key: string, turns: number): Promise<void> {
+  async #check(key: string, turns: number): Promise<void> {
     const { mayNest, queue } = this.#parts;
     const isAwaited = queue.isShared(key) && (await this.#isAwaited(key));
     if (!this.#timers.has(key)) return;
@@ -50,7 +50,7 @@ export class ReaderTurns {
     const isOver = isAwaited && !(turnsOver >= nestedReaderTurns && mayNest(key));
     queue.setTurnOver(key, isOver);
     // Ask again, because the others may stop waiting before the readers are done.
-    if (isOver) this.#askLater(key, turnsOver + 1);
+    if (isOver) this.#scheduleCheck(key, turnsOver + 1);
     else this.#timers.delete(key);
   }
 

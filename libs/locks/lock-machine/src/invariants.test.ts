@@ -34,13 +34,13 @@ describe('invariant 1: no two conflicting holders', () => {
     [LockMode.Semaphore, LockMode.Exclusive, LockCode.Held],
     [LockMode.Semaphore, LockMode.Shared, LockCode.Held],
     [LockMode.Semaphore, LockMode.Semaphore, LockCode.Ok],
-  ])('mode %i is held, another session asks for mode %i: code %i', (held, asked, code) => {
+  ])('mode %i is held, another session asks for mode %i: code %i', (held, requested, code) => {
     const driver = new MachineDriver();
     driver.open(1, 2);
-    const ask = (session: number, mode: LockMode) =>
+    const request = (session: number, mode: LockMode) =>
       driver.operate(session, acquire({ sequence: 1, key, mode, limit: 2 })).code;
-    expect(ask(1, held)).toBe(LockCode.Ok);
-    expect(ask(2, asked)).toBe(code);
+    expect(request(1, held)).toBe(LockCode.Ok);
+    expect(request(2, requested)).toBe(code);
     expect(driver.machine.checkInvariants()).toEqual([]);
   });
 

@@ -181,8 +181,8 @@ function confirmOne(context: ResultContext, read: ReadWaiter): void {
     case 'stream-renewal': {
       const stream = routes.stream(read.stream);
       if (stream === null || stream.sessionId !== read.sessionId) return;
-      if (stream.asking !== null && stream.asking.frame <= read.frame) {
-        revokeLost(context, stream, stream.asking);
+      if (stream.holdsQuery !== null && stream.holdsQuery.frame <= read.frame) {
+        revokeLost(context, stream, stream.holdsQuery);
       }
       if (leader.clock.mayAcknowledge(read.sessionId)) {
         stream.renewedFrame = Math.max(stream.renewedFrame, read.frame);
@@ -245,6 +245,6 @@ function revokeLost(
     if (machine.isHeld(stream.sessionId, key, token)) continue;
     stream.revocations.push({ key, token, code: LockCode.ForceReleased });
   }
-  stream.asking = null;
+  stream.holdsQuery = null;
   routes.touch(stream);
 }

@@ -120,7 +120,7 @@ export class Leader {
       sessionId,
       frame: frame.frame,
     });
-    if (frame.held !== undefined) stream.asking = frame;
+    if (frame.held !== undefined) stream.holdsQuery = frame;
     if (frame.operations.length === 0)
       this.#acknowledgeResults(sessionId, frame.acknowledgedSequence);
     for (const operation of frame.operations) {

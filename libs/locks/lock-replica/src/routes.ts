@@ -12,7 +12,7 @@ export type StreamState = {
   /** 0 until its hello arrived. */
   sessionId: number;
   /** The newest frame that asks about holds, until it is answered. */
-  asking: SessionRequestFrame | null;
+  holdsQuery: SessionRequestFrame | null;
   /** This and the following fields are the content of the next frame. */
   welcome: Welcome | null;
   results: OperationResult[];
@@ -34,7 +34,7 @@ export class Routes {
     this.#streams.set(id, {
       id,
       sessionId: 0,
-      asking: null,
+      holdsQuery: null,
       welcome: null,
       results: [],
       renewedFrame: 0,

@@ -32,7 +32,7 @@ const electionGrowthMax = 16;
 export function campaign(node: NodeState): void {
   if (node.isLeader || !node.isPromotable) return;
   becomePreCandidate(node);
-  askForVotes(node);
+  requestVotes(node);
   countVotes(node);
 }
 
@@ -40,7 +40,7 @@ export function campaign(node: NodeState): void {
 export function campaignForTransfer(node: NodeState): void {
   if (node.isLeader || !node.isPromotable) return;
   becomeCandidate(node, true);
-  askForVotes(node);
+  requestVotes(node);
 }
 
 /** Counts this node's own vote, if it is durable. */
@@ -163,7 +163,7 @@ function isUpToDate(node: NodeState, message: Message): boolean {
   return message.logTerm > lastTerm || (message.logTerm === lastTerm && message.index >= lastIndex);
 }
 
-function askForVotes(node: NodeState): void {
+function requestVotes(node: NodeState): void {
   const preVote = node.role === RaftRole.PreCandidate;
   for (const id of memberIds(node.configuration)) {
     if (id === node.id || !isVoter(node.configuration, id)) continue;
@@ -186,7 +186,7 @@ function countVotes(node: NodeState): void {
     case 'won':
       if (node.role === RaftRole.PreCandidate) {
         becomeCandidate(node, false);
-        askForVotes(node);
+        requestVotes(node);
       } else {
         // Voters that answer late now will probably also answer late later.
         noteLateness(node);

@@ -418,13 +418,13 @@ function start(found: Found, seed = 1): Raft {
 
 /** Runs the node until it has nothing left to do. Returns all messages that it sent. */
 function settle(node: Raft): readonly Message[] {
-  const said: Message[] = [];
+  const sent: Message[] = [];
   while (node.hasReady()) {
     const { messages, persist } = node.ready();
-    said.push(...messages);
+    sent.push(...messages);
     if (persist !== null) node.persisted();
   }
-  return said;
+  return sent;
 }
 
 function candidate(): Raft {

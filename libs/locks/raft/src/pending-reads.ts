@@ -24,7 +24,7 @@ export class PendingReads {
   #ready: ReadReady[] = [];
   #lost: number[] = [];
 
-  ask(): number {
+  nextId(): number {
     this.#lastReadId += 1;
     return this.#lastReadId;
   }

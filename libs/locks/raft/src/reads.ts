@@ -10,7 +10,7 @@ import { quorumValue } from './quorum.ts';
 import { ProposalRejection } from './types.ts';
 
 export function readIndex(node: NodeState): Result<number, ProposalRejection> {
-  return node.isLeader ? ok(node.reads.ask()) : fail(ProposalRejection.NotLeader);
+  return node.isLeader ? ok(node.reads.nextId()) : fail(ProposalRejection.NotLeader);
 }
 
 /** Returns true if a new round has begun. Then all members need a message with its number. */

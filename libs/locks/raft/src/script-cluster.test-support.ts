@@ -92,11 +92,13 @@ export class ScriptCluster {
     if (node.raft === null || !node.raft.hasReady()) return false;
     const ready = node.work();
     for (const message of ready.messages) {
-      this.#say(printMessage(message));
+      this.#printUnlessQuiet(printMessage(message));
       this.network.push(message);
     }
-    if (ready.persist !== null) this.#say(`${id}: writes ${printBatch(ready.persist)}`);
-    for (const entry of ready.committed) this.#say(`${id}: applies ${printEntry(entry)}`);
+    if (ready.persist !== null)
+      this.#printUnlessQuiet(`${id}: writes ${printBatch(ready.persist)}`);
+    for (const entry of ready.committed)
+      this.#printUnlessQuiet(`${id}: applies ${printEntry(entry)}`);
     for (const read of ready.reads) this.print(`${id}: read ${read.readId} at ${read.index}`);
     for (const readId of ready.readsLost) this.print(`${id}: read ${readId} is lost`);
     this.noteRole(node);
@@ -107,7 +109,7 @@ export class ScriptCluster {
     const node = this.node(id);
     if (node.raft === null || node.writing === null) return false;
     node.finishWrite();
-    this.#say(`${id}: on disk`);
+    this.#printUnlessQuiet(`${id}: on disk`);
     this.noteRole(node);
     return true;
   }
@@ -121,7 +123,7 @@ export class ScriptCluster {
       if (!to.has(message.to)) continue;
       any = true;
       if (this.#isLost(message, lost)) {
-        this.#say(`lost: ${printMessage(message)}`);
+        this.#printUnlessQuiet(`lost: ${printMessage(message)}`);
         continue;
       }
       const receiver = this.nodes.get(message.to);
@@ -154,7 +156,7 @@ export class ScriptCluster {
     }
   }
 
-  #say(line: string): void {
+  #printUnlessQuiet(line: string): void {
     if (!this.quiet) this.print(line);
   }
 

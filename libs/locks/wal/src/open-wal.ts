@@ -45,7 +45,7 @@ import { recordSeed } from './record.ts';
 import { SegmentPool } from './segment-pool.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { Identity, OpenedWal, WalOptions } from './types.ts';
-import { tellingUnreadable } from './unreadable.ts';
+import { withReadErrors } from './unreadable.ts';
 import { type CurrentSegment, WriteAheadLog } from './wal.ts';
 
 type Settings = Required<WalOptions>;
@@ -114,7 +114,7 @@ async function openLocked(
 ): Promise<OpenedWal> {
   const { files } = settings;
   const names = await removeTemporary(files, folder);
-  const readable = tellingUnreadable(files);
+  const readable = withReadErrors(files);
   if (!names.includes(markName)) await makeLog(files, folder, names);
   const { logId, mark } = await readMarkFile(readable, folder);
   const identity = names.includes(identityName)

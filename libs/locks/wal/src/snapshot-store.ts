@@ -181,16 +181,16 @@ class WatchedSource {
   }
 
   async *pieces(): AsyncGenerator<Uint8Array> {
-    let isAsking = true;
+    let isReading = true;
     try {
       for await (const chunk of this.#chunks) {
         this.#check();
-        isAsking = false;
+        isReading = false;
         yield chunk;
-        isAsking = true;
+        isReading = true;
       }
     } catch (error) {
-      this.failed = isAsking;
+      this.failed = isReading;
       throw error;
     }
   }

@@ -5,7 +5,7 @@ import type { WalFile, WalFiles } from './files.ts';
 import { hasCode } from './system-error.ts';
 
 /** Like `files`, but reads that fail with EIO throw WalDamagedError. */
-export function tellingUnreadable(files: WalFiles): WalFiles {
+export function withReadErrors(files: WalFiles): WalFiles {
   return {
     ...files,
     open: async (path, mode) => withNamedReads(await files.open(path, mode), basename(path)),

@@ -26,7 +26,7 @@ describe('a call', () => {
       headers: { a: 'b' },
     });
     expect(await bodyOf(user.GET('/api/v1/ping'))).toEqual({ status: 'ok' });
-    expect(api.asked[0]).toMatchObject({
+    expect(api.requests[0]).toMatchObject({
       url: '/api/v1/ping',
       headers: { 'x-user-id': 'ada', a: 'b' },
     });
@@ -36,7 +36,7 @@ describe('a call', () => {
       token: async () => `t${(tokens += 1)}`,
     });
     await bearer.GET('/api/v1/ping');
-    const sent = api.asked.slice(1).map(({ headers }) => headers.authorization);
+    const sent = api.requests.slice(1).map(({ headers }) => headers.authorization);
     expect(sent).toEqual(['Bearer t1', 'Bearer t2']);
   });
 
@@ -65,7 +65,7 @@ describe('a call', () => {
       detail: '<h1>nginx</h1>',
     });
     await expect(call()).rejects.toMatchObject({ ...foreign, status: 302 });
-    expect(api.asked).toHaveLength(2);
+    expect(api.requests).toHaveLength(2);
   });
 
   it('ends at its deadline', async () => {
@@ -113,14 +113,14 @@ describe('createRequest', () => {
     );
     const client = createApiClient({ baseUrl: api.baseUrl, userId: 'ada' });
     expect(await client.createRequest(web)).toEqual({ request, created: true });
-    const ids = api.asked.map(({ headers }) => headers['x-request-id']);
+    const ids = api.requests.map(({ headers }) => headers['x-request-id']);
     expect(ids).toHaveLength(4);
     expect(new Set(ids).size).toBe(1);
     expect(ids[0]).toMatch(/^[0-9a-f-]{36}$/);
-    for (const { body } of api.asked) expect(JSON.parse(body)).toEqual(web);
+    for (const { body } of api.requests) expect(JSON.parse(body)).toEqual(web);
     const again = await client.createRequest(web, { requestId: 'mine' });
     expect(again).toEqual({ request, created: false });
-    expect(api.asked[4]?.headers['x-request-id']).toBe('mine');
+    expect(api.requests[4]?.headers['x-request-id']).toBe('mine');
   });
 });
 
@@ -138,10 +138,10 @@ describe('putDeployment', () => {
     expect(await client.putDeployment('web', body)).toEqual({ request, changed: false });
     const late = client.putDeployment('web', body, { requestId: 'mine' });
     await expect(late).rejects.toMatchObject({ code: 'conflict' });
-    const [first, retry, next, own] = api.asked.map(({ headers }) => headers['x-request-id']);
+    const [first, retry, next, own] = api.requests.map(({ headers }) => headers['x-request-id']);
     expect([retry, own]).toEqual([first, 'mine']);
     expect(next).not.toBe(first);
-    expect(api.asked[1]).toMatchObject({ method: 'PUT', url: '/api/v1/deployments/web' });
+    expect(api.requests[1]).toMatchObject({ method: 'PUT', url: '/api/v1/deployments/web' });
   });
 
   it('has types for the fields of the spec, and for the url', async () => {
@@ -175,9 +175,9 @@ describe('adoptDeployment, unadoptDeployment and putDatabase', () => {
     const client = createApiClient({ baseUrl: api.baseUrl });
     expect((await change(client)).changed).toBe(true);
     expect((await change(client, own)).changed).toBe(false);
-    const [first, ...later] = api.asked.map(({ headers }) => headers['x-request-id']);
+    const [first, ...later] = api.requests.map(({ headers }) => headers['x-request-id']);
     expect(later).toEqual([first, own.requestId]);
-    expect(api.asked[0]?.url).toBe(`/api/v1/${path}`);
+    expect(api.requests[0]?.url).toBe(`/api/v1/${path}`);
   });
 });
 
@@ -192,7 +192,7 @@ describe('list', () => {
     const identifiers: string[] = [];
     for await (const { identifier } of items) identifiers.push(identifier);
     expect(identifiers).toEqual(['a', 'b', 'c']);
-    const queries = api.asked.map(({ url }) => url.split('?')[1]);
+    const queries = api.requests.map(({ url }) => url.split('?')[1]);
     expect(queries).toEqual(['team=shop&limit=2', 'team=shop&limit=2&cursor=c%2F1']);
   });
 
@@ -201,7 +201,7 @@ describe('list', () => {
     const client = createApiClient({ baseUrl: api.baseUrl });
     const path = { id: 'web' };
     for await (const _ of client.list('/api/v1/deployments/{id}/history', { path })) break;
-    expect(api.asked.map(({ url }) => url)).toEqual(['/api/v1/deployments/web/history']);
+    expect(api.requests.map(({ url }) => url)).toEqual(['/api/v1/deployments/web/history']);
   });
 });
 
@@ -218,8 +218,8 @@ describe('waitForRequest', () => {
     const client = createApiClient({ baseUrl: api.baseUrl });
     const waited = await client.waitForRequest('r1', { until: 'rollout', deadlineMs: 10_000 });
     expect(waited.waited.outcome).toBe('healthy');
-    expect(api.asked).toHaveLength(4);
-    expect(api.asked[0]?.url).toMatch(/\/requests\/r1\?wait=rollout&timeoutSeconds=10$/);
+    expect(api.requests).toHaveLength(4);
+    expect(api.requests[0]?.url).toMatch(/\/requests\/r1\?wait=rollout&timeoutSeconds=10$/);
   });
 
   it('returns a failed request, and throws if there is no such request', async () => {
@@ -246,6 +246,6 @@ describe('waitForOperation', () => {
     );
     const client = createApiClient({ baseUrl: api.baseUrl });
     expect((await client.waitForOperation('o1')).status).toBe('failed');
-    expect(api.asked[0]?.url).toBe('/api/v1/operations/o1?wait=ended&timeoutSeconds=20');
+    expect(api.requests[0]?.url).toBe('/api/v1/operations/o1?wait=ended&timeoutSeconds=20');
   });
 });

@@ -34,9 +34,9 @@ describe('events', () => {
     const options = { deployment: 'web', lastEventId: '1' };
     const seen = await follow(api.baseUrl, 5, options);
     expect(seen).toEqual(['ready 1', 'activity 2', 'ready 2', 'gap 2', 'activity 3']);
-    const asked = api.asked.map(({ headers }) => headers['last-event-id']);
-    expect(asked).toEqual(['1', '2']);
-    expect(api.asked[1]).toMatchObject({
+    const lastEventIds = api.requests.map(({ headers }) => headers['last-event-id']);
+    expect(lastEventIds).toEqual(['1', '2']);
+    expect(api.requests[1]).toMatchObject({
       url: '/api/v1/events?deployment=web',
       headers: { 'x-user-id': 'ada', accept: 'text/event-stream' },
     });
@@ -64,7 +64,7 @@ describe('events', () => {
     await expect(follow(api.baseUrl, 1)).rejects.toMatchObject({ code: 'unauthenticated' });
     await using page = await startLocalApi((response) => response.end('<h1>hello</h1>'));
     await expect(follow(page.baseUrl, 1)).rejects.toMatchObject({ code: 'unexpected-answer' });
-    expect(api.asked).toHaveLength(1);
+    expect(api.requests).toHaveLength(1);
   });
 
   it('end without an error when the signal aborts', async () => {
@@ -92,7 +92,7 @@ describe('events', () => {
     };
     const caller = new AbortController();
     for await (const _event of streamEvents(source, { signal: caller.signal })) caller.abort();
-    expect(api.asked).toHaveLength(1);
+    expect(api.requests).toHaveLength(1);
   });
 
   it('continue if a token could not be fetched once', async () => {

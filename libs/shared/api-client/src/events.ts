@@ -77,7 +77,7 @@ export async function* streamEvents(
   while (!signal.aborted) {
     const connection = await connect(source, options, lastEventId, signal);
     if (connection.kind === 'refused' && !isTransient(connection.error)) throw connection.error;
-    let askedDelayMs = connection.kind === 'refused' ? connection.error.retryAfterMs : null;
+    let requestedDelayMs = connection.kind === 'refused' ? connection.error.retryAfterMs : null;
     if (connection.kind === 'open') {
       try {
         for await (const event of connection.events()) {
@@ -89,7 +89,7 @@ export async function* streamEvents(
         connection.close();
       }
       aliveMs = clock.monotonicMs();
-      askedDelayMs = connection.retryMs();
+      requestedDelayMs = connection.retryMs();
     }
     failures += 1;
     if (!signal.aborted && clock.monotonicMs() - aliveMs > giveUpAfterMs) {
@@ -97,7 +97,7 @@ export async function* streamEvents(
         ? connection.error
         : new ApiUnreachable(UnreachableReason.Network, failures, connection.cause());
     }
-    const delayMs = Math.max(askedDelayMs ?? 0, backoffDelayMs(failures, backoff, random));
+    const delayMs = Math.max(requestedDelayMs ?? 0, backoffDelayMs(failures, backoff, random));
     await pause(delayMs, signal);
   }
 }

@@ -353,7 +353,7 @@ describe('list and watch, through faults', () => {
 
 /** All sockets and timers are closed, and no events follow. */
 async function expectNothingLeft(stopping: Mirror): Promise<void> {
-  const told = stopping.changes.length;
+  const reported = stopping.changes.length;
   const startMs = performance.now();
   expect(timers.pending()).not.toEqual([]);
   await stopping.stop();
@@ -365,7 +365,7 @@ async function expectNothingLeft(stopping: Mirror): Promise<void> {
   proxied.client.close();
   await eventually(() => expect(proxy.openSockets()).toBe(0));
   await churn(direct, namespace, { make: 'late', change: 'kept', remove: 'changed' });
-  expect(stopping.changes.length).toBe(told);
+  expect(stopping.changes.length).toBe(reported);
   expect(stopping.violations).toEqual([]);
   const errors = proxied.lines.filter((line) => line.includes('"level":"error"'));
   expect(errors).toEqual([]);
@@ -426,15 +426,15 @@ describe('list and watch, stopped', () => {
   it('from within its handler', async () => {
     await make('a', 'b', 'kept', 'changed');
     mirror = start();
-    const { changes: told } = mirror;
-    const push = told.push.bind(told);
+    const { changes: reported } = mirror;
+    const push = reported.push.bind(reported);
     const stopAtFirst = mirror.stop;
-    told.push = (...items) => {
+    reported.push = (...items) => {
       void stopAtFirst();
       return push(...items);
     };
     await mirror.stopped;
-    expect(told.length).toBe(1);
+    expect(reported.length).toBe(1);
     expect(timers.pending()).toEqual([]);
     await eventually(() => expect(proxy.openWatches()).toBe(0));
   });

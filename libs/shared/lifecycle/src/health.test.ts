@@ -97,9 +97,9 @@ describe('a check that hangs', () => {
       started += 1;
       return new Promise<void>((resolve) => hanging.push(resolve));
     });
-    const asked = [health.ready(), health.ready(), health.ready()];
+    const reports = [health.ready(), health.ready(), health.ready()];
     await vi.advanceTimersByTimeAsync(healthCheckDeadlineMs);
-    for (const report of await Promise.all(asked)) {
+    for (const report of await Promise.all(reports)) {
       expect(report.components['postgres']).toMatchObject({
         ok: false,
         error: { code: 'deadline' },

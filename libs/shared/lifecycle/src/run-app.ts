@@ -31,14 +31,14 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   const { name, log, graceMs } = options;
   const controller = new AbortController();
   const hooks = createStopHooks();
-  const stopAsked = Promise.withResolvers<{ readonly exitCode: 0 | 1 }>();
+  const stopRequested = Promise.withResolvers<{ readonly exitCode: 0 | 1 }>();
 
   const end = (exitCode: number): never => {
     log.flush();
     process.exit(exitCode);
   };
-  const askToStop = (exitCode: 0 | 1): void => {
-    stopAsked.resolve({ exitCode });
+  const requestStop = (exitCode: 0 | 1): void => {
+    stopRequested.resolve({ exitCode });
     controller.abort();
   };
   let signals = 0;
@@ -49,7 +49,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
       end(128 + constants.signals[signal]);
     }
     log.info('app_stopping', { name, signal, grace_ms: graceMs });
-    askToStop(0);
+    requestStop(0);
   };
   const onUncaught = (error: unknown, origin: string): void => {
     log.error('app_crashed', { name, origin, error });
@@ -71,11 +71,11 @@ export async function runApp(options: RunAppOptions): Promise<void> {
         return;
       }
       log.error('app_part_failed', { name, error });
-      askToStop(1);
+      requestStop(1);
     },
   };
-  const started = startIn(scope, options, askToStop);
-  const { exitCode } = await stopAsked.promise;
+  const started = startIn(scope, options, requestStop);
+  const { exitCode } = await stopRequested.promise;
   const stopped = started.then(() => hooks.run(log)).then(() => 'stopped' as const);
   const outcome = await raceDeadline(stopped, graceMs, () => 'late');
   if (outcome !== 'stopped') {
@@ -90,7 +90,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
 async function startIn(
   scope: Scope,
   { name, log, start }: RunAppOptions,
-  askToStop: (exitCode: 0 | 1) => void,
+  requestStop: (exitCode: 0 | 1) => void,
 ): Promise<void> {
   try {
     await start(scope);
@@ -98,6 +98,6 @@ async function startIn(
   } catch (error) {
     if (scope.signal.aborted) log.warn('app_start_interrupted', { name, error });
     else log.error('app_start_failed', { name, error });
-    askToStop(1);
+    requestStop(1);
   }
 }

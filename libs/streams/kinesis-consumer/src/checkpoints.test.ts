@@ -65,7 +65,7 @@ describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)'
 
 it('a checkpoint never goes back, nor beyond the records that were passed on', async () => {
   const beyond = { sequenceNumber: '999999', subSequenceNumber: 0 };
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   const processor: ShardProcessor = {
     ...new Files().processor(),
     process: (records, context) => {
@@ -73,7 +73,7 @@ it('a checkpoint never goes back, nor beyond the records that were passed on', a
       try {
         context.checkpoint(beyond);
       } catch (error) {
-        told.push(error);
+        reported.push(error);
       }
       return Promise.resolve();
     },
@@ -82,7 +82,7 @@ it('a checkpoint never goes back, nor beyond the records that were passed on', a
   for (const text of numbers(3)) fleet.stream.put(1n, text);
   fleet.start('worker-0');
   await fleet.time.pass(10_000);
-  expect(told).toHaveLength(1);
+  expect(reported).toHaveLength(1);
   const [lease] = fleet.tables.leases.values();
   const last = fleet.stream.recordsOf(lease?.leaseKey ?? '').at(-1);
   expect(lease?.checkpoint.sequenceNumber).toBe(last?.sequenceNumber);

@@ -34,7 +34,7 @@ export async function forEachConcurrently<Item>(
 export class Wake {
   readonly #time: Time;
   #pause: AbortController | null = null;
-  #isAsked = false;
+  #isWoken = false;
 
   constructor(time: Time) {
     this.#time = time;
@@ -42,12 +42,12 @@ export class Wake {
 
   /** Ends the current pause. If there is none, the next one is skipped. */
   now(): void {
-    this.#isAsked = true;
+    this.#isWoken = true;
     this.#pause?.abort();
   }
 
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
-    if (!this.#isAsked && !signal.aborted) {
+    if (!this.#isWoken && !signal.aborted) {
       const pause = new AbortController();
       const end = () => pause.abort();
       this.#pause = pause;
@@ -57,6 +57,6 @@ export class Wake {
       signal.removeEventListener('abort', end);
       this.#pause = null;
     }
-    this.#isAsked = false;
+    this.#isWoken = false;
   }
 }

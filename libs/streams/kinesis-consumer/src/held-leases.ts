@@ -374,8 +374,8 @@ export class HeldLeases {
   }
 
   async #give({ held, work }: Holding, to: string | null): Promise<HeldWrite> {
-    const isAsked = held.row.checkpointOwner === this.#parts.settings.worker;
-    const given = isAsked ? 'handover' : await held.giveTo(to, work.processed);
+    const isRequested = held.row.checkpointOwner === this.#parts.settings.worker;
+    const given = isRequested ? 'handover' : await held.giveTo(to, work.processed);
     return given === 'handover' ? held.completeHandover(work.processed) : given;
   }
 

@@ -97,10 +97,11 @@ describe('renewal by heartbeats', () => {
   it('does not leave an old load in the rows', async () => {
     const fleet = await balanced({ renewal: 'worker' });
     await feed(fleet, () => 100, minuteMs);
-    const told = () => [...fleet.tables.leases.values()].map((lease) => lease.throughputKBps);
-    for (const throughputKBps of told()) expect(throughputKBps).toBeGreaterThan(50);
+    const readThroughputs = () =>
+      [...fleet.tables.leases.values()].map((lease) => lease.throughputKBps);
+    for (const throughputKBps of readThroughputs()) expect(throughputKBps).toBeGreaterThan(50);
     await fleet.time.pass(5 * minuteMs);
-    expect(new Set(told())).toEqual(new Set([0]));
+    expect(new Set(readThroughputs())).toEqual(new Set([0]));
     fleet.tables.leaseWrites.clear();
     await fleet.time.pass(5 * minuteMs);
     // One write per lease, to save until when there were no records.

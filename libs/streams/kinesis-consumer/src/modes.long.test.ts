@@ -55,12 +55,12 @@ describe('renewal by heartbeats', () => {
     await fleet.time.until(() => isBalanced(fleet, 2), 5_000);
     fleet.workers.get('worker-0')?.kill();
     const [lease] = fleet.tables.leases.values();
-    const asked = { owner: 'kcl-1', checkpointOwner: 'worker-0' };
+    const requested = { owner: 'kcl-1', checkpointOwner: 'worker-0' };
     fleet.tables.change(
       'kcl',
       lease?.leaseKey ?? '',
       () => true,
-      () => asked,
+      () => requested,
     );
     fleet.start('worker-0');
     await fleet.time.until(() => isBalanced(fleet, 2), 15_000);

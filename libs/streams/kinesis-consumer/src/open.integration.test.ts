@@ -73,11 +73,11 @@ describe('a program with its own processor', () => {
 
   it('finishes a shard that ends while the program stops', async () => {
     const name = await newStream();
-    const [told, mayGoOn] = [new AbortController(), Promise.withResolvers<void>()];
-    const worker = await opened(name, 'worker-0', told.signal, mayGoOn.promise);
+    const [reported, mayGoOn] = [new AbortController(), Promise.withResolvers<void>()];
+    const worker = await opened(name, 'worker-0', reported.signal, mayGoOn.promise);
     await split(name);
     await eventually(() => expect(worker.seen.ended).toEqual(['shardId-000000000000']), patience);
-    told.abort();
+    reported.abort();
     const stopped = worker.consumer.stop();
     mayGoOn.resolve();
     await stopped;

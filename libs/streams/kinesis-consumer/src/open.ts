@@ -183,8 +183,8 @@ async function consumerOn(
       directory,
       timing: systemTiming,
       signal,
-      told: guard(onRetention),
-      notTold: ({ message }) =>
+      onRetention: guard(onRetention),
+      onFailure: ({ message }) =>
         observe({ kind: 'unavailable', what: 'retention', reason: message }),
     }).catch(failed);
   }

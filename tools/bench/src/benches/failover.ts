@@ -11,7 +11,7 @@ import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { makeBusy } from '../parts/busy-machine.ts';
 import { type GrantTimes, gapsAfter, watchGrants } from '../parts/grant-times.ts';
-import { askPausedLeader, type PausedResponses } from '../parts/paused-leader.ts';
+import { type PausedResponses, queryPausedLeader } from '../parts/paused-leader.ts';
 import { printResult, printTable } from '../parts/report.ts';
 
 const allParts = ['killed', 'ended', 'paused', 'busy'] as const;
@@ -76,7 +76,7 @@ async function benchEnds(
 async function benchPaused({ cluster, rounds }: Bench): Promise<void> {
   const responses: PausedResponses[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    responses.push(await askPausedLeader(cluster, `paused-${round}`));
+    responses.push(await queryPausedLeader(cluster, `paused-${round}`));
     await sleep(calmMs);
   }
   const sum = (name: keyof PausedResponses) =>

@@ -15,12 +15,12 @@ export function openBareClients(settings: LoadSettings): OpenedClients {
     const stream = openExchange(connection);
     let onResponse: (() => void) | null = null;
     stream.on('data', () => onResponse?.());
-    const ask = () =>
+    const exchange = () =>
       new Promise<void>((resolve) => {
         onResponse = resolve;
         stream.write(message);
       });
-    return { lock: ask, unlock: ask };
+    return { lock: exchange, unlock: exchange };
   });
   return {
     pairs,

@@ -24,7 +24,7 @@ const arrivalMs = 50;
 const deadlineMs = 5_000;
 
 /** @param key of a lock that was never used before */
-export async function askPausedLeader(
+export async function queryPausedLeader(
   cluster: LockmgrCluster,
   key: string,
 ): Promise<PausedResponses> {
@@ -36,7 +36,7 @@ export async function askPausedLeader(
     const { sessionId } = await locks.openSession({ ttlMs: 60_000 }, { deadlineMs });
     await leader.pause();
     const { token } = await successor.acquire(key);
-    const ask = async (_none: unknown, index: number) => {
+    const query = async (_none: unknown, index: number) => {
       if (index % 2 === 0) {
         const request = { sessionId, acquire: { key } };
         const { acquired } = await locks.tryAcquire(request, { deadlineMs });
@@ -45,10 +45,10 @@ export async function askPausedLeader(
       const { lock } = await locks.get({ key }, { deadlineMs });
       return lock?.holders[0]?.token === BigInt(token);
     };
-    const before = Array.from({ length: questions }, ask);
+    const before = Array.from({ length: questions }, query);
     await sleep(arrivalMs);
     await leader.resume();
-    const after = Array.from({ length: questions }, ask);
+    const after = Array.from({ length: questions }, query);
     return count(await Promise.allSettled([...before, ...after]));
   } finally {
     close();

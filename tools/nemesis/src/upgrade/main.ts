@@ -45,7 +45,7 @@ async function main(): Promise<number> {
 }
 
 async function upgradeFrom(from: string, data: string, logs: string) {
-  say(`installing ${from}`);
+  log(`installing ${from}`);
   const oldFolder = join(data, 'old');
   const [servers] = await Promise.all([
     startServers(data, logs),
@@ -54,13 +54,13 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const { databaseUrl } = servers;
   const versions = { old: versionIn(oldFolder), new: versionIn(repository) };
   const added = versions.new.migrations.filter((name) => !versions.old.migrations.includes(name));
-  say(`starting ${from}; migrations since then: ${added.join(', ') || 'none'}`);
+  log(`starting ${from}; migrations since then: ${added.join(', ') || 'none'}`);
   await migrate(versions.old, databaseUrl);
   const fleet = await createFleet(servers, data, logs);
   await Promise.all(members.map((member) => fleet.replace(member, versions.old)));
   const workloads = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
-  say('requests that were accepted and carried out after each step:');
-  const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, say });
+  log('requests that were accepted and carried out after each step:');
+  const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
   // After an early end, the summary would be incomplete.
   if (violations.length > 0) return violations;
   const rows = await together(workloads).summary();
@@ -68,7 +68,7 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   return [];
 }
 
-function say(line: string): void {
+function log(line: string): void {
   print(`${clock(performance.now())} ${line}`);
 }
 

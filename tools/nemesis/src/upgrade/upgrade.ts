@@ -15,7 +15,7 @@ export type Upgrade = {
   /** All members run the old version. */
   readonly fleet: Fleet;
   readonly workloads: readonly CountedWorkload[];
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 };
 
 /** A request needs a few seconds, or the time of a failover. */
@@ -29,7 +29,7 @@ SELECT migration_name AS name FROM _prisma_migrations
 
 /** Ends at the first step that fails. */
 export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]> {
-  const { fleet, say, workloads } = upgrade;
+  const { fleet, log, workloads } = upgrade;
   const workload = together(workloads);
   await workload.start();
   for (const step of planSteps()) {
@@ -40,7 +40,7 @@ export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]
   }
   await workload.stop();
   const { signal } = new AbortController();
-  const { violations } = await settle({ workload, settleMs, signal }, say);
+  const { violations } = await settle({ workload, settleMs, signal }, log);
   return [...fleet.crashes(), ...violations];
 }
 
@@ -61,7 +61,7 @@ async function act({ action }: Step, { databaseUrl, fleet, versions }: Upgrade):
  * Waits until each workload has had a new request accepted and carried out. Otherwise, apps that
  * refuse everything would lose nothing, and pass.
  */
-async function awaitRequests(step: Step, { say, workloads }: Upgrade): Promise<Violation[]> {
+async function awaitRequests(step: Step, { log, workloads }: Upgrade): Promise<Violation[]> {
   const counters = workloads.map(({ countFromNow, name }) => ({ name, read: countFromNow() }));
   const endMs = performance.now() + requestsDeadlineMs;
   for (;;) {
@@ -71,7 +71,7 @@ async function awaitRequests(step: Step, { say, workloads }: Upgrade): Promise<V
     );
     const behind = counts.filter(({ count }) => count === 0);
     if (behind.length > 0 && performance.now() < endMs) continue;
-    say(`${step.name}: ${counts.map(({ count, name }) => `${name} ${count}`).join(', ')}`);
+    log(`${step.name}: ${counts.map(({ count, name }) => `${name} ${count}`).join(', ')}`);
     return behind.map(({ name }) => ({
       rule: 'stalled',
       subject: name,

@@ -38,7 +38,7 @@ export type Api = {
  */
 export function createApi(baseUrls: readonly string[]): Api {
   let turns = 0;
-  const ask = async (call: Call, turn: number, signal: AbortSignal): Promise<ApiResponse> => {
+  const send = async (call: Call, turn: number, signal: AbortSignal): Promise<ApiResponse> => {
     const baseUrl = required(baseUrls[turn % baseUrls.length], 'the address of an API');
     const response = await fetch(`${baseUrl}/api/v1${call.path}`, {
       method: call.method,
@@ -55,13 +55,13 @@ export function createApi(baseUrls: readonly string[]): Api {
     return { status: response.status, body, tries: 1 };
   };
   return {
-    once: (call, signal) => ask(call, turns++, signal),
+    once: (call, signal) => send(call, turns++, signal),
     sendWithRetries: async (call, signal) => {
       // All calls in progress listen to the same signal.
       setMaxListeners(0, signal);
       let turn = turns++;
       for (let tries = 1; !signal.aborted; tries += 1) {
-        const response = await ask(call, turn, signal).catch((error: unknown) => {
+        const response = await send(call, turn, signal).catch((error: unknown) => {
           if (!(error instanceof Error) || error.name !== 'TimeoutError') turn += 1;
           return null;
         });

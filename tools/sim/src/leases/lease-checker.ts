@@ -106,8 +106,8 @@ export class LeaseChecker {
     if (owner !== null && owner !== currentOwner(after)) this.#parted(leaseKey, owner, writer);
     const counters = `${before.counter} to ${after.counter}`;
     // KCL's leader asks the owner for a handover without changing the counter.
-    const isAsked = before.checkpointOwner === null && after.checkpointOwner === before.owner;
-    const counts = isAsked && after.checkpointOwner !== null ? 0 : 1;
+    const isRequested = before.checkpointOwner === null && after.checkpointOwner === before.owner;
+    const counts = isRequested && after.checkpointOwner !== null ? 0 : 1;
     this.#mustHold(after.counter === before.counter + counts, '3 counter', () => {
       return `${leaseKey} went from ${counters}`;
     });

@@ -116,10 +116,10 @@ class LeaseRun {
    * because it steals leases.
    */
   #kclVersionOf(random: Random, bugs: Bugs): KclVersion | null {
-    const isAsked = bugs.kclAsOurs === true || bugs.ignoreHandovers === true;
+    const isRequested = bugs.kclAsOurs === true || bugs.ignoreHandovers === true;
     if (this.#settings.renewal === 'worker') return null;
-    if (!isAsked && !random.chance(kclShare)) return null;
-    return isAsked || this.#isCalm || random.chance(0.6) ? '3.x' : '2.x';
+    if (!isRequested && !random.chance(kclShare)) return null;
+    return isRequested || this.#isCalm || random.chance(0.6) ? '3.x' : '2.x';
   }
 
   async run(): Promise<Figures> {

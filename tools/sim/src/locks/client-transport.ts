@@ -56,7 +56,7 @@ export class ClientTransport implements Transport {
     const id = connections.open(this.#resolve(address), {
       endpoint,
       frame: (frame) => this.#reach(id, () => this.log.heard(frame, () => listener.frame(frame))),
-      ended: (end) => this.#reach(id, () => tellEnd(listener, end)),
+      ended: (end) => this.#reach(id, () => notifyEnd(listener, end)),
     });
     this.#stream = { id, listener };
     const cancel = () => this.#close(id);
@@ -106,7 +106,7 @@ export class ClientTransport implements Transport {
     const { id, listener } = this.#stream;
     this.#reach(id, () => {
       this.#close(id);
-      tellEnd(listener, null);
+      notifyEnd(listener, null);
     });
   }
 
@@ -136,7 +136,7 @@ export class ClientTransport implements Transport {
 }
 
 /** @param end null: the connection broke */
-function tellEnd(listener: StreamListener, end: StreamEnd | null): void {
+function notifyEnd(listener: StreamListener, end: StreamEnd | null): void {
   const { code, leaderAddress = '', message = 'the connection broke' } = end ?? {};
   listener.ended({
     code: code === undefined ? null : errorCodeOf(code),

@@ -123,7 +123,7 @@ export class Connections {
       if (this.#node(node).isServing) this.#node(node).call(call, request);
       else this.#breakCall(call);
     };
-    return this.#ask(endpoint, node, onResponse, arrive, broken);
+    return this.#sendRequest(endpoint, node, onResponse, arrive, broken);
   }
 
   /** The caller gives up. The node notices it, by keepalive at the latest. */
@@ -151,7 +151,7 @@ export class Connections {
     machineVersionMax: number,
     onResponse: (response: CallResponse) => void,
   ): void {
-    this.#ask(endpoint, node, onResponse, (call) => {
+    this.#sendRequest(endpoint, node, onResponse, (call) => {
       this.#node(node).join(call, member, machineVersionMax);
     });
   }
@@ -168,7 +168,7 @@ export class Connections {
     else if (call.broken === null) this.#calls.delete(id);
   }
 
-  #ask(
+  #sendRequest(
     endpoint: number,
     node: number,
     onResponse: (response: CallResponse) => void,

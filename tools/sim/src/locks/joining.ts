@@ -30,7 +30,7 @@ export class Joining {
   readonly #node: SimulatedNode;
   readonly #id: NodeId;
   readonly #tooOld: (node: SimulatedNode) => void;
-  #askedUntilMs = 0;
+  #pendingUntilMs = 0;
 
   constructor(
     node: SimulatedNode,
@@ -74,17 +74,17 @@ export class Joining {
     });
   }
 
-  #heard({ leaderAddress, listsAsker }: ProbeResponse): void {
+  #heard({ leaderAddress, listsCaller }: ProbeResponse): void {
     if (this.#isOver) return;
-    if (listsAsker) {
+    if (listsCaller) {
       this.#node.takePart();
       return;
     }
     // A removed node that is still running doesn't know a leader any more.
     const target = placeOf(leaderAddress);
     const { nowMs } = this.#world.scheduler;
-    if (target === 0 || nowMs < this.#askedUntilMs) return;
-    this.#askedUntilMs = nowMs + joinDeadlineMs;
+    if (target === 0 || nowMs < this.#pendingUntilMs) return;
+    this.#pendingUntilMs = nowMs + joinDeadlineMs;
     const { name, place: own, program } = this.#node;
     const member = { id: this.#id, name, address: addressOf(own) };
     this.#connections.join(own, target, member, program, (response) => {
@@ -93,7 +93,7 @@ export class Joining {
   }
 
   #onResponse({ kind }: CallResponse): void {
-    this.#askedUntilMs = 0;
+    this.#pendingUntilMs = 0;
     if (this.#isOver) return;
     if (kind === 'program-too-old') this.#tooOld(this.#node);
     if (kind === 'members') this.#node.takePart();

@@ -20,7 +20,7 @@ export type Belief = {
   readonly token: number;
   readonly mode: LockMode;
   /** In true time. The client knows about all locks that were taken away before. */
-  readonly toldMs: number;
+  readonly notifiedMs: number;
 };
 
 export class LockChecker {
@@ -120,10 +120,10 @@ export class LockChecker {
   /** Clients must learn about released locks, even if streams or leaders have failed since then. */
   #checkTakenAway(): void {
     if (this.#takenAway.size === 0) return;
-    for (const { client, key, toldMs, token } of this.#beliefs()) {
+    for (const { client, key, notifiedMs, token } of this.#beliefs()) {
       const takenMs = this.#takenAway.get(token);
       mustHold(
-        takenMs === undefined || toldMs <= takenMs,
+        takenMs === undefined || notifiedMs <= takenMs,
         'a client learns about released locks',
         () =>
           `${client} believes that it holds ${key} with token ${token}, which ended at ${takenMs}`,

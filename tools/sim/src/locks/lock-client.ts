@@ -95,13 +95,20 @@ export class LockClient {
 
   get beliefs(): readonly Belief[] {
     const { held, transport } = this.#process;
-    const { sessionId: session, toldMs } = transport.log;
+    const { sessionId: session, notifiedMs } = transport.log;
     return [...held]
       .filter(([{ remainingMs, signal }]) => {
         // During a pause, the signal can't abort, but the program doesn't use the lock either.
         return !signal.aborted && (!this.host.isPaused || remainingMs > 0);
       })
-      .map(([{ key, token }, mode]) => ({ client: this.name, session, key, token, mode, toldMs }));
+      .map(([{ key, token }, mode]) => ({
+        client: this.name,
+        session,
+        key,
+        token,
+        mode,
+        notifiedMs,
+      }));
   }
 
   /** The mode in which this client waits for the lock. Null if it doesn't wait in this session. */

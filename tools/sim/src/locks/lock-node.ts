@@ -23,7 +23,7 @@ import { Joining } from './joining.ts';
 import type { LockChecker } from './lock-checker.ts';
 import type { ProbeResponse, SimulatedNode } from './node.ts';
 import { emptyMachine, type Image, imageOf, restored } from './programs.ts';
-import { askForVersions } from './version-probes.ts';
+import { probeVersions } from './version-probes.ts';
 
 const tickMs = 10;
 
@@ -187,11 +187,11 @@ export class LockNode implements SimulatedNode {
   }
 
   /** Answers a node that looks for the cluster. Null while this node isn't a member. */
-  probe(asker: NodeId): ProbeResponse | null {
+  probe(caller: NodeId): ProbeResponse | null {
     const replica = this.#replica;
     if (replica === null) return null;
-    const listsAsker = replica.configuration.members.some(({ id }) => id === asker);
-    return { listsAsker, leaderAddress: replica.leaderAddress };
+    const listsCaller = replica.configuration.members.some(({ id }) => id === caller);
+    return { listsCaller, leaderAddress: replica.leaderAddress };
   }
 
   /** A node can only join by itself if it replaces a member with the same name. */
@@ -278,7 +278,7 @@ export class LockNode implements SimulatedNode {
   #learnVersions(): void {
     this.host.after(versionsIntervalMs, () => {
       this.#learnVersions();
-      askForVersions(this.#parts, this, (id, program) => {
+      probeVersions(this.#parts, this, (id, program) => {
         this.#act((replica) => replica.peerVersion(id, program));
       });
     });

@@ -7,7 +7,7 @@ import type { Host } from '../world/host.ts';
 import type { Image } from './programs.ts';
 
 /** How a member answers a probe. */
-export type ProbeResponse = { readonly listsAsker: boolean; readonly leaderAddress: string };
+export type ProbeResponse = { readonly listsCaller: boolean; readonly leaderAddress: string };
 
 export type SimulatedNode = {
   /** Number of the place, from 1. The address is derived from it. */
@@ -37,7 +37,7 @@ export type SimulatedNode = {
   readonly retire: () => void;
   readonly handOver: () => void;
   readonly takePart: () => void;
-  readonly probe: (asker: NodeId) => ProbeResponse | null;
+  readonly probe: (caller: NodeId) => ProbeResponse | null;
   readonly join: (call: number, member: Member, machineVersionMax: number) => void;
 
   /** A message for the node with this ID. Ignored if the node has another ID now. */

@@ -110,8 +110,8 @@ export class PlainClient {
     return this.#tasks.flatMap(({ held, key, pending }) => {
       if (held === null || pending !== null) return [];
       // Clients with unary calls aren't notified when a lock is taken away.
-      const toldMs = Number.NEGATIVE_INFINITY;
-      return [{ client: this.name, session: this.#sessionId, key, toldMs, ...held }];
+      const notifiedMs = Number.NEGATIVE_INFINITY;
+      return [{ client: this.name, session: this.#sessionId, key, notifiedMs, ...held }];
     });
   }
 

@@ -28,7 +28,7 @@ type Call = {
 export class SessionLog {
   sessionId = 0;
   /** In true time. The client knows about all locks that were taken away before. */
-  toldMs = Number.NEGATIVE_INFINITY;
+  notifiedMs = Number.NEGATIVE_INFINITY;
   readonly #client: { readonly name: string; readonly host: Host };
   readonly #history: History;
   readonly #world: World;
@@ -39,7 +39,7 @@ export class SessionLog {
   readonly #sentMs = new Map<number, number>();
   #lastFrame = 0;
   /** The client knows about lost locks when this frame is acknowledged. */
-  #askedFrame = 0;
+  #queryFrame = 0;
 
   constructor(client: { name: string; host: Host }, history: History, world: World) {
     this.#client = client;
@@ -60,7 +60,7 @@ export class SessionLog {
   sent({ frame, held, operations }: SessionRequestFrame): void {
     this.#lastFrame = frame;
     this.#sentMs.set(frame, this.#world.scheduler.nowMs);
-    if (held !== undefined) this.#askedFrame = frame;
+    if (held !== undefined) this.#queryFrame = frame;
     for (const operation of operations) {
       const { kind, sequence, token } = operation;
       const known = this.#calls.get(sequence);
@@ -92,10 +92,10 @@ export class SessionLog {
     // Some locks may have been taken away while there was no stream, or before a repeated grant
     // arrived. By now, the client must have asked for them.
     if ((welcome !== null && !isNew) || repeated.length > 0) {
-      this.#askedFrame = this.#lastFrame;
-      this.toldMs = Number.NEGATIVE_INFINITY;
+      this.#queryFrame = this.#lastFrame;
+      this.notifiedMs = Number.NEGATIVE_INFINITY;
     }
-    if (renewedMs !== undefined && renewedFrame >= this.#askedFrame) this.toldMs = renewedMs;
+    if (renewedMs !== undefined && renewedFrame >= this.#queryFrame) this.notifiedMs = renewedMs;
   }
 
   /** The outcome of operations in progress stays unknown. */

@@ -5,25 +5,25 @@ import type { LockCluster } from './cluster.ts';
 import type { SimulatedNode } from './node.ts';
 
 /** @param heard runs in the asker's process, unless that has restarted in the meantime */
-export function askForVersions(
+export function probeVersions(
   { cluster, world }: { readonly cluster: LockCluster; readonly world: World },
-  asker: SimulatedNode,
+  caller: SimulatedNode,
   heard: (id: NodeId, program: number) => void,
 ): void {
   const { network } = world;
-  const { replica } = asker;
+  const { replica } = caller;
   if (replica?.isServing !== true) return;
   for (const { id } of replica.raft.status().configuration.members) {
     const other = cluster.withId(id);
-    if (other === undefined || other === asker) continue;
+    if (other === undefined || other === caller) continue;
     const respond = () => {
       // The node at this place has a new ID now.
       if (other.id !== id) return;
       const { program } = other;
-      network.send(other.place, asker.place, () => {
-        if (asker.replica === replica) heard(id, program);
+      network.send(other.place, caller.place, () => {
+        if (caller.replica === replica) heard(id, program);
       });
     };
-    network.send(asker.place, other.place, () => other.host.run(respond));
+    network.send(caller.place, other.place, () => other.host.run(respond));
   }
 }

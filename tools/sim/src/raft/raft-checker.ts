@@ -43,7 +43,7 @@ export class RaftChecker {
   readonly #applied = new Map<number, Applied>();
   /** Terms of the entries that each node has received, durable or not. */
   readonly #given = new Map<number, Map<number, number>>();
-  readonly #readsAsked = new Map<string, number>();
+  readonly #readsRequested = new Map<string, number>();
   /** Terms of the acknowledged proposals, by index. */
   readonly #acknowledged = new Map<number, number>();
   appliedMax = 1;
@@ -67,8 +67,8 @@ export class RaftChecker {
   }
 
   crashed(node: CheckedNode): void {
-    for (const key of this.#readsAsked.keys()) {
-      if (key.startsWith(`${node.id}/`)) this.#readsAsked.delete(key);
+    for (const key of this.#readsRequested.keys()) {
+      if (key.startsWith(`${node.id}/`)) this.#readsRequested.delete(key);
     }
   }
 
@@ -169,17 +169,17 @@ export class RaftChecker {
     this.#acknowledged.set(index, term);
   }
 
-  readAsked(node: CheckedNode, readId: number): void {
-    this.#readsAsked.set(`${node.id}/${readId}`, this.appliedMax);
+  readRequested(node: CheckedNode, readId: number): void {
+    this.#readsRequested.set(`${node.id}/${readId}`, this.appliedMax);
   }
 
   /** Read index: the answer is as new as everything that was applied when the read started. */
   readCompleted(node: CheckedNode, readId: number, index: number): void {
     const key = `${node.id}/${readId}`;
-    const least = this.#readsAsked.get(key);
+    const least = this.#readsRequested.get(key);
     if (least === undefined)
       throw new InvariantBroken('reads', `read ${key} was answered, but not requested`);
-    this.#readsAsked.delete(key);
+    this.#readsRequested.delete(key);
     this.readsCompleted += 1;
     mustHold(
       index >= least && node.applied >= index,
@@ -189,7 +189,7 @@ export class RaftChecker {
   }
 
   readLost(node: CheckedNode, readId: number): void {
-    const known = this.#readsAsked.delete(`${node.id}/${readId}`);
+    const known = this.#readsRequested.delete(`${node.id}/${readId}`);
     mustHold(known, 'reads', () => `read ${node.id}/${readId} was lost, but not requested`);
   }
 

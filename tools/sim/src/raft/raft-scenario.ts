@@ -181,8 +181,8 @@ export class RaftRun {
 
   #read(node: RaftNode): void {
     node.act((raft) => {
-      const asked = raft.readIndex();
-      if (asked.ok) this.#checker.readAsked(node, asked.value);
+      const readId = raft.readIndex();
+      if (readId.ok) this.#checker.readRequested(node, readId.value);
     });
   }
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { table } from '@windlass/base';
-import { makeCommand, say } from '../print.ts';
+import { makeCommand, print } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { apiUrlOf } from './addresses.ts';
@@ -34,11 +34,11 @@ const documentPaths = [
 
 export function docs(folder: StackFolder): number {
   const present = documentPaths.filter(([path]) => existsSync(join(repositoryDir, path)));
-  for (const line of table(present)) say(line);
+  for (const line of table(present)) print(line);
   const state = runningState(folder);
-  say();
+  print();
   const start = makeCommand(folder.stack, 'run');
-  if (state === null) say(`Swagger UI: available while the stack runs (${start})`);
-  else say(`Swagger UI: ${apiUrlOf(state)}/swagger/index.html`);
+  if (state === null) print(`Swagger UI: available while the stack runs (${start})`);
+  else print(`Swagger UI: ${apiUrlOf(state)}/swagger/index.html`);
   return 0;
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogLine, mergeLines } from '../logs/merge.ts';
 import { renderLine } from '../logs/render.ts';
 import { tailOfFile } from '../logs/tail.ts';
-import { say } from '../print.ts';
+import { print } from '../print.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { appOfComponent, type PartName, partNames } from '../state/plan.ts';
 import { readKnownState } from '../state/state-file.ts';
@@ -44,7 +44,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
     }
   }
   const merged = mergeLines(lines).slice(options.linesMax === 0 ? lines.length : -options.linesMax);
-  for (const { source, text } of merged) say(prefix(source) + renderLine(text));
+  for (const { source, text } of merged) print(prefix(source) + renderLine(text));
   if (options.follow) await follow(folder, component, offsets, isShown);
   return 0;
 }
@@ -92,7 +92,7 @@ async function follow(
       const lines = ((rests.get(name) ?? '') + read.text).split('\n');
       rests.set(name, lines.pop() ?? '');
       for (const line of lines.filter((text) => isShown(name, text))) {
-        say(prefix(name) + renderLine(line));
+        print(prefix(name) + renderLine(line));
       }
     }
   }

@@ -1,7 +1,7 @@
 /** `make restart APP=worker`: stops one supervised app, and waits until the next one is ready. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalProcess } from '@windlass/testkit';
-import { good, makeCommand, say } from '../print.ts';
+import { good, makeCommand, print } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { appNames, appOfComponent, partNames } from '../state/plan.ts';
@@ -16,14 +16,14 @@ const pollMs = 50;
 export async function restartApp(
   folder: StackFolder,
   settings: StackSettings,
-  asked: string,
+  requested: string,
 ): Promise<number> {
   const state = runningState(folder);
   const names = state?.components.map(({ name }) => name) ?? appNames;
   const known = names.filter((name) => appOfComponent(name) !== null);
-  const app = componentOf(known, asked);
+  const app = componentOf(known, requested);
   if (!known.includes(app)) {
-    throw new CommandFailure(`APP=${asked} is not an app; choose one of ${known.join(', ')}`);
+    throw new CommandFailure(`APP=${requested} is not an app; choose one of ${known.join(', ')}`);
   }
   const before = processOf(folder, app);
   if (before === null) {
@@ -43,9 +43,9 @@ export async function restartApp(
 }
 
 /** A part of the single pod can only be restarted together with the other parts. */
-function componentOf(known: readonly string[], asked: string): string {
-  if (known.includes(asked) || !partNames.some((part) => part === asked)) return asked;
-  say(`the ${asked} shares a process with other apps, so all of them restart`);
+function componentOf(known: readonly string[], requested: string): string {
+  if (known.includes(requested) || !partNames.some((part) => part === requested)) return requested;
+  print(`the ${requested} shares a process with other apps, so all of them restart`);
   return 'app';
 }
 

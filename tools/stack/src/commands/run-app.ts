@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownIdentity } from '@windlass/testkit';
 import { specialEnvironment } from '../components/apps.ts';
-import { makeCommand, say } from '../print.ts';
+import { makeCommand, print } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import { makeStackFolder, type StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
@@ -89,7 +89,7 @@ function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppN
   const others = othersStay
     ? ', and the other apps keep running'
     : '. The other apps restart now and after Ctrl-C, so the API may not answer for some seconds';
-  say(`${app} on 127.0.0.1:${plan.ports[app]}; Ctrl-C stops it${others}`);
+  print(`${app} on 127.0.0.1:${plan.ports[app]}; Ctrl-C stops it${others}`);
   const port = plan.ports[httpPortName(app)] ?? null;
   return { connections, port, special: specialEnvironment(folder, plan, app) };
 }

@@ -9,7 +9,7 @@ import { loneEnvironment, loneLockManager } from '../components/lock-managers.ts
 import { describePortProblem } from '../planning.ts';
 import { choosePorts, type PortWish } from '../ports/choose.ts';
 import { anyFreePort, isPortFree } from '../ports/probe.ts';
-import { say } from '../print.ts';
+import { print } from '../print.ts';
 import { preferredPorts, type StackSettings } from '../settings.ts';
 import { makeStackFolder, type StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
@@ -31,7 +31,7 @@ export async function runLoneLockManager(
   writeHold(folder.holds, loneLockManager, ownIdentity());
   try {
     const { grpc, http } = await ports(settings);
-    say(`lockmgr, a cluster of one, on 127.0.0.1:${grpc}; Ctrl-C stops it`);
+    print(`lockmgr, a cluster of one, on 127.0.0.1:${grpc}; Ctrl-C stops it`);
     const special = loneEnvironment(folder, grpc);
     const environment = { connections: noServers, port: http, special };
     return await runInForeground({ folder, app: 'lockmgr', place: loneLockManager, environment });

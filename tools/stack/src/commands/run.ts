@@ -21,7 +21,7 @@ import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
 import { describeOtherServers } from '../ports/other-servers.ts';
 import { acceptsConnections } from '../ports/probe.ts';
-import { good, makeCommand, say, warn } from '../print.ts';
+import { good, makeCommand, print, warn } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
 import { logFileOf, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
@@ -60,25 +60,25 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
   const isNew = await bringUp(folder, settings, 'everything');
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
-    say(`\nthe stack keeps running in the background: see ${see.join(', ')}`);
+    print(`\nthe stack keeps running in the background: see ${see.join(', ')}`);
     process.exit(exitInterrupted);
   });
   const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
   const readyAfter = formatDuration(performance.now() - startedMs);
   if (isNew) good(`everything is ready after ${readyAfter}`);
-  else say('everything is ready');
+  else print('everything is ready');
   if (settings.tour && isNew) {
-    sayAddresses(folder, state);
-    say('\nYou can use it now, in a second terminal. A demo of all features follows here.');
+    printAddresses(folder, state);
+    print('\nYou can use it now, in a second terminal. A demo of all features follows here.');
     await runTour(folder, state, settings);
   }
-  sayAddresses(folder, state);
+  printAddresses(folder, state);
   return 0;
 }
 
-function sayAddresses(folder: StackFolder, state: StackState): void {
-  say();
-  for (const line of addressLines(folder, state)) say(line);
+function printAddresses(folder: StackFolder, state: StackState): void {
+  print();
+  for (const line of addressLines(folder, state)) print(line);
 }
 
 /**
@@ -95,7 +95,7 @@ export async function bringUp(
   const supervisor = await untilNobodyStarts(folder);
   if (supervisor !== null) {
     if (what === 'everything') {
-      say(`stack ${folder.stack} is already running (supervisor ${supervisor.pid})`);
+      print(`stack ${folder.stack} is already running (supervisor ${supervisor.pid})`);
       warnOfOtherSettings(folder, settings);
       setInfrastructureOnly(folder.holds, false);
       wakeSupervisor(folder);
@@ -115,7 +115,7 @@ export async function bringUp(
  * start one.
  */
 async function untilNobodyStarts(folder: StackFolder): Promise<ProcessIdentity | null> {
-  let isTold = false;
+  let isReported = false;
   for (;;) {
     const other = takeLock(folder.startLockFile, ownIdentity());
     const supervisor = liveHolder(folder.lockFile);
@@ -124,8 +124,9 @@ async function untilNobodyStarts(folder: StackFolder): Promise<ProcessIdentity |
       return supervisor;
     }
     if (other === null) return null;
-    if (!isTold) say(`waiting for another command that starts the stack (process ${other.pid})`);
-    isTold = true;
+    if (!isReported)
+      print(`waiting for another command that starts the stack (process ${other.pid})`);
+    isReported = true;
     await sleep(startPollMs);
   }
 }
@@ -145,7 +146,7 @@ async function startAnew(
   announce(plan);
   const ofStacks = portsOfOthers(folder);
   const hasServer = async (port: number) => !ofStacks.has(port) && (await acceptsConnections(port));
-  for (const line of await describeOtherServers(settings, hasServer)) say(line);
+  for (const line of await describeOtherServers(settings, hasServer)) print(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
   startSupervisor(folder, plan);
   const until = performance.now() + supervisorDeadlineMs;

@@ -4,7 +4,7 @@ import { table } from '@windlass/base';
 import { isAlive } from '@windlass/testkit';
 import { consumersFileOf } from '../components/streams.ts';
 import { loopbackHost } from '../ports/probe.ts';
-import { makeCommand, say } from '../print.ts';
+import { makeCommand, print } from '../print.ts';
 import { readConsumers } from '../state/consumers.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readState } from '../state/state-file.ts';
@@ -14,13 +14,13 @@ export function status(folder: StackFolder): number {
   const state = readState(folder.stateFile);
   if (state === null) {
     const start = makeCommand(folder.stack, 'run');
-    say(`stack ${folder.stack} was never started; start it with ${start}`);
+    print(`stack ${folder.stack} was never started; start it with ${start}`);
     return 1;
   }
   const view = statusView(state, Date.now(), isAlive);
-  for (const line of view.lines) say(line);
+  for (const line of view.lines) print(line);
   // Without the supervisor, this list may be out of date.
-  if (isAlive(state.supervisor)) for (const line of consumerLines(folder)) say(line);
+  if (isAlive(state.supervisor)) for (const line of consumerLines(folder)) print(line);
   return view.allWell ? 0 : 1;
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
-import { bad, good, say, warn } from '../print.ts';
+import { bad, good, print, warn } from '../print.ts';
 import { endLeftoversOf, findLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';
@@ -22,7 +22,7 @@ export async function stop(folder: StackFolder): Promise<number> {
   if (supervisor !== null) await endSupervisor(supervisor, folder);
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
-  if (supervisor === null && cleaned.ended === 0) say(`stack ${folder.stack} is not running`);
+  if (supervisor === null && cleaned.ended === 0) print(`stack ${folder.stack} is not running`);
   else good(`stack ${folder.stack} is stopped (${formatDuration(performance.now() - startedMs)})`);
   return 0;
 }
@@ -65,6 +65,6 @@ function showStopped(state: StackState | null, shown: Set<string>): void {
   for (const { name, state: now } of state?.components ?? []) {
     if (now !== ComponentState.Stopped || shown.has(name)) continue;
     shown.add(name);
-    say(`  ${name} stopped`);
+    print(`  ${name} stopped`);
   }
 }

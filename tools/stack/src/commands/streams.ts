@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { ownIdentity } from '@windlass/testkit';
 import { streamsEnvironment } from '../components/streams.ts';
-import { makeCommand, say } from '../print.ts';
+import { makeCommand, print } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
@@ -59,7 +59,7 @@ export async function runLeaseConsumer(folder: StackFolder): Promise<number> {
   }
   writeHold(folder.holds, worker, ownIdentity());
   wakeSupervisor(folder);
-  say(`${worker} in this terminal; Ctrl-C stops it, and the other apps keep running`);
+  print(`${worker} in this terminal; Ctrl-C stops it, and the other apps keep running`);
   try {
     return await inTerminal(consumerMainFile, {
       STREAM_NAME: 'test-stream',

@@ -6,7 +6,7 @@ import { condaFile, locateServers } from '@windlass/testkit';
 import { createProgress, describeFasterStart } from '@windlass/tool-infra';
 import { buildName } from '../components/kubernetes.ts';
 import { loopbackHost } from '../ports/probe.ts';
-import { say } from '../print.ts';
+import { print } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { needsCluster } from '../state/plan.ts';
@@ -33,7 +33,7 @@ export async function waitForStart(
   const early = (name: string) => only(name) && !needsCluster(name);
   const state = await waitUntilReady(folder, { deadlineMs, shown, only: early });
   if (only(buildName) && state.components.some((each) => isBuilding(each))) {
-    for (const line of invitation(folder.stack, state)) say(line);
+    for (const line of invitation(folder.stack, state)) print(line);
     await untilBuilt(folder, shown);
   }
   return waitUntilReady(folder, { deadlineMs, shown, only });

@@ -33,7 +33,7 @@ export async function probeHttp(url: string, signal: AbortSignal): Promise<strin
  */
 export function probeApiServer(port: number, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {
-    const asking = request(
+    const probe = request(
       {
         host: loopbackHost,
         port,
@@ -49,8 +49,8 @@ export function probeApiServer(port: number, signal: AbortSignal): Promise<strin
         resolve(statusCode === 200 || statusCode === 401 ? null : `/readyz answers ${statusCode}`);
       },
     );
-    asking.once('error', (error) => resolve(`/readyz ${describe(error)}`));
-    asking.end();
+    probe.once('error', (error) => resolve(`/readyz ${describe(error)}`));
+    probe.end();
   });
 }
 

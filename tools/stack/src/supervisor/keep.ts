@@ -184,11 +184,11 @@ async function untilReady(
     // A component that runs once is ready when it ends. Until then, its probe reports the progress.
     const isOnce = component.runs === 'once';
     const intervalMs = isOnce ? context.probeIntervalMs : startProbeIntervalMs;
-    let said: string | null = null;
+    let lastResult: string | null = null;
     while (!signal.aborted) {
       const result = await component.probe(signal);
-      if (isOnce && result !== said) context.update({ reason: result });
-      said = result;
+      if (isOnce && result !== lastResult) context.update({ reason: result });
+      lastResult = result;
       if (result === null && !isOnce) return { kind: 'ready' };
       if (context.clock.monotonicMs() >= deadlineMs) {
         return { kind: 'late', reason: result ?? 'still at work' };

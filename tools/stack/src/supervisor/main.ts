@@ -54,7 +54,7 @@ makeStackFolder(folder);
 const own = ownIdentity();
 const other = takeLock(folder.lockFile, own);
 if (other !== null) {
-  say(`supervisor ${other.pid} already runs this stack`);
+  log(`supervisor ${other.pid} already runs this stack`);
   process.exit(exitAnother);
 }
 
@@ -67,7 +67,7 @@ const components: readonly Component[] = [
   ...streamsComponents({ ...context, servers: [...servers.storage, servers.cluster] }),
 ];
 
-say(`supervisor ${own.pid} starts`);
+log(`supervisor ${own.pid} starts`);
 let statuses: readonly ComponentStatus[] = [];
 let areWritten = true;
 const supervision = supervise({
@@ -83,7 +83,7 @@ const supervision = supervise({
     writeStatuses();
   },
   note: (component, line) => {
-    say(`${component.name}: ${line}`);
+    log(`${component.name}: ${line}`);
     const text = `${stamp()} ${noteMark} ${component.name}: ${line}\n`;
     write(() => appendFileSync(component.logFile, text));
   },
@@ -100,7 +100,7 @@ process.on('SIGHUP', supervision.wake);
 process.on('SIGTERM', () => void end('SIGTERM', 0));
 process.on('SIGINT', () => void end('SIGINT', 0));
 process.on('uncaughtException', (error) => {
-  say(`a bug in the supervisor: ${error.stack ?? String(error)}`);
+  log(`a bug in the supervisor: ${error.stack ?? String(error)}`);
   void end('a bug', 1);
 });
 
@@ -108,7 +108,7 @@ let ending = false;
 async function end(why: string, exitCode: number): Promise<void> {
   if (ending) return;
   ending = true;
-  say(`stops everything: ${why}`);
+  log(`stops everything: ${why}`);
   for (const timer of timers) clearInterval(timer);
   // If something still runs after the deadline, this process exits anyway. The keepers then stop
   // the servers, and the command that waits for this process stops the apps.
@@ -123,7 +123,7 @@ async function end(why: string, exitCode: number): Promise<void> {
 }
 
 function leave(why: string, exitCode: number): never {
-  say(`supervisor ${own.pid} ends: ${why}`);
+  log(`supervisor ${own.pid} ends: ${why}`);
   releaseLock(folder.lockFile, own);
   process.exit(exitCode);
 }
@@ -151,7 +151,7 @@ function write(attempt: () => void): boolean {
  * Standard output is the supervisor's log. This writes to the descriptor, because a stream stops
  * working after its first failure.
  */
-function say(line: string): void {
+function log(line: string): void {
   write(() => writeSync(process.stdout.fd, `${stamp()} ${line}\n`));
 }
 

@@ -15,7 +15,7 @@ import { CommandFailure } from '../commands/failure.ts';
 import { runStreamsTour } from '../commands/streams.ts';
 import { hasRegions, lockAddressesOf } from '../components/lock-managers.ts';
 import { kubectl } from '../kubectl.ts';
-import { good, makeCommand, say, warn } from '../print.ts';
+import { good, makeCommand, print, warn } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
@@ -53,8 +53,8 @@ export async function runTour(
 }
 
 async function tourOfStreams(folder: StackFolder, state: StackState): Promise<void> {
-  say();
-  say('The tour, streams:');
+  print();
+  print('The tour, streams:');
   if ((await runStreamsTour(folder, state)) === 0) return;
   const see = ['logs', 'monitor'].map((command) => makeCommand(folder.stack, command));
   throw new CommandFailure(`the tour of streams failed; see ${see.join(', ')}`);
@@ -63,8 +63,8 @@ async function tourOfStreams(folder: StackFolder, state: StackState): Promise<vo
 async function tourOfLocks(state: StackState, settings: StackSettings): Promise<void> {
   const { lockmgrAddress, lockmgrTlsCaFile } = settings;
   const own = lockAddressesOf(state);
-  say();
-  say('The tour, locks:');
+  print();
+  print('The tour, locks:');
   try {
     await tourLocks({
       addresses: own ?? lockmgrAddress ?? [],
@@ -78,8 +78,8 @@ async function tourOfLocks(state: StackState, settings: StackSettings): Promise<
 }
 
 async function tourOfDatabases(context: TourContext, { stack }: StackSettings): Promise<void> {
-  say();
-  say('The tour, databases:');
+  print();
+  print('The tour, databases:');
   try {
     await tourDatabases(context, show);
   } catch (error) {
@@ -110,10 +110,10 @@ async function tourOfDeployments(
     namespace: theirs ? tourNamespace : 'default',
     stepDeadlineMs: theirs ? stepDeadlineTheirsMs : tourStepDeadlineMs,
   };
-  say();
+  print();
   const where = theirs ? `${state.plan.kubernetes.shown}, namespace ${tourNamespace}` : '';
   const title = 'The tour, deployments';
-  say(theirs ? `${title}, on ${where} (TOUR=0 skips it):` : `${title}:`);
+  print(theirs ? `${title}, on ${where} (TOUR=0 skips it):` : `${title}:`);
   try {
     if (theirs) await ensureNamespace(context);
     await walk(context);

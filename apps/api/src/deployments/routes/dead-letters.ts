@@ -190,13 +190,13 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies)
     handler: async (request, reply) => {
       const { caller } = request;
       const scope = scopeOf(caller);
-      const { ids: chosen, limit: asked } = request.body ?? {};
-      if (chosen !== undefined && asked !== undefined) {
+      const { ids: chosen, limit: requested } = request.body ?? {};
+      if (chosen !== undefined && requested !== undefined) {
         throw new WindlassError('validation-failed', 'Send either ids or limit.', {
           fields: [{ field: 'limit', message: 'must not be sent together with ids' }],
         });
       }
-      const limit = chosen?.length ?? asked ?? lettersDefault;
+      const limit = chosen?.length ?? requested ?? lettersDefault;
       const ids = chosen ?? (await deadLetters.listForReplay(scope, limit + 1));
       const counts = {
         replayed: 0,

@@ -32,9 +32,9 @@ type Case = Partial<PutTarget> & {
 };
 
 /** The operations, or why there are none. Also checks that the same PUT then has no difference. */
-function planned(asked: SpecChange, given: Case = {}) {
+function planned(requested: SpecChange, given: Case = {}) {
   const target = { ...running, ...given };
-  const request = { engine: target.engine, namespace: null, backup: null, spec: asked };
+  const request = { engine: target.engine, namespace: null, backup: null, spec: requested };
   const plan = (state: PutTarget) =>
     planPut(state, { ...request, ...given.request }, given.offers === null ? null : offers);
   const first = plan(target);
@@ -63,8 +63,8 @@ describe('a PUT', () => {
     ['a creation that runs', { replicas: 1 }, { ...creating, isMissing: true }],
     ['an open operation', { replicas: 3 }, { open: [{ type: 'scale', change: { replicas: 3 } }] }],
     ['the restored backup', {}, { ...having({ restoredFrom }), request: { backup: 'monday' } }],
-  ])('finds no difference with %s', (_case, asked, given) => {
-    expect(planned(asked, given)).toEqual([]);
+  ])('finds no difference with %s', (_case, requested, given) => {
+    expect(planned(requested, given)).toEqual([]);
   });
 
   const everything = {
@@ -104,8 +104,8 @@ describe('a PUT', () => {
     ['16.4', '17', '17.10'],
     ['17.1', '17.10', '17.10'],
     ['timescaledb-16', '17', 'timescaledb-17'],
-  ])('updates %s for the version %s to %s', (current, asked, version) => {
-    expect(planned({ version: asked }, having({ version: current }))).toEqual([
+  ])('updates %s for the version %s to %s', (current, requested, version) => {
+    expect(planned({ version: requested }, having({ version: current }))).toEqual([
       ['update', { version }],
     ]);
   });
@@ -131,8 +131,8 @@ describe('a PUT', () => {
     ['restore', {}, { ...having({ restoredFrom }), request: { backup: 'friday' } }],
     ['halted', { replicas: 3 }, having({ halted: true })],
     ['no-operator', { backupSchedule: '@daily' }, { ...creating, operator: null }],
-  ])('is refused with %s for %o', (reason, asked, given) => {
-    expect(planned(asked, given)).toBe(reason);
+  ])('is refused with %s for %o', (reason, requested, given) => {
+    expect(planned(requested, given)).toBe(reason);
   });
 });
 
@@ -149,8 +149,8 @@ describe('a PUT of a database without a resource', () => {
   });
 
   it('starts a deleted one with its kept data, then expands and updates it', () => {
-    const asked = { replicas: 3, storage: '20Gi', version: '18' };
-    expect(planned(asked, { ...deleted, ...having({ halted: true }) })).toEqual([
+    const requested = { replicas: 3, storage: '20Gi', version: '18' };
+    expect(planned(requested, { ...deleted, ...having({ halted: true }) })).toEqual([
       ['recreate', { replicas: 3, halted: false }],
       ['grow', { storage: '20Gi' }],
       ['update', { version: '18.0' }],
@@ -158,8 +158,8 @@ describe('a PUT of a database without a resource', () => {
   });
 
   it('repeats a failed creation with any other values', () => {
-    const asked = { storage: '1Gi', storageClass: 'fast', version: '16.4' };
-    expect(planned(asked, notCreated)).toEqual([['create', { ...asked, halted: false }]]);
+    const requested = { storage: '1Gi', storageClass: 'fast', version: '16.4' };
+    expect(planned(requested, notCreated)).toEqual([['create', { ...requested, halted: false }]]);
   });
 
   it('completes a version that was accepted without the catalogue', () => {

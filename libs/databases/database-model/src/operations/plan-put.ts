@@ -108,15 +108,15 @@ function hasNoResource({ isMissing, open }: PutTarget): boolean {
 
 function differences(
   spec: DatabaseSpec,
-  asked: SpecChange,
+  requested: SpecChange,
   offers: readonly Offer[] | null,
 ): SpecChange {
-  const { version = null } = asked;
-  const change = pick(asked, (field) => {
+  const { version = null } = requested;
+  const change = pick(requested, (field) => {
     if (field === 'version') return false;
     return field === 'cpu' || field === 'memory' || field === 'storage'
-      ? !isSameValue(field, asked[field], spec[field])
-      : canonicalJson(asked[field]) !== canonicalJson(spec[field]);
+      ? !isSameValue(field, requested[field], spec[field])
+      : canonicalJson(requested[field]) !== canonicalJson(spec[field]);
   });
   if (version === null || hasVersion(offers ?? [], spec.version, version)) return change;
   return { ...change, version: resolveVersion(offers ?? [], version, spec.version) };

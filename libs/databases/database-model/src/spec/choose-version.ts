@@ -24,9 +24,11 @@ export function newestVersion(offers: readonly Offer[]): string | null {
 export function hasVersion(
   offers: readonly Offer[],
   current: string | null,
-  asked: string,
+  requested: string,
 ): boolean {
-  return current !== null && (current === asked || startsWith(numberOf(offers, current), asked));
+  return (
+    current !== null && (current === requested || startsWith(numberOf(offers, current), requested))
+  );
 }
 
 /**
@@ -35,14 +37,14 @@ export function hasVersion(
  */
 export function resolveVersion(
   offers: readonly Offer[],
-  asked: string,
+  requested: string,
   current: string | null,
 ): string {
-  if (offers.some(({ name }) => name === asked)) return asked;
-  const fitting = offers.filter(({ version }) => startsWith(version, asked));
+  if (offers.some(({ name }) => name === requested)) return requested;
+  const fitting = offers.filter(({ version }) => startsWith(version, requested));
   const flavour = offers.find(({ name }) => name === current)?.flavour;
   const alike = fitting.filter((offer) => offer.flavour === flavour);
-  return newestVersion(alike) ?? newestVersion(fitting) ?? asked;
+  return newestVersion(alike) ?? newestVersion(fitting) ?? requested;
 }
 
 function startsWith(version: string | null, start: string): boolean {

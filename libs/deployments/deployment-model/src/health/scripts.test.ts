@@ -15,17 +15,17 @@ function run(directive: Directive): string {
   const input = readCluster(directive.input);
   // `now` is in seconds, in the same minute as all other times.
   const nowMs = Date.UTC(2031, 0, 1) + Number(directive.named.get('now')?.[0] ?? 59) * 1_000;
-  const told = rolloutHealth(input, nowMs);
+  const reported = rolloutHealth(input, nowMs);
   for (let seed = 0; seed < shufflesPerStep; seed += 1) {
-    expect(rolloutHealth(shuffled(input, seed), nowMs)).toEqual(told);
+    expect(rolloutHealth(shuffled(input, seed), nowMs)).toEqual(reported);
   }
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
   const needs = needsPods(input.deployment);
-  if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(told);
-  const { recheckAtMs } = told;
+  if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(reported);
+  const { recheckAtMs } = reported;
   const recheck =
     recheckAtMs === undefined ? '' : `, recheck in ${(recheckAtMs - nowMs) / 1_000} s`;
-  return `${told.health} ${told.reason}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${told.message}`;
+  return `${reported.health} ${reported.reason}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${reported.message}`;
 }
 
 /** The same objects in another order: lists of the cluster, of conditions and of containers. */

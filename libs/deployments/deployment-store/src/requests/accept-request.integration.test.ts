@@ -242,22 +242,22 @@ describe('quotas', () => {
 
   it('count the requested replicas, and free them after a deletion', async () => {
     const quota = { deploymentsMax: 0, replicasMax: 5 };
-    const asking = (identifier: string, replicas: number) =>
+    const requestReplicas = (identifier: string, replicas: number) =>
       accepting(identifier, { actor: bob, quota, spec: { image: 'a', replicas } });
-    expect((await db.store.acceptRequest(asking('r1', 3))).kind).toBe('accepted');
-    expect(await db.store.acceptRequest(asking('r2', 3))).toEqual({
+    expect((await db.store.acceptRequest(requestReplicas('r1', 3))).kind).toBe('accepted');
+    expect(await db.store.acceptRequest(requestReplicas('r2', 3))).toEqual({
       kind: 'quota-exceeded',
       quota: 'replicasMax',
       limit: 5,
     });
-    expect((await db.store.acceptRequest(asking('r3', 2))).kind).toBe('accepted');
-    expect((await db.store.acceptRequest(asking('r4', 0))).kind).toBe('accepted');
+    expect((await db.store.acceptRequest(requestReplicas('r3', 2))).kind).toBe('accepted');
+    expect((await db.store.acceptRequest(requestReplicas('r4', 0))).kind).toBe('accepted');
     const deleting = changing('r1', { operation: 'DELETE', scope: { userId: 'bob' }, actor: bob });
     await finish(db.store, 'r1');
     await change(db.store, deleting);
-    expect((await db.store.acceptRequest(asking('r5', 1))).kind).toBe('quota-exceeded');
+    expect((await db.store.acceptRequest(requestReplicas('r5', 1))).kind).toBe('quota-exceeded');
     await finish(db.store, 'r1');
-    expect((await db.store.acceptRequest(asking('r5', 1))).kind).toBe('accepted');
+    expect((await db.store.acceptRequest(requestReplicas('r5', 1))).kind).toBe('accepted');
   });
 });
 

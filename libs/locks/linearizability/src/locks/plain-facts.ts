@@ -65,12 +65,12 @@ export class PlainFacts {
   deadlineOf(hold: ModelHold, { at, reads, target }: Choice<LockState>): number {
     const { session, token } = hold;
     const known = this.#releases.get(token ?? 0) ?? [];
-    const told = known.length > 0 ? known : (this.#expired.get(session) ?? []);
+    const removers = known.length > 0 ? known : (this.#expired.get(session) ?? []);
     const absences = token === null ? [] : (this.#absences.get(token) ?? []);
     const isToCome = (number: number) =>
       number === target || reads.includes(number) || this.#operation(number).calledAt > at;
     let deadline = Infinity;
-    for (const number of [...told, ...absences]) {
+    for (const number of [...removers, ...absences]) {
       // A pending release also counts.
       if (!known.includes(number) && !isToCome(number)) continue;
       deadline = Math.min(deadline, this.#operation(number).returnedAt ?? Infinity);

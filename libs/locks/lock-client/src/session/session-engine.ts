@@ -72,7 +72,7 @@ export class SessionEngine {
   /** Locks that may have been taken away without notice. The node must still be asked. */
   #doubted: Hold[] = [];
   /** The last frame with such a question, until it is acknowledged. Otherwise 0. */
-  #askingFrame = 0;
+  #verifyFrame = 0;
   #sentMs = 0;
   #heardMs = 0;
   /**
@@ -140,7 +140,7 @@ export class SessionEngine {
     if (frame.renewedFrame > 0 && isKnown) {
       this.#deadline.acknowledged(frame.renewedFrame);
       this.#silences = 0;
-      if (frame.renewedFrame >= this.#askingFrame) this.#askingFrame = 0;
+      if (frame.renewedFrame >= this.#verifyFrame) this.#verifyFrame = 0;
     }
     // Check this before using the frame: the process may have been paused since it arrived.
     if (!this.#isReliable(nowMs)) return;
@@ -157,7 +157,7 @@ export class SessionEngine {
       return;
     }
     this.#sendOutgoing(nowMs);
-    this.#askAboutHolds(nowMs);
+    this.#verifyHolds(nowMs);
   }
 
   /** The stream has ended, but not because of disconnect(). */
@@ -265,8 +265,13 @@ export class SessionEngine {
     const frame = this.#frame;
     const { clientName, scope, ttlMs } = this.#settings;
     const isGlobal = scope === LockScope.Global;
-    const asked = { sessionId: this.#sessionId, ttlMs, clientName, ...(isGlobal ? { scope } : {}) };
-    const hello = frame === this.#helloFrame ? asked : null;
+    const greeting = {
+      sessionId: this.#sessionId,
+      ttlMs,
+      clientName,
+      ...(isGlobal ? { scope } : {}),
+    };
+    const hello = frame === this.#helloFrame ? greeting : null;
     this.#sentMs = nowMs;
     this.#deadline.sent(frame, nowMs);
     const acknowledgedSequence = this.#queue.acknowledged();
@@ -276,9 +281,9 @@ export class SessionEngine {
   }
 
   /** Asks in parts, so that other clients of the node don't have to wait long. */
-  #askAboutHolds(nowMs: number): void {
-    if (this.#doubted.length === 0 || this.#askingFrame !== 0 || this.#phase !== Phase.Open) return;
-    this.#askingFrame = this.#frame + 1;
+  #verifyHolds(nowMs: number): void {
+    if (this.#doubted.length === 0 || this.#verifyFrame !== 0 || this.#phase !== Phase.Open) return;
+    this.#verifyFrame = this.#frame + 1;
     this.#send([], nowMs, this.#doubted.splice(-heldPerFrameMax));
   }
 
@@ -326,7 +331,7 @@ export class SessionEngine {
         return false;
       case LockCode.SequenceForgotten:
       case LockCode.Cancelled:
-        if (this.#askAnew(operation)) return true;
+        if (this.#resubmit(operation)) return true;
         break;
       default:
         if (isTransientRejection(result)) {
@@ -354,7 +359,7 @@ export class SessionEngine {
    * Submits an acquire again that has lost its place in the queue while there was no stream, if its
    * caller still wants the lock.
    */
-  #askAnew(operation: SessionOperation): boolean {
+  #resubmit(operation: SessionOperation): boolean {
     if (operation.fields.kind !== OperationKind.Acquire || operation.isAbandoned) return false;
     this.#queue.remove(operation);
     this.#queue.submit(operation);

@@ -22,7 +22,7 @@ export type LockCallResult<Value> =
   | { readonly kind: 'broken'; readonly message: string }
   | { readonly kind: 'silent' };
 
-type AskOptions = {
+type RetryOptions = {
   /** Timeout of one attempt. */
   readonly tryMs: number;
   /** A time of performance.now(). The last attempt starts before it. */
@@ -31,9 +31,9 @@ type AskOptions = {
 };
 
 export type LockNodes = {
-  readonly ask: <Value>(
+  readonly call: <Value>(
     call: LockCall<Value>,
-    options: AskOptions,
+    options: RetryOptions,
   ) => Promise<LockCallResult<Value>>;
   /** The status of each node, by address. Null if a node doesn't answer. */
   readonly statuses: () => Promise<ReadonlyMap<string, StatusResponse | null>>;
@@ -58,9 +58,9 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
   const nodes = addresses.map((address) => ({ address, ...nodeClients(address, metrics) }));
   let slowestMs = 0;
 
-  async function ask<Value>(
+  async function callWithRetries<Value>(
     call: LockCall<Value>,
-    { tryMs, untilMs, random }: AskOptions,
+    { tryMs, untilMs, random }: RetryOptions,
   ): Promise<LockCallResult<Value>> {
     const startedMs = performance.now();
     let at = random.integer(0, nodes.length - 1);
@@ -82,7 +82,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
   }
 
   return {
-    ask,
+    call: callWithRetries,
     statuses: async () => {
       const asked = nodes.map(async ({ address, operators }) => {
         const response = operators.status({}, { deadlineMs: statusDeadlineMs });
@@ -106,8 +106,11 @@ export async function isValid(
   const { key, scope = LockScope.REGIONAL, token } = lock;
   const request = { key, token: BigInt(token), scope };
   const untilMs = performance.now() + validateMs;
-  const ask = { tryMs: 1_000, untilMs, random };
-  const response = await nodes.ask((calls, call) => calls.validate(request, call), ask);
+  const callWithRetries = { tryMs: 1_000, untilMs, random };
+  const response = await nodes.call(
+    (calls, call) => calls.validate(request, call),
+    callWithRetries,
+  );
   return response.kind === 'answered' ? response.value.valid : null;
 }
 

@@ -10,7 +10,7 @@ export function noLeader(): Error {
   const detail = create(LockErrorSchema, { code: LockCode.Unavailable, message: 'no leader' });
   const details = [anyPack(LockErrorSchema, detail)];
   const metadata = new Metadata();
-  const said = toBinary(StatusSchema, create(StatusSchema, { details }));
-  metadata.set('grpc-status-details-bin', Buffer.from(said));
+  const encoded = toBinary(StatusSchema, create(StatusSchema, { details }));
+  metadata.set('grpc-status-details-bin', Buffer.from(encoded));
   return Object.assign(new Error('no leader'), { code: status.UNAVAILABLE, details: '', metadata });
 }

@@ -49,7 +49,7 @@ const modes = {
 export async function openPlainSession(options: PlainSessionOptions): Promise<LockSession | null> {
   const { nodes, ttlMs, clientName, random, scope = LockScope.REGIONAL } = options;
   const request = { ttlMs, clientName, scope };
-  const opened = await nodes.ask((calls, call) => calls.openSession(request, call), {
+  const opened = await nodes.call((calls, call) => calls.openSession(request, call), {
     tryMs,
     untilMs: performance.now() + openingMs,
     random,
@@ -92,7 +92,7 @@ class PlainSession implements LockSession {
     const permits = limit === 0 ? 0 : 1;
     const acquire = { key, mode: modes[mode], limit, permits, waitMs, scope };
     const request = { sessionId, sequence, acquire };
-    const response = await this.#ask(
+    const response = await this.#call(
       (calls, call) =>
         waitMs === 0
           ? calls.tryAcquire(request, call).then(({ grant }) => grant)
@@ -119,7 +119,7 @@ class PlainSession implements LockSession {
   async close(): Promise<void> {
     await this.fallAsleep();
     // If this gets no answer, the session ends with its TTL.
-    await this.#ask((calls, call) => calls.closeSession(this.#session, call), tryMs);
+    await this.#call((calls, call) => calls.closeSession(this.#session, call), tryMs);
     this.#isLost = true;
   }
 
@@ -130,7 +130,7 @@ class PlainSession implements LockSession {
       const sequence = this.#next();
       const { scope, sessionId } = this.#session;
       const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
-      const response = await this.#ask((calls, call) => calls.release(request, call), tryMs);
+      const response = await this.#call((calls, call) => calls.release(request, call), tryMs);
       switch (response.kind) {
         case 'answered':
           return response.value.holdCount === 0
@@ -164,9 +164,9 @@ class PlainSession implements LockSession {
     return sentMs + this.ttlMs * (1 - safetyShare) - safetyMs;
   }
 
-  #ask<Value>(call: LockCall<Value>, perTryMs: number): Promise<LockCallResult<Value>> {
+  #call<Value>(call: LockCall<Value>, perTryMs: number): Promise<LockCallResult<Value>> {
     const untilMs = performance.now() + lastTriesMs;
-    return this.#nodes.ask(call, { tryMs: perTryMs, untilMs, random: this.#random });
+    return this.#nodes.call(call, { tryMs: perTryMs, untilMs, random: this.#random });
   }
 
   async #renew(): Promise<void> {
@@ -175,7 +175,7 @@ class PlainSession implements LockSession {
     while (!this.#isLost) {
       await pause(everyMs, signal);
       if (signal.aborted) return;
-      const response = await this.#nodes.ask(
+      const response = await this.#nodes.call(
         (calls, call) => calls.renewSession(this.#session, call),
         {
           tryMs: everyMs,

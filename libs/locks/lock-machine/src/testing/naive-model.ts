@@ -217,10 +217,10 @@ export class NaiveModel {
     const hold = mine.find((each) => each.key === key && each.token === token);
     if (kind === OperationKind.Acquire) {
       const result = this.#acquire(session, operation);
-      if (result.code === LockCode.Queued) this.#tell(session, result);
+      if (result.code === LockCode.Queued) this.#sendResult(session, result);
       else this.#storeResult(session, result);
     } else if (kind === OperationKind.Close) {
-      this.#tell(session, plain(sequence, LockCode.Ok));
+      this.#sendResult(session, plain(sequence, LockCode.Ok));
       this.#end(session, false);
     } else if (kind === OperationKind.Cancel) this.#cancel(session, operation);
     else if (hold === undefined) this.#storeResult(session, plain(sequence, LockCode.NotHeld));
@@ -455,13 +455,13 @@ export class NaiveModel {
     this.#events.push({ kind, key, sessionId: session.id, token, metadata });
   }
 
-  #tell(session: ModelSession, result: OperationResult): void {
+  #sendResult(session: ModelSession, result: OperationResult): void {
     this.#results.push({ sessionId: session.id, result });
   }
 
   #storeResult(session: ModelSession, result: OperationResult): void {
     const { sequence } = result;
-    this.#tell(session, result);
+    this.#sendResult(session, result);
     this.#know(session, sequence);
     if (sequence === 0 || sequence >= anonymousSequenceMin) return;
     if (sequence > session.acknowledged) session.results.push(result);

@@ -18,7 +18,7 @@ async function open(): Promise<OpenedWal> {
   return result.value;
 }
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
@@ -37,7 +37,7 @@ async function appends(wal: Wal, bytes: number, count: number): Promise<void> {
   times.sort((a, b) => a - b);
   const at = (share: number) => (times[Math.floor(share * count)] ?? 0).toFixed(3);
   const syncs = wal.stats().syncs - beforeSyncs;
-  say(
+  print(
     `${bytes} B: ${perSecond.toFixed(0)}/s, p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, ${syncs} syncs`,
   );
 }
@@ -47,7 +47,7 @@ function checksums(): void {
   for (let round = 0; round < 20_000; round += 1) crc32c(bytes);
   const begunMs = performance.now();
   for (let round = 0; round < 20_000; round += 1) crc32c(bytes);
-  say(`CRC32C of 4 KiB: ${(((performance.now() - begunMs) * 1_000) / 20_000).toFixed(2)} µs`);
+  print(`CRC32C of 4 KiB: ${(((performance.now() - begunMs) * 1_000) / 20_000).toFixed(2)} µs`);
 }
 
 async function fill(wal: Wal): Promise<void> {
@@ -75,5 +75,5 @@ const startMs = performance.now();
 const again = await open();
 const { length } = again.start.entries;
 const { bytes } = again.wal.stats();
-say(`open: ${length} entries, ${bytes} bytes, ${(performance.now() - startMs).toFixed(0)} ms`);
+print(`open: ${length} entries, ${bytes} bytes, ${(performance.now() - startMs).toFixed(0)} ms`);
 await again.wal.close();

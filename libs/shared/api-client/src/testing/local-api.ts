@@ -2,25 +2,25 @@
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-type Asked = {
+type RecordedRequest = {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 };
 
-export type Responder = (response: ServerResponse, asked: Asked) => void;
+export type Responder = (response: ServerResponse, requests: RecordedRequest) => void;
 
 export type LocalApi = AsyncDisposable & {
   readonly baseUrl: string;
-  readonly asked: readonly Asked[];
+  readonly requests: readonly RecordedRequest[];
 };
 
 /** The last response is used for all further calls. */
 export async function startLocalApi(
   ...responders: readonly [Responder, ...Responder[]]
 ): Promise<LocalApi> {
-  const asked: Asked[] = [];
+  const requests: RecordedRequest[] = [];
   const server = createServer((request, response) => {
     let body = '';
     request.setEncoding('utf8');
@@ -30,8 +30,8 @@ export async function startLocalApi(
     request.on('end', () => {
       const { method = '', url = '', headers } = request;
       const call = { method, url, headers, body };
-      asked.push(call);
-      responders[Math.min(asked.length, responders.length) - 1]?.(response, call);
+      requests.push(call);
+      responders[Math.min(requests.length, responders.length) - 1]?.(response, call);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -39,7 +39,7 @@ export async function startLocalApi(
   const { port } = server.address() as AddressInfo;
   return {
     baseUrl: `http://127.0.0.1:${port}`,
-    asked,
+    requests,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));

@@ -28,7 +28,7 @@ async function certificates() {
 }
 
 /** Makes a running server require credentials, as an operator would: by a reload. */
-async function askForCredentials(server: RunningNats, authorization: string): Promise<void> {
+async function requireCredentials(server: RunningNats, authorization: string): Promise<void> {
   const configuration = join(dirname(server.process.logFile), 'data', 'nats.conf');
   await appendFile(configuration, `authorization { ${authorization} }\n`);
   process.kill(server.process.pid, 'SIGHUP');
@@ -178,7 +178,7 @@ describe('credentials', () => {
     const [, authorization, credentials] = row;
     const server = await ownNats();
     const bus = await openBus(server.url, { credentials });
-    await askForCredentials(server.current(), authorization);
+    await requireCredentials(server.current(), authorization);
     await eventually(() =>
       expect(openBus(server.url)).rejects.toMatchObject({ code: 'unavailable' }),
     );
@@ -191,8 +191,13 @@ describe('credentials', () => {
     if (credentials.kind === 'password') url.password = credentials.password;
     const byUrl = await openBus(url.toString());
     await byUrl.ping();
-    const told = JSON.stringify([bus.lines, byUrl.lines, String(rejected), String(rejected.cause)]);
-    expect(told).not.toMatch(/s3cret/);
+    const output = JSON.stringify([
+      bus.lines,
+      byUrl.lines,
+      String(rejected),
+      String(rejected.cause),
+    ]);
+    expect(output).not.toMatch(/s3cret/);
   });
 
   it('are read from a file for each connection, and a missing one ends it at once', async () => {
@@ -221,7 +226,7 @@ describe('credentials', () => {
   it('that are no longer accepted are retried forever, and logged once', async () => {
     const server = await ownNats();
     const bus = await openBus(server.url, { credentials: { kind: 'token', token: 'old' } });
-    await askForCredentials(server.current(), 'token: "new"');
+    await requireCredentials(server.current(), 'token: "new"');
     await eventually(() => expect(bus.logged('nats_connection_lost')).toHaveLength(1));
     const failures = async () =>
       Number(/events_total\{event="dial_failed".*\} (\d+)/.exec(await bus.metrics.text())?.[1]);
@@ -247,22 +252,22 @@ describe('core messages', () => {
         if (payload.length === 3) throw new Error('a bug of the reader');
       },
     });
-    const say = (text: string) =>
+    const send = (text: string) =>
       publishCore(bus, { subject: 'stack.activity', type: 'T', payload: Buffer.from(text) });
     await other.ping();
-    expect(say('one')).toBe(true);
+    expect(send('one')).toBe(true);
     await eventually(() => expect(received).toEqual(['T one']));
     expect(other.logged('nats_core_message_failed')).toHaveLength(1);
     await server.current().process.kill();
-    await eventually(() => expect(say('lost')).toBe(false));
+    await eventually(() => expect(send('lost')).toBe(false));
     await server.restart();
     await eventually(() => Promise.all([bus.ping(), other.ping()]));
     expect(gaps).toBe(1);
-    expect(say('two.')).toBe(true);
+    expect(send('two.')).toBe(true);
     await eventually(() => expect(received).toEqual(['T one', 'T two.']));
     subscription.stop();
     await other.ping();
-    say('three');
+    send('three');
     await bus.ping();
     await other.ping();
     expect(received).toHaveLength(2);

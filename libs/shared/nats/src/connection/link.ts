@@ -192,7 +192,7 @@ export class Link {
     });
     void this.#watch(attachment);
     void connection.closed().then((error) => this.#detach(attachment, error ?? undefined));
-    this.#tell(attachment);
+    this.#notify(attachment);
   }
 
   /** Reports the lost connection once, and starts to reconnect. */
@@ -202,7 +202,7 @@ export class Link {
     this.#attachment = null;
     this.#lostAtMs = performance.now();
     meters.connected(false);
-    this.#tell(null);
+    this.#notify(null);
     if (this.closed.aborted) {
       log.info('nats_disconnected', { servers: addresses });
       return;
@@ -223,7 +223,7 @@ export class Link {
   /** Logs what the server reports about the connection. Each kind is logged once per connection. */
   async #watch(attachment: Attachment): Promise<void> {
     const { log, meters } = this.#options;
-    const said = new Set<string>();
+    const logged = new Set<string>();
     const statuses = attachment.connection.status();
     const stop = () => {
       // The client's type hides this function. Without it, the loop would never end.
@@ -241,8 +241,8 @@ export class Link {
         this.faults.report('permission', denied);
       }
       const key = [event, reason, detail?.operation, detail?.subject].join(' ');
-      if (!said.has(key)) {
-        said.add(key);
+      if (!logged.has(key)) {
+        logged.add(key);
         log.warn(connectionEvents[event], { reason, ...detail });
       }
       if (event === 'stale') {
@@ -253,7 +253,7 @@ export class Link {
     }
   }
 
-  #tell(attachment: Attachment | null): void {
+  #notify(attachment: Attachment | null): void {
     for (const listener of this.#listeners) listener(attachment);
   }
 }

@@ -76,7 +76,10 @@ export class Handlers {
     this.#acknowledger = edge.acknowledger;
     this.#log = edge.log;
     this.#meters = edge.meters;
-    this.#working = setInterval(() => this.#sayWorking(), options.ackWaitMs / workingPerAckWait);
+    this.#working = setInterval(
+      () => this.#sendInProgress(),
+      options.ackWaitMs / workingPerAckWait,
+    );
   }
 
   /**
@@ -300,7 +303,7 @@ export class Handlers {
     this.#meters.message(isSent ? verdict : 'lost');
   }
 
-  #sayWorking(): void {
+  #sendInProgress(): void {
     for (const { delivery } of this.#waiting) this.#acknowledger.working(delivery);
     for (const { delivery, isOverdue } of this.#running) {
       if (!isOverdue) this.#acknowledger.working(delivery);

@@ -119,13 +119,13 @@ export async function lastOnSubject(
   const attachment = await link.whenConnected(deadlineMs);
   if (attachment === null) return fail(noConnection);
   const { manager } = attachment;
-  const last = await askForLast(manager, stream, subject);
+  const last = await fetchLast(manager, stream, subject);
   if (last.ok || last.error.kind !== 'stream-not-found') return last;
   const restored = await withDeadline(streams.restore(), endMs - performance.now());
-  return restored.ok ? askForLast(manager, stream, subject) : last;
+  return restored.ok ? fetchLast(manager, stream, subject) : last;
 }
 
-async function askForLast(
+async function fetchLast(
   manager: JetStreamManager,
   stream: string,
   subject: string,

@@ -20,7 +20,7 @@ export type StreamSpace = {
 
 /** Never throws. */
 export function streamSpace(bus: Bus, stream: string): Promise<Result<StreamSpace, ApiFailure>> {
-  return asked(async () => {
+  return catchApiFailure(async () => {
     const { manager } = attached(bus.internal.link);
     const { config, state } = await manager.streams.info(stream);
     const consumers = await consumersOf(manager, stream);
@@ -42,7 +42,7 @@ export function streamSpace(bus: Bus, stream: string): Promise<Result<StreamSpac
  * @returns the number of removed messages
  */
 export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<number, ApiFailure>> {
-  return asked(async () => {
+  return catchApiFailure(async () => {
     const { manager } = attached(bus.internal.link);
     const { state } = await manager.streams.info(stream, { subjects_filter: '>' });
     const consumers = await consumersOf(manager, stream);
@@ -63,7 +63,9 @@ function subjectsWithRest({ subjects = {} }: StreamInfo['state']): readonly stri
   return Object.keys(subjects).filter((subject) => (subjects[subject] ?? 0) > 1);
 }
 
-async function asked<Value>(work: () => Promise<Value>): Promise<Result<Value, ApiFailure>> {
+async function catchApiFailure<Value>(
+  work: () => Promise<Value>,
+): Promise<Result<Value, ApiFailure>> {
   try {
     return ok(await work());
   } catch (error) {

@@ -4,16 +4,16 @@ import { type BrokerQuestion, type BrokerResponses, brokerVariable } from './que
 const responses = new Map<BrokerQuestion, Promise<string>>();
 
 /** Asks once per worker. The first question of a run waits until the server has started. */
-export async function askBroker<Question extends BrokerQuestion>(
+export async function requestFromBroker<Question extends BrokerQuestion>(
   question: Question,
 ): Promise<BrokerResponses[Question]> {
-  const asked = responses.get(question) ?? ask(question);
-  responses.set(question, asked);
-  const response: BrokerResponses[Question] = JSON.parse(await asked);
+  const pending = responses.get(question) ?? fetchResource(question);
+  responses.set(question, pending);
+  const response: BrokerResponses[Question] = JSON.parse(await pending);
   return response;
 }
 
-async function ask(question: BrokerQuestion): Promise<string> {
+async function fetchResource(question: BrokerQuestion): Promise<string> {
   const url = process.env[brokerVariable];
   if (url === undefined) {
     throw new Error(

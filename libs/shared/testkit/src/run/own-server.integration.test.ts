@@ -28,11 +28,11 @@ describe('ownServer', () => {
     const client = new Client({ connectionString: url });
     await client.connect();
     await server.pause();
-    const asked = client.query('SELECT 1 AS one');
-    const first = await Promise.race([asked, setTimeout(500, 'no answer')]);
+    const pending = client.query('SELECT 1 AS one');
+    const first = await Promise.race([pending, setTimeout(500, 'no answer')]);
     expect(first).toBe('no answer');
     await server.resume();
-    expect((await asked).rows).toEqual([{ one: 1 }]);
+    expect((await pending).rows).toEqual([{ one: 1 }]);
     await client.end();
     await own.drop();
   });

@@ -7,7 +7,7 @@ import {
   deleteNamespace,
   serviceAccountExists,
 } from '../servers/kubernetes/objects.ts';
-import { askBroker } from './ask.ts';
+import { requestFromBroker } from './ask.ts';
 
 export type TestKubernetes = {
   /** For a cluster administrator. */
@@ -26,7 +26,7 @@ export async function testKubernetes(
   options: { readonly kubedb?: boolean } = {},
 ): Promise<TestKubernetes> {
   const question = options.kubedb === true ? 'kubedb' : 'kubernetes';
-  const { kubeconfigPath } = await askBroker(question);
+  const { kubeconfigPath } = await requestFromBroker(question);
   const namespace = `test-${randomBytes(6).toString('hex')}`;
   await withRequester(kubeconfigPath, async (requester) => {
     await createNamespace(requester, namespace);

@@ -1,6 +1,6 @@
 /** A subject prefix for each test, on the run's shared NATS server. */
 import { randomBytes } from 'node:crypto';
-import { askBroker } from './ask.ts';
+import { requestFromBroker } from './ask.ts';
 
 export type TestNats = {
   readonly url: string;
@@ -14,7 +14,7 @@ export type TestNats = {
 };
 
 export async function testNats(): Promise<TestNats> {
-  const { url } = await askBroker('nats');
+  const { url } = await requestFromBroker('nats');
   const prefix = `test${randomBytes(6).toString('hex')}`;
   return { url, prefix, drop: () => drop(url, prefix) };
 }

@@ -1,7 +1,7 @@
 /** A database for each test, on the run's shared PostgreSQL server. WINDLASS_TEST_POSTGRES chooses it. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askBroker } from './ask.ts';
+import { requestFromBroker } from './ask.ts';
 import { withDatabaseName } from './database-url.ts';
 import { queryOnce } from './query.ts';
 
@@ -40,11 +40,11 @@ export async function testPostgres({
 }: TestPostgresOptions = {}): Promise<TestPostgres> {
   const { url, template } =
     isDebian || migrated
-      ? await askBroker(isDebian ? 'debian' : 'template')
-      : { ...(await askBroker('postgres')), template: null };
+      ? await requestFromBroker(isDebian ? 'debian' : 'template')
+      : { ...(await requestFromBroker('postgres')), template: null };
   const name = `test_${randomBytes(8).toString('hex')}`;
   await queryOnce(url, `CREATE DATABASE ${name} TEMPLATE ${migrated ? template : 'template0'}`);
-  const entrance = isPooled ? (await askBroker('pgbouncer')).url : url;
+  const entrance = isPooled ? (await requestFromBroker('pgbouncer')).url : url;
   const drop = async () => {
     // PgBouncer keeps its sessions open.
     const sessions = isPooled ? [] : await findOpenSessions(url, name);

@@ -4,7 +4,7 @@ import { ownServer } from '../run/own-server.ts';
 import { startDynamodb } from './dynamodb.ts';
 
 /** Sends one request. Its signature isn't valid, because dynalite only checks the format. */
-async function ask(url: string, operation: string, body: object): Promise<unknown> {
+async function send(url: string, operation: string, body: object): Promise<unknown> {
   const response = await fetch(url, {
     method: 'POST',
     headers: {
@@ -31,16 +31,16 @@ describe('startDynamodb', () => {
   it('keeps tables and rows after a crash and a restart on the same port', async () => {
     const own = await ownServer(startDynamodb, {});
     const { url, port, process: server } = own.current();
-    await ask(url, 'CreateTable', table);
+    await send(url, 'CreateTable', table);
     // Even without a delay, a new table is CREATING for a moment, and refuses rows.
     await eventually(async () => {
-      expect(await ask(url, 'PutItem', { TableName: 'kept', Item: row })).toEqual({});
+      expect(await send(url, 'PutItem', { TableName: 'kept', Item: row })).toEqual({});
     });
     expect(await server.kill()).toEqual({ code: null, signal: 'SIGKILL' });
-    await expect(ask(url, 'ListTables', {})).rejects.toThrow(/fetch failed/);
+    await expect(send(url, 'ListTables', {})).rejects.toThrow(/fetch failed/);
     const again = await own.restart();
     expect(again).toMatchObject({ url, port });
-    expect(await ask(url, 'GetItem', { TableName: 'kept', Key: { id: row.id } })).toEqual({
+    expect(await send(url, 'GetItem', { TableName: 'kept', Key: { id: row.id } })).toEqual({
       Item: row,
     });
     await own.drop();
@@ -48,9 +48,9 @@ describe('startDynamodb', () => {
 
   it('loses its data at a restart if it is in memory', async () => {
     const own = await ownServer(startDynamodb, { inMemory: true });
-    await ask(own.current().url, 'CreateTable', table);
+    await send(own.current().url, 'CreateTable', table);
     const { url } = await own.restart();
-    expect(await ask(url, 'ListTables', {})).toEqual({ TableNames: [] });
+    expect(await send(url, 'ListTables', {})).toEqual({ TableNames: [] });
     await own.drop();
   });
 

@@ -66,7 +66,7 @@ async function startOnce(options: DynamodbOptions): Promise<RunningDynamodb> {
     logOffset,
     deadlineMs: startDeadlineMs,
     signal: options.signal,
-    check: async () => saysThatItListens(options.logFile, logOffset),
+    check: async () => hasLoggedListening(options.logFile, logOffset),
   });
   return { url, port, process: server, stop: async () => void (await server.stop()) };
 }
@@ -81,6 +81,6 @@ function argumentsOf(options: DynamodbOptions, port: number): string[] {
 }
 
 /** Reads the log, because another process may have taken the port, and would answer there. */
-function saysThatItListens(logFile: string, logOffset: number): boolean {
+function hasLoggedListening(logFile: string, logOffset: number): boolean {
   return readFileSync(logFile).subarray(logOffset).includes('Dynalite listening at');
 }

@@ -30,7 +30,7 @@ function handle(message: ToKeeper): void {
     case 'signal-tree': {
       const pid = children.get(message.id)?.pid;
       if (pid !== undefined) signalTree(pid, message.signal);
-      tell({ kind: 'signalled', id: message.id });
+      send({ kind: 'signalled', id: message.id });
       return;
     }
     case 'hold':
@@ -49,7 +49,7 @@ function start(id: number, spec: ProcessSpec): void {
   try {
     output = openSync(spec.logFile, 'a', 0o644);
   } catch (error) {
-    tell({ kind: 'refused', id, reason: String(error) });
+    send({ kind: 'refused', id, reason: String(error) });
     return;
   }
   const child = spawn(spec.command, spec.args, {
@@ -62,19 +62,19 @@ function start(id: number, spec: ProcessSpec): void {
   closeSync(output);
   let ended = false;
   child.once('error', (error) => {
-    if (child.pid === undefined) tell({ kind: 'refused', id, reason: error.message });
+    if (child.pid === undefined) send({ kind: 'refused', id, reason: error.message });
   });
   child.once('exit', (code, signal) => {
     ended = true;
     children.delete(id);
     rmSync(spec.pidFile, { force: true });
     if (orphaned) finishWhenEmpty();
-    else tell({ kind: 'exited', id, code, signal });
+    else send({ kind: 'exited', id, code, signal });
   });
   if (child.pid === undefined) return;
   children.set(id, child);
   if (!ended) writePidFile(spec.pidFile, child.pid);
-  tell({ kind: 'started', id, pid: child.pid });
+  send({ kind: 'started', id, pid: child.pid });
 }
 
 /**
@@ -95,7 +95,7 @@ function finishWhenEmpty(): void {
   process.exit(0);
 }
 
-function tell(message: FromKeeper): void {
+function send(message: FromKeeper): void {
   // If the owner has just ended, sending fails, and `disconnect` follows.
   if (process.connected) process.send?.(message, undefined, {}, () => {});
 }

@@ -57,7 +57,7 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
     signalled: [],
   });
   keeper.channel.channel?.ref();
-  tell(keeper, { kind: 'start', id, spec: processSpec });
+  send(keeper, { kind: 'start', id, spec: processSpec });
   const pid = await start.promise;
   const signalAll = (signal: NodeJS.Signals) => sendToTree(keeper, id, signal);
   return {
@@ -72,7 +72,7 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
       return exit.promise;
     },
     stop: async () => {
-      tell(keeper, { kind: 'signal', id, signal: stopSignal });
+      send(keeper, { kind: 'signal', id, signal: stopSignal });
       // A paused process only reacts to this signal.
       await signalAll('SIGCONT');
       const killer = setTimeout(() => void signalAll('SIGKILL'), stopDeadlineMs);
@@ -88,17 +88,17 @@ async function sendToTree(keeper: Keeper, id: number, signal: NodeJS.Signals): P
   const sent = new Promise<void>((resolve) => {
     kept.signalled.push(resolve);
   });
-  tell(keeper, { kind: 'signal-tree', id, signal });
+  send(keeper, { kind: 'signal-tree', id, signal });
   await sent;
 }
 
 /** The keeper deletes this folder if this process ends without deleting it. */
 export function holdFolder(folder: string): void {
-  tell((current ??= forkKeeper()), { kind: 'hold', folder });
+  send((current ??= forkKeeper()), { kind: 'hold', folder });
 }
 
 export function releaseFolder(folder: string): void {
-  if (current !== null) tell(current, { kind: 'release', folder });
+  if (current !== null) send(current, { kind: 'release', folder });
 }
 
 function forkKeeper(): Keeper {
@@ -174,6 +174,6 @@ function end(kept: Kept, exit: ProcessExit): void {
   for (const settle of kept.signalled.splice(0)) settle();
 }
 
-function tell(keeper: Keeper, message: ToKeeper): void {
+function send(keeper: Keeper, message: ToKeeper): void {
   if (keeper.channel.connected) keeper.channel.send(message);
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@windlass/base';
-import { askBroker } from '../run/ask.ts';
+import { requestFromBroker } from '../run/ask.ts';
 import { temporaryFolder } from '../run/folder.ts';
 import { brokerVariable } from '../run/questions.ts';
 import { plainEnv, startProcess } from './keeper.ts';
@@ -241,7 +241,7 @@ async function spawnNode(
 /** The module to run. In a test run, this is a bundle, which halves the CPU time of a start. */
 export async function lockmgrProgram(): Promise<string> {
   if (process.env[brokerVariable] === undefined) return lockmgrMainModule;
-  return (await askBroker('lockmgr')).program;
+  return (await requestFromBroker('lockmgr')).program;
 }
 
 async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {

@@ -27,7 +27,7 @@ function claimed(
   leaseKeys = ['shardId-000000000000'],
 ) {
   const written: StreamIdentity[] = [];
-  const told: string[] = [];
+  const reported: string[] = [];
   const claim = tableClaim({
     directory: { streamName: 'orders', describe: () => Promise.resolve(described) },
     leases: { tableName: 'app', scan: () => Promise.resolve(scanOf(leaseKeys)) },
@@ -40,10 +40,10 @@ function claimed(
         return Promise.resolve({ kind: 'done' });
       },
     },
-    notDescribed: (reason) => told.push(reason),
+    notDescribed: (reason) => reported.push(reason),
     signal: new AbortController().signal,
   });
-  return { respond: claim(), told, written };
+  return { respond: claim(), onRetention: reported, written };
 }
 
 function scanOf(leaseKeys: readonly string[]) {
@@ -98,9 +98,9 @@ describe('the tables of an application', () => {
 
   it('are compared only by the name without the permission to describe the stream, and this is reported', async () => {
     const theirs = { stream: arn.replace('orders', 'bills'), streamCreatedAt };
-    const { respond, told } = claimed(theirs, denied);
+    const { respond, onRetention } = claimed(theirs, denied);
     expect(await respond).toEqual(ok(expect.stringContaining('not for orders')));
-    expect(told).toEqual(['kinesis:DescribeStreamSummary']);
+    expect(onRetention).toEqual(['kinesis:DescribeStreamSummary']);
     expect(await claimed({ stream: arn, streamCreatedAt }, denied).respond).toEqual(ok(null));
   });
 

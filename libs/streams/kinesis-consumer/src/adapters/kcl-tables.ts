@@ -62,19 +62,19 @@ type Found = Pick<LeaseTableView, 'kclClientVersion' | 'leader' | 'workerMetrics
 export async function openKclTables(options: KclTablesOptions): Promise<KclTables> {
   const { application, dynamodb, failed, time } = options;
   let layout = layoutOf(application, 'complete');
-  let layoutAskedMs = 0;
+  let layoutCheckedMs = 0;
   let older: Found = nothing;
-  let olderAskedMs: number | null = null;
+  let olderReadMs: number | null = null;
 
   async function detect(): Promise<void> {
-    layoutAskedMs = time.monotonicMs();
+    layoutCheckedMs = time.monotonicMs();
     const outcome = await catchFailures(() => detectKclLayout(dynamodb, application));
     if (outcome.kind === 'detected') layout = outcome.layout;
     else failed(outcome.reason);
   }
 
   async function readOlder(): Promise<void> {
-    olderAskedMs = time.monotonicMs();
+    olderReadMs = time.monotonicMs();
     const outcome = await catchFailures(() => scanOlder(dynamodb, layout));
     if (outcome.kind === 'read') older = outcome.found;
     else failed(outcome.reason);
@@ -86,9 +86,9 @@ export async function openKclTables(options: KclTablesOptions): Promise<KclTable
     marksEntityType: () => layout.kind === 'single-table',
     rows: async (view) => {
       const nowMs = time.monotonicMs();
-      if (nowMs - layoutAskedMs >= layoutMs) await detect();
+      if (nowMs - layoutCheckedMs >= layoutMs) await detect();
       if (layout.kind === 'single-table') return rowsOf(view, false);
-      if (olderAskedMs === null || nowMs - olderAskedMs >= olderRowsMs) await readOlder();
+      if (olderReadMs === null || nowMs - olderReadMs >= olderRowsMs) await readOlder();
       const isMoving = layout.leaderPlaces.length > 1;
       return rowsOf(isMoving ? together(view, older) : older, true);
     },

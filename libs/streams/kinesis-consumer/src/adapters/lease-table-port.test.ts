@@ -17,8 +17,8 @@ import { leaseTablePort } from './lease-table-port.ts';
 const [grandparent, parent, child] = ['shardId-00', 'shardId-01', 'shardId-02'] as const;
 
 it('an unreadable row counts as an unfinished shard: its children wait, and no lease is created again', async () => {
-  const told: string[] = [];
-  const leases = await scanned([leaseOf(child, parent)], told, [
+  const reported: string[] = [];
+  const leases = await scanned([leaseOf(child, parent)], reported, [
     { rowKey: parent, attribute: 'checkpoint', message: 'must be a string' },
     { rowKey: 'Leader', attribute: 'leaseDuration', message: 'is missing' },
   ]);
@@ -27,7 +27,7 @@ it('an unreadable row counts as an unfinished shard: its children wait, and no l
   const shards = [shardOf(grandparent, null, '9'), shardOf(parent, grandparent, '9'), openChild];
   const missing = leasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
   expect(missing).toEqual({ ok: true, value: [] });
-  expect(told).toEqual([
+  expect(reported).toEqual([
     'row shardId-01: checkpoint must be a string',
     'row Leader: leaseDuration is missing',
   ]);
@@ -50,16 +50,16 @@ it('if all rows are readable, a child is read when its parent is finished', asyn
 });
 
 it('leases of a KCL application with several streams are ignored, and not deleted', async () => {
-  const told: string[] = [];
+  const reported: string[] = [];
   const alien = leaseOf(`123456789012:orders:1700000000:${parent}`, grandparent);
-  const leases = await scanned([alien, leaseOf(child, parent)], told, []);
+  const leases = await scanned([alien, leaseOf(child, parent)], reported, []);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([child]);
-  expect(told).toHaveLength(1);
+  expect(reported).toHaveLength(1);
 });
 
 async function scanned(
   leases: readonly Lease[],
-  told: string[],
+  reported: string[],
   problems: readonly RowProblem[],
 ): Promise<readonly Lease[]> {
   const view = { leases, problems, leader: null, workerMetrics: [], kclClientVersion: null };
@@ -67,7 +67,7 @@ async function scanned(
     scan: () => Promise.resolve({ kind: 'read', ...view }),
   };
   const kcl = { rows: () => Promise.resolve(noKclRows) };
-  const port = leaseTablePort(table as LeaseTable, kcl, (reason) => told.push(reason));
+  const port = leaseTablePort(table as LeaseTable, kcl, (reason) => reported.push(reason));
   const scan = await port.scan();
   if (!scan.ok) throw new Error(scan.error.reason);
   return scan.value.leases;

@@ -5,43 +5,46 @@ import { followRetention } from './retention.ts';
 
 it('reports the retention period at the start and after each check, even after errors', async () => {
   const away = fail({ kind: 'unavailable', message: 'away' } as const);
-  const { asked, failures, told } = await followed([summary(24), away, summary(168)]);
-  expect(told).toEqual([86_400_000, 604_800_000]);
+  const { asked, failures, onRetention } = await followed([summary(24), away, summary(168)]);
+  expect(onRetention).toEqual([86_400_000, 604_800_000]);
   expect(failures).toEqual(['unavailable']);
   expect(asked).toBe(3);
 });
 
 it('keeps checking without the permission, and reports this only once', async () => {
   const denied = fail({ kind: 'denied', message: 'no' } as const);
-  const { failures, told } = await followed([denied, denied, summary(24), denied]);
-  expect({ failures, told }).toEqual({ failures: ['denied', 'denied'], told: [86_400_000] });
+  const { failures, onRetention } = await followed([denied, denied, summary(24), denied]);
+  expect({ failures, onRetention }).toEqual({
+    failures: ['denied', 'denied'],
+    onRetention: [86_400_000],
+  });
 });
 
 /** Runs until there are no more answers. */
 async function followed(responses: readonly Result<StreamSummary, KinesisFailure>[]) {
   const ending = new AbortController();
-  const told: number[] = [];
+  const reported: number[] = [];
   const failures: string[] = [];
-  let asked = 0;
+  let requests = 0;
   await followRetention({
     directory: {
       describe: () => {
-        const response = responses[asked];
-        asked += 1;
+        const response = responses[requests];
+        requests += 1;
         return Promise.resolve(response ?? fail({ kind: 'aborted', message: '' }));
       },
     },
     timing: {
       sleep: () => {
-        if (asked === responses.length) ending.abort();
+        if (requests === responses.length) ending.abort();
         return Promise.resolve();
       },
     },
     signal: ending.signal,
-    told: (retentionMs) => void told.push(retentionMs),
-    notTold: ({ kind }) => void failures.push(kind),
+    onRetention: (retentionMs) => void reported.push(retentionMs),
+    onFailure: ({ kind }) => void failures.push(kind),
   });
-  return { asked, failures, told };
+  return { asked: requests, failures, onRetention: reported };
 }
 
 function summary(retentionHours: number): Result<StreamSummary, never> {

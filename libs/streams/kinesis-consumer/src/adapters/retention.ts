@@ -2,28 +2,28 @@
 import type { KinesisFailure, StreamDirectory, Timing } from '@windlass/kinesis';
 
 /** It can change at any time. DescribeStreamSummary allows 20 calls/s per account. */
-const askEachMs = 300_000;
+const refreshMs = 300_000;
 const responseDeadlineMs = 30_000;
 
 type RetentionParts = {
   readonly directory: Pick<StreamDirectory, 'describe'>;
   readonly timing: Pick<Timing, 'sleep'>;
   readonly signal: AbortSignal;
-  readonly told: (retentionMs: number) => void;
+  readonly onRetention: (retentionMs: number) => void;
   /** Called once for each reason. */
-  readonly notTold: (failure: KinesisFailure) => void;
+  readonly onFailure: (failure: KinesisFailure) => void;
 };
 
 /** Runs until the signal aborts, and retries after all errors: permissions may be granted later. */
 export async function followRetention(parts: RetentionParts): Promise<void> {
-  const { directory, notTold, signal, timing, told } = parts;
-  let toldFailure = '';
+  const { directory, onFailure, signal, timing, onRetention } = parts;
+  let lastFailure = '';
   while (!signal.aborted) {
     const described = await directory.describe({ deadlineMs: responseDeadlineMs, signal });
     if (signal.aborted) return;
-    if (described.ok) told(described.value.retentionHours * 3_600_000);
-    else if (described.error.message !== toldFailure) notTold(described.error);
-    toldFailure = described.ok ? '' : described.error.message;
-    await timing.sleep(askEachMs, signal);
+    if (described.ok) onRetention(described.value.retentionHours * 3_600_000);
+    else if (described.error.message !== lastFailure) onFailure(described.error);
+    lastFailure = described.ok ? '' : described.error.message;
+    await timing.sleep(refreshMs, signal);
   }
 }

@@ -194,16 +194,16 @@ describe('our workers next to KCL 3.x', () => {
     follower?.stop();
     await fleet.time.pass(36_000);
     const leaseKey = ours.consumer.holdings[0]?.held.leaseKey ?? '';
-    const asked = { owner: follower?.name ?? '', checkpointOwner: 'worker-0' };
+    const requested = { owner: follower?.name ?? '', checkpointOwner: 'worker-0' };
     fleet.tables.change(
       'leader',
       leaseKey,
       () => true,
-      () => asked,
+      () => requested,
     );
     await fleet.time.pass(20_000);
     expect(ours.consumer.holdings.map(({ held }) => held.leaseKey)).toContain(leaseKey);
-    expect(fleet.tables.leases.get(leaseKey)).toMatchObject(asked);
+    expect(fleet.tables.leases.get(leaseKey)).toMatchObject(requested);
     await put(fleet, 50);
   });
 
@@ -280,8 +280,8 @@ describe('renewal by heartbeats', () => {
     await fleet.time.pass(20_000);
     const writes = (fleet.tables.leaseWrites.get('shardId-000000000000') ?? 0) - before;
     expect(writes).toBeGreaterThanOrEqual(5);
-    const told = eventsOf(fleet).findLast(({ kind }) => kind === 'kcl-workers-changed');
-    expect(told).toMatchObject({ workers: ['kcl-a'], isRenewalUnfit: true });
+    const reported = eventsOf(fleet).findLast(({ kind }) => kind === 'kcl-workers-changed');
+    expect(reported).toMatchObject({ workers: ['kcl-a'], isRenewalUnfit: true });
     old.kill();
     await fleet.time.pass(goneMs);
     fleet.tables.leaseWrites.clear();

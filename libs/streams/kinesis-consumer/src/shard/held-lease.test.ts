@@ -33,8 +33,8 @@ describe('a held lease', () => {
   it('is handed over if a leader asks right after a renewal without an answer', async () => {
     const { held, passed } = await holding((tables) => ({
       renew: () => {
-        const asked = { owner: 'leader-s-choice', checkpointOwner: 'me' };
-        const current = { ...unowned, ...asked, counter: unowned.counter + 1 };
+        const requested = { owner: 'leader-s-choice', checkpointOwner: 'me' };
+        const current = { ...unowned, ...requested, counter: unowned.counter + 1 };
         tables.leases.set(key, current);
         return Promise.resolve({ kind: 'conflict', current, mayHaveHappened: true });
       },

@@ -232,9 +232,9 @@ export class HeldLease {
       }
       const isAhead = current.counter > this.#row.counter;
       if (current.checkpointOwner === worker) {
-        const wasAsked = this.#row.checkpointOwner === worker;
+        const wasRequested = this.#row.checkpointOwner === worker;
         this.#row = current;
-        return wasAsked && !write.yieldsToLeader ? 'again' : 'handover';
+        return wasRequested && !write.yieldsToLeader ? 'again' : 'handover';
       }
       if (isAhead && current.owner === worker && current.checkpointOwner === null) {
         this.#row = current;

@@ -39,7 +39,7 @@ describe('a processor that computes without waiting', () => {
     const { time } = workOn({
       time: { monotonicMs: () => nowMs, nowMs: () => nowMs, sleep },
       batchRecordsMax: 1,
-      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
       processorOf: () => ({ process: async () => void (nowMs += 1_000) }),
     });
     await time.pass(1);
@@ -58,7 +58,7 @@ describe('a stuck shard that keeps another one waiting', () => {
     let kept = 0;
     const { time, work } = workOn({
       budget,
-      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
       processorOf: () => ({ process: ({ length }) => new Promise(() => (kept = length)) }),
     });
     await time.pass(1);
@@ -80,7 +80,7 @@ describe('a shard without an answer', () => {
     const { time } = workOn({
       budget,
       random: { next: () => 0.9 },
-      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => ({ next }) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => ({ next }) },
     });
     await time.pass(60_000);
     expect(budget.bytesHeld).toBe(0);
@@ -96,7 +96,7 @@ describe('small records', () => {
     });
     const { time } = workOn({
       budget,
-      shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
       processorOf: () => ({ ...idle, process: () => new Promise(() => undefined) }),
     });
     await time.pass(1_000);
@@ -107,7 +107,7 @@ describe('small records', () => {
 const newBudget = () => new BytesBudget(1_000_000, { monotonicMs: () => 0 }, () => 1);
 const firstReadBytes = 1_000;
 const serviceMs = () => null;
-const notAsked = () => Promise.reject(new Error('not asked'));
+const notCalled = () => Promise.reject(new Error('not asked'));
 
 const idle: ShardProcessor = {
   start: () => Promise.resolve(null),
@@ -150,13 +150,18 @@ function workOn(changes: Partial<ShardWorkParts> = {}, turned = () => undefined 
     time,
     random,
     held,
-    shards: { list: notAsked, serviceMs, firstReadBytes, open: () => readerOf([largeAggregate()]) },
+    shards: {
+      list: notCalled,
+      serviceMs,
+      firstReadBytes,
+      open: () => readerOf([largeAggregate()]),
+    },
     observe: () => undefined,
     budget: newBudget(),
     beganMs: null,
     ...defaultSettings,
     from: trimHorizon,
-    reachesOutput: notAsked,
+    reachesOutput: notCalled,
     processorOf: () => ({
       ...idle,
       process: (records) => {

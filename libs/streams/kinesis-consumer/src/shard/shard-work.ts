@@ -110,9 +110,9 @@ export class ShardWork {
     const current = (bytes / 1_024 / passedMs) * 1_000;
     const weight = kbps === 0 ? 1 : 1 - Math.exp(-passedMs / throughputAverageMs);
     const averaged = kbps + weight * (current - kbps);
-    const told = averaged < throughputKBpsMin ? 0 : averaged;
-    this.#throughput = { kbps: told, bytes: 0, sinceMs: nowMs };
-    return told;
+    const throughputKBps = averaged < throughputKBpsMin ? 0 : averaged;
+    this.#throughput = { kbps: throughputKBps, bytes: 0, sinceMs: nowMs };
+    return throughputKBps;
   }
 
   /**

@@ -170,9 +170,9 @@ export class KclWorkerModel {
   #onRenewalRejected({ counter, leaseKey }: Lease): void {
     const { tables } = this.#options;
     const row = tables.leases.get(leaseKey);
-    const isAsked = row?.checkpointOwner === this.name && row.counter === counter;
+    const isRequested = row?.checkpointOwner === this.name && row.counter === counter;
     this.#held.delete(leaseKey);
-    if (!isAsked || this.version === '2.x') return;
+    if (!isRequested || this.version === '2.x') return;
     const sameOwners = (now: Lease) =>
       now.owner === row.owner && now.checkpointOwner === row.checkpointOwner;
     this.#write(leaseKey, sameOwners, (now) => ({
@@ -331,8 +331,8 @@ export class KclWorkerModel {
       load.set(owner, most - 1);
       load.set(least, (load.get(least) ?? 0) + 1);
       this.#decide(() => {
-        const asked = { owner: least, checkpointOwner: owner };
-        this.#write(leaseKey, isOwnedAs(lease), () => asked);
+        const requested = { owner: least, checkpointOwner: owner };
+        this.#write(leaseKey, isOwnedAs(lease), () => requested);
       });
     }
   }

@@ -63,12 +63,12 @@ export class TablesModel {
     const showsNoHandover = ({ checkpointOwner }: Lease) =>
       checkpointOwner === null || this.bugs.ignoreHandovers === true;
     const insert = (lease: NewLease) => call(() => this.insert(writer, lease));
-    const told = (now: Lease, { readUntil, throughputKBps }: ShardNews) => ({
+    const withStats = (now: Lease, { readUntil, throughputKBps }: ShardNews) => ({
       readUntil: readUntil ?? now.readUntil,
       throughputKBps: throughputKBps ?? now.throughputKBps,
     });
     const checkpointed = (lease: Lease, checkpoint: Checkpoint, news: ShardNews) =>
-      write(lease, always, (now) => ({ checkpoint, ...told(now, news) }));
+      write(lease, always, (now) => ({ checkpoint, ...withStats(now, news) }));
     return {
       scan: async () => {
         const byKey = (a: Lease, b: Lease) => (a.leaseKey < b.leaseKey ? -1 : 1);
@@ -80,7 +80,7 @@ export class TablesModel {
         return this.#called(link, scan);
       },
       insert,
-      renew: (lease, news) => write(lease, showsNoHandover, (now) => told(now, news)),
+      renew: (lease, news) => write(lease, showsNoHandover, (now) => withStats(now, news)),
       renewDuringHandover: (lease) => write(lease, always, () => ({})),
       checkpoint: checkpointed,
       take: (lease, owner) => {

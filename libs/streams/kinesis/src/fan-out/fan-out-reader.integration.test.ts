@@ -133,8 +133,8 @@ describe('a subscription that ends too early', () => {
     const { directory, put, shardId } = await filledShard(0);
     harness().proxy.setRule(inTurn(streamFault(0, 'cut')));
     const reader = openReader(directory, shardId, { from: { kind: 'latest' } });
-    const told = await reader.next(wait.signal);
-    expect(told).toMatchObject({ kind: 'failed', failure: { kind: 'unavailable' } });
+    const result = await reader.next(wait.signal);
+    expect(result).toMatchObject({ kind: 'failed', failure: { kind: 'unavailable' } });
     await put(0, 2);
     expect(await readTexts(reader, 2)).toEqual(texts(2));
     const again = subscriptions().at(-1);
@@ -178,8 +178,8 @@ describe('a subscription that ends too early', () => {
     harness().proxy.setRule(inTurn(streamFault(1, taken)));
     const reader = openReader(directory, shardId);
     await nextEvent(reader);
-    const told = await reader.next(wait.signal);
-    expect(told).toMatchObject({ kind: 'failed', failure: { kind: 'conflict' } });
+    const result = await reader.next(wait.signal);
+    expect(result).toMatchObject({ kind: 'failed', failure: { kind: 'conflict' } });
     expect(subscriptions()).toHaveLength(1);
     expect(await nextEvent(reader)).toMatchObject({ records: [] });
   });

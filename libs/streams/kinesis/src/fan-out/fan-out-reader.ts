@@ -20,7 +20,7 @@ import type { StreamDirectory } from '../directory/types.ts';
 import { childShardsOf, endRead, notEnded, recordOf, type ShardEnd } from '../reader/answers.ts';
 import { judgeMissing } from '../reader/missing-shard.ts';
 import { OneRead } from '../reader/one-read.ts';
-import { positionAfterRejection, positionOnceAsked } from '../reader/place.ts';
+import { positionAfterRejection, positionAfterRequest } from '../reader/place.ts';
 import type {
   ChildShard,
   OpenShard,
@@ -90,14 +90,14 @@ export function fanOutSource(
 /** Longer than the deadline of the registration. */
 const registrationWaitMs = 60_000;
 /** After this many quiet events (15 s with Kinesis), the list of shards is checked. */
-const quietEventsToAsk = 3;
+const idleEventsUntilCheck = 3;
 /** A closed shard is finished after this many quiet events of a new subscription. */
 const quietEventsToEnd = 2;
 
 type OpenSubscription = {
   readonly stream: Subscription;
   /** The clock of Kinesis before the call. All events are newer, however long they waited here. */
-  readonly askedAtMs: number | null;
+  readonly requestedAtMs: number | null;
   hasEvents: boolean;
 };
 
@@ -141,10 +141,10 @@ class FanOutReader implements ShardReader {
   async #read(signal: AbortSignal): Promise<ShardRead> {
     for (;;) {
       if (this.#end !== null) return endRead(this.#end);
-      const told = await this.#step(signal);
-      if (told === null) continue;
-      if (told.kind !== 'records') this.#unsubscribe();
-      return told;
+      const result = await this.#step(signal);
+      if (result === null) continue;
+      if (result.kind !== 'records') this.#unsubscribe();
+      return result;
     }
   }
 
@@ -167,15 +167,15 @@ class FanOutReader implements ShardReader {
   async #subscribe(signal: AbortSignal): Promise<ShardRead | null> {
     const { connection, registration, timing } = this.#source;
     await this.#pause(signal);
-    const asked = await callOnce(() => registration.arn(), registrationWaitMs, signal);
-    const arn = asked.ok ? asked.value : asked;
+    const registered = await callOnce(() => registration.arn(), registrationWaitMs, signal);
+    const arn = registered.ok ? registered.value : registered;
     if (!arn.ok) return this.#onFailure(arn.error, null, signal);
     const serviceMs = connection.serviceMs();
     this.#pacing.onCall(this.#nowMs());
     const { shardId } = this;
     const from = this.#position;
     // Also if there is no response: records from this time on must be read.
-    this.#position = positionOnceAsked(from, serviceMs ?? timing.clock.nowMs());
+    this.#position = positionAfterRequest(from, serviceMs ?? timing.clock.nowMs());
     const subscription = { consumerArn: arn.value, shardId, from };
     const opened = await subscribe(connection.client, subscription, signal);
     if (!opened.ok) {
@@ -184,7 +184,7 @@ class FanOutReader implements ShardReader {
     }
     this.#pacing.onSubscribed(this.#nowMs());
     this.#quietEvents = 0;
-    this.#subscription = { stream: opened.value, askedAtMs: serviceMs, hasEvents: false };
+    this.#subscription = { stream: opened.value, requestedAtMs: serviceMs, hasEvents: false };
     // Aborted during the call, so close it here.
     if (signal.aborted || this.#oneRead.isClosed) this.#unsubscribe();
     return null;
@@ -192,7 +192,7 @@ class FanOutReader implements ShardReader {
 
   async #onEvent(
     event: SubscribeToShardEvent,
-    { askedAtMs }: OpenSubscription,
+    { requestedAtMs }: OpenSubscription,
     signal: AbortSignal,
   ): Promise<ShardRead> {
     const continuation = event.ContinuationSequenceNumber ?? null;
@@ -214,7 +214,7 @@ class FanOutReader implements ShardReader {
       kind: 'records',
       records,
       millisBehindLatest,
-      readUntilMs: millisBehindLatest === 0 ? askedAtMs : null,
+      readUntilMs: millisBehindLatest === 0 ? requestedAtMs : null,
       isEnd: this.#end !== null,
       ...(this.#end ?? notEnded),
     };
@@ -224,8 +224,8 @@ class FanOutReader implements ShardReader {
    * Without a next position, an event is the last one if there are child shards or a closed shard.
    */
   #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
-    const told = childShardsOf(ChildShards ?? []);
-    return told.length > 0 ? told : this.#source.closedShards.childrenIfClosed(this.shardId);
+    const result = childShardsOf(ChildShards ?? []);
+    return result.length > 0 ? result : this.#source.closedShards.childrenIfClosed(this.shardId);
   }
 
   /**
@@ -240,7 +240,7 @@ class FanOutReader implements ShardReader {
         this.#finish({ ...this.#closed, isExpired: false });
       return;
     }
-    if (this.#quietEvents < quietEventsToAsk) return;
+    if (this.#quietEvents < idleEventsUntilCheck) return;
     const childShards = this.#source.closedShards.childrenIfClosed(this.shardId);
     if (childShards === null) return;
     this.#closed = { childShards };

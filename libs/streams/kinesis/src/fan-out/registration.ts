@@ -40,7 +40,7 @@ export type RegistrationParts = {
 export class ConsumerRegistration {
   readonly #parts: RegistrationParts;
   #arn: string | null = null;
-  #asking: Promise<Result<string, KinesisFailure>> | null = null;
+  #pending: Promise<Result<string, KinesisFailure>> | null = null;
 
   constructor(parts: RegistrationParts) {
     this.#parts = parts;
@@ -50,10 +50,10 @@ export class ConsumerRegistration {
   /** The ARN, as soon as the consumer is ACTIVE. Never rejects. After an error, call it again. */
   arn(): Promise<Result<string, KinesisFailure>> {
     if (this.#arn !== null) return Promise.resolve(ok(this.#arn));
-    this.#asking ??= this.#ask().finally(() => {
-      this.#asking = null;
+    this.#pending ??= this.#request().finally(() => {
+      this.#pending = null;
     });
-    return this.#asking;
+    return this.#pending;
   }
 
   /** The consumer was deregistered. A new one with the same name has another ARN. */
@@ -61,7 +61,7 @@ export class ConsumerRegistration {
     if (this.#parts.consumer.kind === 'named' && this.#arn === arn) this.#arn = null;
   }
 
-  async #ask(): Promise<Result<string, KinesisFailure>> {
+  async #request(): Promise<Result<string, KinesisFailure>> {
     const { consumer, timing } = this.#parts;
     if (consumer.kind === 'given') return ok(consumer.arn);
     const endMs = timing.clock.monotonicMs() + registrationDeadlineMs;

@@ -76,8 +76,8 @@ describe('the consumer', () => {
       return fault;
     });
     const callsBefore = calls().length;
-    const told = await reader.next(wait.signal);
-    expect(told).toMatchObject({ kind: 'failed', failure: { kind: 'not-found' } });
+    const result = await reader.next(wait.signal);
+    expect(result).toMatchObject({ kind: 'failed', failure: { kind: 'not-found' } });
     expect(await nextEvent(reader)).toMatchObject({ records: [], isEnd: false });
     const actions = calls()
       .slice(callsBefore)

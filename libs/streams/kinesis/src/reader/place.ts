@@ -64,11 +64,11 @@ export class Place {
   }
 
   /** There is an iterator for the position. From now on, LATEST means the time of that call. */
-  onIterator(iterator: string, askedAtMs: number): void {
+  onIterator(iterator: string, requestedAtMs: number): void {
     assert(this.#iterator === null, 'one iterator at a time');
     this.#iterator = iterator;
-    this.#position = positionOnceAsked(this.#position, askedAtMs);
-    this.#sinceMs = Math.max(this.#sinceMs, askedAtMs);
+    this.#position = positionAfterRequest(this.#position, requestedAtMs);
+    this.#sinceMs = Math.max(this.#sinceMs, requestedAtMs);
   }
 
   /**
@@ -102,9 +102,9 @@ export class Place {
 }
 
 /** The position after a call to Kinesis: LATEST becomes the time of the call. */
-export function positionOnceAsked(position: Position, askedAtMs: number): Position {
+export function positionAfterRequest(position: Position, requestedAtMs: number): Position {
   if (position.kind !== 'latest') return position;
-  return { kind: 'at-timestamp', timestampMs: askedAtMs - clockSkewMs };
+  return { kind: 'at-timestamp', timestampMs: requestedAtMs - clockSkewMs };
 }
 
 /**

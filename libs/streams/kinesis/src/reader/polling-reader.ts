@@ -96,7 +96,7 @@ class PollingReader implements ShardReader {
       const { iterator } = this.#place;
       const result =
         iterator === null
-          ? await this.#ask(signal)
+          ? await this.#request(signal)
           : await this.#getRecords(iterator, recordsMax, signal);
       if (result.ok) {
         if (result.value !== null) return result.value;
@@ -126,9 +126,9 @@ class PollingReader implements ShardReader {
   }
 
   /** Gets an iterator for the current position. */
-  async #ask(signal: AbortSignal): Promise<Result<null, KinesisFailure>> {
+  async #request(signal: AbortSignal): Promise<Result<null, KinesisFailure>> {
     const { connection, directory, timing } = this.#source;
-    const askedAtMs = connection.serviceMs() ?? timing.clock.nowMs();
+    const requestedAtMs = connection.serviceMs() ?? timing.clock.nowMs();
     const command = new GetShardIteratorCommand({
       ...directory.address,
       ShardId: this.shardId,
@@ -145,7 +145,7 @@ class PollingReader implements ShardReader {
     }
     const { ShardIterator } = response.value;
     assert(ShardIterator !== undefined, 'GetShardIterator returns an iterator');
-    this.#place.onIterator(ShardIterator, askedAtMs);
+    this.#place.onIterator(ShardIterator, requestedAtMs);
     return ok(null);
   }
 
@@ -156,7 +156,7 @@ class PollingReader implements ShardReader {
   ): Promise<Result<ShardRead, KinesisFailure>> {
     const { client, serviceMs } = this.#source.connection;
     // The time before the call: the response includes everything up to then.
-    const askedAtMs = serviceMs();
+    const requestedAtMs = serviceMs();
     const recordsLimit = Math.min(recordsMax, this.#pacing.recordsLimit());
     const { address } = this.#source.directory;
     const command = new GetRecordsCommand({
@@ -177,7 +177,7 @@ class PollingReader implements ShardReader {
     const bytes = weightOf(records);
     const recordsCount = records.length;
     this.#pacing.onResponse({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
-    const readUntilMs = millisBehindLatest === 0 ? askedAtMs : null;
+    const readUntilMs = millisBehindLatest === 0 ? requestedAtMs : null;
     const last = records.at(-1) ?? null;
     this.#place.onRead({ last, nextIterator, millisBehindLatest, readUntilMs });
     this.#failuresInRow = 0;

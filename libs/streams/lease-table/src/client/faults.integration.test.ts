@@ -76,7 +76,7 @@ describe('a lost answer', () => {
 
   it('of a completed handover, or of a deletion, causes no conflict', async () => {
     const { direct, table, lease, faults } = await setUp();
-    const during = await leaderOf(table).askForHandover(lease, 'next');
+    const during = await leaderOf(table).requestHandover(lease, 'next');
     faults.push(lost);
     const completed = await table.completeHandover(during);
     expect(completed).toMatchObject({ lease: { counter: lease.counter + 1, owner: 'next' } });

@@ -15,7 +15,7 @@ export type KclWriter = {
   /** Takes the leader lock, which must be free. */
   readonly lead: () => Promise<void>;
   /** As the leader, asks the owner to hand over. Its next renewal fails with the returned row. */
-  readonly askForHandover: (lease: Key, nextOwner: string) => Promise<Lease>;
+  readonly requestHandover: (lease: Key, nextOwner: string) => Promise<Lease>;
   /** Renews its own lease: counter + 1. */
   readonly renew: (lease: Pick<Lease, 'counter' | 'leaseKey'>) => Promise<Lease>;
 };
@@ -56,7 +56,7 @@ export function kclWriter(dynamodb: Dynamodb, tableName: string, worker: string)
       });
     },
     lead: () => put('Put LEADER IF', { ownerName: { S: worker } }),
-    askForHandover: ({ leaseKey, owner }, nextOwner) =>
+    requestHandover: ({ leaseKey, owner }, nextOwner) =>
       written(
         'Update checkpointOwner:PUT,leaseOwner:PUT IF checkpointOwner:absent,leaseKey=,leaseOwner=',
         leaseKey,

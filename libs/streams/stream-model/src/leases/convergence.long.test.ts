@@ -56,10 +56,10 @@ describe.each(changes)('views of different age when $name', ({ before, after }) 
       assert(most <= 1, `seed ${seed}: a lease was moved ${most} times`);
       const staying = end.workers.filter(({ ordinal }) => (ordinal ?? 0) < end.replicas);
       const counts = staying.map(({ workerId }) => countsOf(end).get(workerId) ?? 0);
-      const told = `seed ${seed}: ${counts.join(' ')}`;
-      assert(Math.max(...counts) - Math.min(...counts) <= 1, told);
+      const context = `seed ${seed}: ${counts.join(' ')}`;
+      assert(Math.max(...counts) - Math.min(...counts) <= 1, context);
       const read = counts.reduce((sum, count) => sum + count, 0);
-      assert(read === end.leases.length, told);
+      assert(read === end.leases.length, context);
       settled += 1;
     }
     expect(settled).toBe(roundsPerChange);

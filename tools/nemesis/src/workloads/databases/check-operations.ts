@@ -115,13 +115,13 @@ function needlessRequests(
   { requests, operations }: Snapshot,
   databases: ReadonlyMap<string, DatabaseRow>,
 ): readonly Violation[] {
-  const asked = new Set(
+  const requested = new Set(
     operations.map((row) =>
       requestNameOf(databases.get(row.databaseId)?.resourceName ?? '', row.id),
     ),
   );
   return requests
-    .filter(({ name }) => !asked.has(name))
+    .filter(({ name }) => !requested.has(name))
     .map((request) => ({
       rule: 'doubled',
       subject: request.resourceName,

@@ -73,24 +73,31 @@ SELECT d.name AS database, count(*) FILTER (WHERE o.status = 'running')::int AS 
 /** Checks each poll separately. Only the names of requests are compared over all polls. */
 export function createSideBySide(report: (violation: Violation) => void) {
   const uids = new Map<string, string>();
-  const said = new Set<string>();
-  const say = (rule: string, subject: string, detail: string, fields: Violation['fields']) => {
+  const reported = new Set<string>();
+  const reportOnce = (
+    rule: string,
+    subject: string,
+    detail: string,
+    fields: Violation['fields'],
+  ) => {
     // Each poll finds the same problem again, so report it once.
     const what = `${rule} ${subject} ${detail}`;
-    if (!said.has(what)) report({ rule, subject, detail, fields });
-    said.add(what);
+    if (!reported.has(what)) report({ rule, subject, detail, fields });
+    reported.add(what);
   };
   return {
     operations: (rows: readonly OpenOperations[]) => {
       for (const { database, running, repairs } of rows) {
-        if (running > 1) say('two-running', database, `${running} operations ran at once`, {});
-        if (repairs > 1) say('two-repairs', database, `${repairs} repairs were open at once`, {});
+        if (running > 1)
+          reportOnce('two-running', database, `${running} operations ran at once`, {});
+        if (repairs > 1)
+          reportOnce('two-repairs', database, `${repairs} repairs were open at once`, {});
       }
     },
     requests: (requests: readonly OperatorRequest[]) => {
       for (const { name, uid, resourceName } of requests) {
         if ((uids.get(name) ?? uid) !== uid) {
-          say('done-twice', resourceName, `the request ${name} was made twice`, { uid });
+          reportOnce('done-twice', resourceName, `the request ${name} was made twice`, { uid });
         }
         uids.set(name, uid);
       }
@@ -98,7 +105,9 @@ export function createSideBySide(report: (violation: Violation) => void) {
       for (const [resourceName, ours] of Map.groupBy(open, (each) => each.resourceName)) {
         if (ours.length < 2) continue;
         const names = ours.map(({ name }) => name);
-        say('two-running', resourceName, `${ours.length} requests were open at once`, { names });
+        reportOnce('two-running', resourceName, `${ours.length} requests were open at once`, {
+          names,
+        });
       }
     },
   };

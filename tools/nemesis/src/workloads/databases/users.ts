@@ -109,7 +109,7 @@ export function createUsers(options: UsersOptions): Users {
 
 function createClient({ api, ledger, random, prefix }: UsersOptions, signal: AbortSignal) {
   let nextKey = 0;
-  const ask = (slot: Slot, method: Call['method'], path: string) =>
+  const sendBodiless = (slot: Slot, method: Call['method'], path: string) =>
     api.sendWithRetries({ userId: slot.userId, method, path, key: null, body: null }, signal);
 
   const send = async (slot: Slot, order: Order): Promise<void> => {
@@ -128,7 +128,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
   const retry = async (slot: Slot): Promise<boolean> => {
     if (slot.lastOperationId === null || !random.chance(retryProbability)) return false;
     const path = `/operations/${slot.lastOperationId}`;
-    const last = await ask(slot, 'GET', path);
+    const last = await sendBodiless(slot, 'GET', path);
     const status = String(member(last?.body, 'status'));
     const type = member(last?.body, 'type') as Order['type'];
     if (last?.status !== 200 || ['queued', 'running', 'done'].includes(status)) return false;
@@ -140,7 +140,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
   const cancel = async (slot: Slot): Promise<void> => {
     if (slot.lastOperationId === null || !random.chance(cancelProbability)) return;
     await sleep(random.integer(cancelAfterMs.min, cancelAfterMs.max));
-    const response = await ask(slot, 'POST', `/operations/${slot.lastOperationId}/cancel`);
+    const response = await sendBodiless(slot, 'POST', `/operations/${slot.lastOperationId}/cancel`);
     if (response === null) return;
     if (response.status === 202) ledger.cancellations += 1;
     else recordRejection(ledger, slot, 'cancel', response);
@@ -150,7 +150,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     send,
     turn: async (slot: Slot): Promise<void> => {
       if (await retry(slot)) return;
-      const shown = await ask(slot, 'GET', `/databases/${slot.name}`);
+      const shown = await sendBodiless(slot, 'GET', `/databases/${slot.name}`);
       if (shown === null) return;
       const view = shown.status === 200 ? viewOf(shown.body) : null;
       for (let orders = random.integer(1, ordersMax); orders > 0; orders -= 1) {

@@ -86,14 +86,14 @@ function doubled(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   const wished = Map.groupBy(ledger.promised, ({ identifier }) => identifier);
   const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
   for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
-    const asked = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
+    const requested = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
     const promises = wished.get(identifier) ?? [];
     const perhaps = open.get(identifier)?.length ?? 0;
-    if (asked <= promises.length + perhaps) continue;
+    if (requested <= promises.length + perhaps) continue;
     violations.push({
       rule: 'doubled',
       subject: identifier,
-      detail: `${asked} revisions were made from ${promises.length} accepted calls`,
+      detail: `${requested} revisions were made from ${promises.length} accepted calls`,
       fields: { revisions: rows.map(({ revision, operation }) => `${revision} ${operation}`) },
     });
   }

@@ -61,8 +61,8 @@ export async function leftLocks(
 ): Promise<readonly LeftLock[]> {
   const request = { prefix, pageSize: pageSizeMax };
   const untilMs = performance.now() + readMs;
-  const ask = { tryMs: 1_000, untilMs, random };
-  const response = await nodes.ask((calls, call) => calls.list(request, call), ask);
+  const options = { tryMs: 1_000, untilMs, random };
+  const response = await nodes.call((calls, call) => calls.list(request, call), options);
   if (response.kind !== 'answered') throw new Error(`the locks can't be listed: ${response.kind}`);
   return response.value.locks.map(({ key, holderCount, waiterCount }) => {
     return { key, holders: holderCount, waiters: waiterCount };

@@ -83,7 +83,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     const wish = (drawn: Random) => wishFor(prefix, drawn);
     const run = runUser({ name, witness, nodes, open, wish, counts, random: own, signal });
     const ended = run
-      .catch((error: unknown) => witness.tells('user-failed', name, String(error)))
+      .catch((error: unknown) => witness.report('user-failed', name, String(error)))
       .finally(() => users.delete(name));
     users.set(name, ended);
   }
@@ -116,7 +116,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       ending.abort();
       await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
-        witness.tells('unanswered', name, 'the user still waits for an answer');
+        witness.report('unanswered', name, 'the user still waits for an answer');
       }
     },
     progress: () => {

@@ -82,7 +82,7 @@ async function runRound(options: UserOptions, session: LockSession): Promise<boo
     case 'lost':
       return false;
     case 'unexpected':
-      return tell(options, wish, outcome);
+      return reportUnexpected(options, wish, outcome);
     default:
       return outcome satisfies never;
   }
@@ -120,7 +120,7 @@ async function hold(
       // The lock is still held after the answer, so it was also held when the node was asked.
       if (isStillValid === false && held.remainingMs() > 0) {
         const detail = `token ${holding.token} isn't valid while it is held`;
-        witness.tells('grant-lost', holding.key, detail, { user: holding.user });
+        witness.report('grant-lost', holding.key, detail, { user: holding.user });
       }
     }
     await sleep(Math.max(0, Math.min(writeEveryMs, untilMs - performance.now())));
@@ -132,12 +132,12 @@ async function giveBack(options: UserOptions, holding: Holding, held: Held): Pro
   const { counts, nodes, random, witness } = options;
   witness.leaves(holding);
   const outcome = await held.release();
-  if (outcome.kind === 'unexpected') return tell(options, holding, outcome);
+  if (outcome.kind === 'unexpected') return reportUnexpected(options, holding, outcome);
   if (outcome.kind === 'lost') return false;
   counts.releases += 1;
   if (random.chance(validateProbability) && (await isValid(nodes, holding, random))) {
     const detail = `token ${holding.token} is valid after its release`;
-    witness.tells('release-lost', holding.key, detail, { user: holding.user });
+    witness.report('release-lost', holding.key, detail, { user: holding.user });
   }
   return true;
 }
@@ -158,7 +158,11 @@ async function oversleep(
   return false;
 }
 
-function tell({ name, witness }: UserOptions, { key }: { key: string }, outcome: Unexpected) {
-  witness.tells(outcome.rule, key, outcome.detail, { user: name });
+function reportUnexpected(
+  { name, witness }: UserOptions,
+  { key }: { key: string },
+  outcome: Unexpected,
+) {
+  witness.report(outcome.rule, key, outcome.detail, { user: name });
   return false;
 }

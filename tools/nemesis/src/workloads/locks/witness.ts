@@ -25,7 +25,7 @@ export type Witness = {
   readonly leaves: (holding: Holding) => void;
   /** Writes to the resource that the lock protects. False if the register refuses it. */
   readonly writes: (holding: Holding) => boolean;
-  readonly tells: (rule: string, user: string, detail: string, fields?: Fields) => void;
+  readonly report: (rule: string, user: string, detail: string, fields?: Fields) => void;
   readonly violations: () => readonly Violation[];
 };
 
@@ -38,18 +38,18 @@ export function createWitness(): Witness {
   const registers = new Map<string, number>();
   let floorToken = 0;
 
-  const tells = (rule: string, subject: string, detail: string, fields: Fields = {}) => {
+  const report = (rule: string, subject: string, detail: string, fields: Fields = {}) => {
     violations.push({ rule, subject, detail, fields: { ...fields, at: new Date().toISOString() } });
   };
 
-  function granted(holding: Holding, askedAtToken: number): void {
+  function granted(holding: Holding, floorBeforeAcquire: number): void {
     const { key, token, user } = holding;
     if (tokens.has(token)) {
-      tells('token-twice', key, `token ${token} was granted before`, { user });
+      report('token-twice', key, `token ${token} was granted before`, { user });
     }
-    if (token <= askedAtToken) {
-      const detail = `token ${token} was granted after token ${askedAtToken}`;
-      tells('token-fell', key, detail, { user });
+    if (token <= floorBeforeAcquire) {
+      const detail = `token ${token} was granted after token ${floorBeforeAcquire}`;
+      report('token-fell', key, detail, { user });
     }
     tokens.add(token);
     floorToken = Math.max(floorToken, token);
@@ -61,12 +61,12 @@ export function createWitness(): Witness {
     const exclusive = [...others].filter((other) => !areCompatible(holding, other));
     for (const other of exclusive) {
       const detail = `${user} got the lock, but ${other.user} holds it for ${Math.round(other.remainingMs())} ms more`;
-      tells('two-holders', key, detail, { token, otherToken: other.token });
+      report('two-holders', key, detail, { token, otherToken: other.token });
     }
     others.add(holding);
     const { limit, mode } = holding.kind;
     if (mode === 'semaphore' && others.size > limit) {
-      tells(
+      report(
         'too-many-permits',
         key,
         `${others.size} users hold a semaphore with ${limit} permits`,
@@ -85,7 +85,7 @@ export function createWitness(): Witness {
     const leftMs = holding.remainingMs();
     if (leftMs > 0) {
       const detail = `a write by ${user} was refused, but it holds the lock for ${Math.round(leftMs)} ms more`;
-      tells('holder-refused', key, detail, { token, highest });
+      report('holder-refused', key, detail, { token, highest });
     }
     return false;
   }
@@ -101,7 +101,7 @@ export function createWitness(): Witness {
     granted,
     leaves: (holding) => void holdersOf(holding.key).delete(holding),
     writes,
-    tells,
+    report,
     violations: () => violations,
   };
 }

@@ -17,30 +17,30 @@ export const actions: Readonly<Record<string, Action>> = {
   create: async (hands, subject, random) => {
     const wanted = { image: drawImage(random), replicas: drawReplicas(random) };
     const body = { identifier: subject.name, ...wanted };
-    const problem = await ask(hands, subject, 'POST', '/deployments/requests/create', body);
+    const problem = await sendAndWait(hands, subject, 'POST', '/deployments/requests/create', body);
     Object.assign(subject, wanted);
     return problem;
   },
   'API image': async (hands, subject, random) => {
     const image = drawImage(random);
     const path = `/deployments/requests/${subject.requestId}`;
-    const problem = await ask(hands, subject, 'PATCH', path, { image });
+    const problem = await sendAndWait(hands, subject, 'PATCH', path, { image });
     subject.image = image;
     return problem;
   },
   'API scale': async (hands, subject, random) => {
     const replicas = drawReplicas(random);
     const path = `/deployments/${subject.name}/scale`;
-    const problem = await ask(hands, subject, 'POST', path, { replicas });
+    const problem = await sendAndWait(hands, subject, 'POST', path, { replicas });
     subject.replicas = replicas;
     return problem;
   },
   'API label': (hands, subject, random) => {
     const body = { labels: { team: `team-${random.integer(1, 9)}` } };
-    return ask(hands, subject, 'PATCH', `/deployments/requests/${subject.requestId}`, body);
+    return sendAndWait(hands, subject, 'PATCH', `/deployments/requests/${subject.requestId}`, body);
   },
   'API restart': (hands, subject) =>
-    ask(hands, subject, 'POST', `/deployments/${subject.name}/restart`, null),
+    sendAndWait(hands, subject, 'POST', `/deployments/${subject.name}/restart`, null),
   'kubectl set image': async (hands, subject, random) => {
     const image = drawImage(random);
     await run(hands, 'set', 'image', `deployment/${subject.name}`, `${subject.name}=${image}`);
@@ -69,7 +69,7 @@ function run({ cluster, signal }: Hands, ...args: readonly string[]): Promise<st
 }
 
 /** Sends a call, and waits until its revision has ended. */
-async function ask(
+async function sendAndWait(
   { api, signal }: Hands,
   subject: Subject,
   method: 'POST' | 'PATCH',
