@@ -235,11 +235,11 @@ describe.concurrent('windlass', () => {
     const adopt = `adopt ${servers[2].namespace}/cart`;
     expect(await windlass(`${adopt} --dry-run`)).toContain('would be adopted');
     await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
-    const tryFromHelm = () => failing(`${adopt} --from helm --dry-run`);
-    expect(await tryFromHelm()).not.toContain('warning');
+    const dryRunFromHelm = () => failing(`${adopt} --from helm --dry-run`);
+    expect(await dryRunFromHelm()).not.toContain('warning');
     await kubectl('create secret generic sh.helm.release.v1.cart.v1');
     await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
-    expect(await tryFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);
+    expect(await dryRunFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);
     expect(await windlass(`${adopt} --from helm`)).toBe('deployment cart adopted\n');
     expect(await windlass('unadopt cart')).toBe('deployment cart given back\n');
   });

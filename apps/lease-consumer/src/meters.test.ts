@@ -25,8 +25,8 @@ it('the lag of a shard grows while nothing is stored, and disappears with its le
 it('throttled requests are counted, even if the call succeeds', async () => {
   const { meters, metrics } = metersAndReading();
   const call = { operation: 'renew', tableName: 'app', access: 'write' } as const;
-  const tries = ['throttled', 'throttled', 'done'] as const;
-  meters.dynamodb({ ...call, outcome: 'done', tries, durationMs: 1, units: 1 });
+  const attempts = ['throttled', 'throttled', 'done'] as const;
+  meters.dynamodb({ ...call, outcome: 'done', tries: attempts, durationMs: 1, units: 1 });
   const lines = (await metrics.text()).split('\n');
   const throttled = lines.find((line) => line.includes('outcome="throttled"'));
   expect(throttled).toMatch(/^windlass_dynamodb_requests_total\{.*\} 2$/);

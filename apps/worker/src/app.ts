@@ -50,7 +50,7 @@ import { createWorkerMeters } from './meters.ts';
 import { keepCheckingRecords } from './recovery/check-loop.ts';
 import { handleWake } from './revisions/handle-wake.ts';
 import { sweep } from './revisions/sweep.ts';
-import { type TryDeps, tryRevision } from './revisions/try-revision.ts';
+import { type AttemptDeps, attemptRevision } from './revisions/try-revision.ts';
 import { readDeployments, readingValidMs } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
 import {
@@ -234,12 +234,12 @@ function consumeRevisions(
             backoff: { initialMs: settings.retryInitialMs, maxMs: settings.retryMaxMs },
             wakeActivity,
             publishDeadLetter: letters.revision,
-            tryRevision: (claim, isLeased) => {
+            attemptRevision: (claim, isLeased) => {
               attempting(claim.namespace);
               const holdsClaim = async () =>
                 isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
               const sync = { ...parts.sync, signal };
-              const deps: TryDeps = {
+              const deps: AttemptDeps = {
                 kube,
                 signal,
                 holdsClaim,
@@ -251,7 +251,7 @@ function consumeRevisions(
                   (await compareWithRecords(sync, claim, object)).kind === 'unknown',
                 mayBeFromBackup: () => recovery.predatesEpoch(claim.createdAt),
               };
-              return tryRevision(deps, claim);
+              return attemptRevision(deps, claim);
             },
             recordWritten: (claim, object) =>
               recordWritten({ ...parts.sync, signal }, claim, object),

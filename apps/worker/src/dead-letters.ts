@@ -11,7 +11,7 @@ import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 
 export type DeadLetterOffice = {
   /** For a revision without attempts left. Its row is written when the revision ends. */
-  readonly revision: (claim: ClaimedRevision, reason: string, tries: number) => Promise<void>;
+  readonly revision: (claim: ClaimedRevision, reason: string, attempts: number) => Promise<void>;
   /** For a message that can't be decoded, or has reached its limit of deliveries. */
   readonly message: (message: ReceivedMessage, reason: string, attempts: number) => Promise<void>;
 };

@@ -11,7 +11,7 @@ export type WorkerMeters = ReturnType<typeof createWorkerMeters>;
 
 export function createWorkerMeters(metrics: Metrics) {
   return {
-    tries: metrics.counter('revision_tries_total', 'Attempts to apply revisions, by result.', [
+    attempts: metrics.counter('revision_tries_total', 'Attempts to apply revisions, by result.', [
       'operation',
       'outcome',
     ]),

@@ -29,16 +29,16 @@ const postgresPort = 5432;
 /**
  * Few of the four million addresses are in use. If this many tries fail, there is another reason.
  */
-const triesMax = 20;
+const attemptsMax = 20;
 
 /** @throws if no address can be used, as on systems other than Linux */
 export async function startInstance(options: InstanceOptions): Promise<Instance> {
-  for (let tries = 1; ; tries += 1) {
+  for (let attempts = 1; ; attempts += 1) {
     const address = randomAddress();
     try {
       return await listen(address, options);
     } catch (error) {
-      if (tries === triesMax) throw error;
+      if (attempts === attemptsMax) throw error;
     }
   }
 }

@@ -31,11 +31,11 @@ export type TableWatch = {
 
 const pollMs = 500;
 /** The stand-in can be slow while the Java workers start. */
-const tryDeadlineMs = 30_000;
+const attemptDeadlineMs = 30_000;
 const markName = 'team';
 
 export function watchTable(url: string, application: string): TableWatch {
-  const dynamodb = connectDynamodb({ ...standInAws, endpoint: url, tryDeadlineMs });
+  const dynamodb = connectDynamodb({ ...standInAws, endpoint: url, attemptDeadlineMs });
   const { client } = dynamodb;
   let rows: Rows = new Map();
   let seenMs = 0;

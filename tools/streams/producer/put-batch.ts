@@ -15,7 +15,7 @@ export type BatchReport = {
 
 /** Throttling ends within seconds. A reshard takes slightly longer. */
 const batchDeadlineMs = 60_000;
-const tryTimeoutMs = 10_000;
+const attemptTimeoutMs = 10_000;
 const repeatDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 /**
@@ -36,7 +36,7 @@ export async function putBatch(
     const deadlineMs = endMs - timing.clock.monotonicMs();
     const command = new PutRecordsCommand({ StreamName: streamName, Records: waiting });
     const response = await callRepeatedly((how) => client.send(command, how), {
-      tryTimeoutMs,
+      attemptTimeoutMs,
       deadlineMs,
       signal,
       timing,

@@ -108,8 +108,9 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
   }
   // If its creation has failed, or its volumes are gone, the failure says what to do.
   const [newest] = operations;
-  const isTried = newest !== undefined && isCreation(newest.type) && newest.status !== 'done';
-  const recreate: NextStep[] = isTried
+  const hasFailedCreation =
+    newest !== undefined && isCreation(newest.type) && newest.status !== 'done';
+  const recreate: NextStep[] = hasFailedCreation
     ? []
     : [{ action: 'recreate', label: 'recreate it, with its data' }];
   const next: NextStep[] = [

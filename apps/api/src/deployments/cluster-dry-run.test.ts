@@ -6,7 +6,7 @@ import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 const rejection = (status: number, reason: string) =>
   new KubeError({ operation: 'test', status, reason, message: reason, about: 'object' });
 
-const tried = {
+const input = {
   identity: {
     identifier: 'web',
     namespace: 'shop',
@@ -23,18 +23,18 @@ const tried = {
 } as const;
 
 it('retries if the object changes meanwhile, for example during a rollout', async () => {
-  let tries = 0;
+  let attempts = 0;
   const kube = {
     get: () => Promise.reject(rejection(404, 'NotFound')),
     create: (_resource: unknown, object: KubeObject) => {
-      tries += 1;
-      return tries < 3 ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(object);
+      attempts += 1;
+      return attempts < 3 ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(object);
     },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
-  const shown = await dryRun(kube as unknown as KubeClient, tried);
+  const shown = await dryRun(kube as unknown as KubeClient, input);
   expect(shown.problems).toEqual([]);
-  expect(tries).toBe(3);
+  expect(attempts).toBe(3);
 });
 
 it('limits the dry runs of one user that wait for the cluster', async () => {
@@ -46,7 +46,7 @@ it('limits the dry runs of one user that wait for the cluster', async () => {
   } as unknown as KubeClient;
   const places = createPlaces({ max: 2, perUserMax: 1 });
   const start = (userId: string) =>
-    limitedDryRun(kube, places, { ...tried, identity: { ...tried.identity, userId } });
+    limitedDryRun(kube, places, { ...input, identity: { ...input.identity, userId } });
   const first = start('alice');
   expect(() => start('alice')).toThrow('Too many dry runs');
   const other = start('bob');

@@ -42,12 +42,12 @@ const obstacleCodes: Readonly<Record<Obstacle, string>> = {
   [Obstacle.Terminating]: 'object-terminating',
 };
 
-type TriedChange = Omit<WantedChange, 'identity'> & {
+type DryRunChange = Omit<WantedChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;
 };
 
 /** The status changes often during a rollout, and each change causes a conflict and a retry. */
-const triesMax = 5;
+const attemptsMax = 5;
 
 /** A dry run keeps up to three sockets while an admission webhook hangs. All users share them. */
 export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
@@ -60,21 +60,21 @@ export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
 export function limitedDryRun(
   kube: KubeClient,
   places: Places,
-  tried: TriedChange,
+  input: DryRunChange,
 ): Promise<Shown> {
-  const place = places.take(tried.identity.userId);
-  if (place.ok) return dryRun(kube, tried).finally(place.value);
+  const place = places.take(input.identity.userId);
+  if (place.ok) return dryRun(kube, input).finally(place.value);
   const detail = 'Too many dry runs are waiting for the cluster.';
   throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
 }
 
 /** The manifests, the problems that the cluster reports, and the diff. */
-export async function dryRun(kube: KubeClient, tried: TriedChange): Promise<Shown> {
-  for (let tries = 1; ; tries += 1) {
+export async function dryRun(kube: KubeClient, input: DryRunChange): Promise<Shown> {
+  for (let attempts = 1; ; attempts += 1) {
     try {
-      return await tryChange(kube, tried);
+      return await attemptDryRun(kube, input);
     } catch (error) {
-      if (!isOutdated(error) || tries === triesMax) throw clusterFailure(error);
+      if (!isOutdated(error) || attempts === attemptsMax) throw clusterFailure(error);
     }
   }
 }
@@ -83,9 +83,9 @@ function isOutdated(error: unknown): boolean {
   return error instanceof KubeError && classifyKubeError(error) === 'conflict';
 }
 
-async function tryChange(kube: KubeClient, tried: TriedChange): Promise<Shown> {
-  const identity = { ...tried.identity, userLabel: userLabelOf(tried.identity.userId) };
-  const change = { ...tried, identity };
+async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Shown> {
+  const identity = { ...input.identity, userLabel: userLabelOf(input.identity.userId) };
+  const change = { ...input, identity };
   const { spec } = change;
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
@@ -104,7 +104,9 @@ async function tryChange(kube: KubeClient, tried: TriedChange): Promise<Shown> {
     const problem = { code: obstacleCodes[obstacle], field: null, message };
     return { ...manifests, problems: [problem], diff: [] };
   }
-  const parts = await Promise.all(plan.calls.map((call) => tryCall(kube, call, state, identity)));
+  const parts = await Promise.all(
+    plan.calls.map((call) => dryRunCall(kube, call, state, identity)),
+  );
   return {
     ...manifests,
     problems: parts.flatMap(({ problems }) => problems),
@@ -112,7 +114,7 @@ async function tryChange(kube: KubeClient, tried: TriedChange): Promise<Shown> {
   };
 }
 
-async function tryCall(
+async function dryRunCall(
   kube: KubeClient,
   call: PlannedCall,
   state: DeploymentState,

@@ -212,8 +212,13 @@ describe('?dryRun=server', () => {
     ] as const) {
       const rejected = await api.call('mallory', method, path, { body: change });
       expect(rejected).toMatchObject({ status: 422, body: { code: 'policy-violation', errors } });
-      const tried = await api.call('mallory', method, `${path}?dryRun=server`, { body: change });
-      expect(tried).toMatchObject({ status: 200, body: { valid: false, problems: errors } });
+      const dryRunResponse = await api.call('mallory', method, `${path}?dryRun=server`, {
+        body: change,
+      });
+      expect(dryRunResponse).toMatchObject({
+        status: 200,
+        body: { valid: false, problems: errors },
+      });
     }
     const owners = { ...wanted, identifier: 'shop', ...reading };
     expect((await api.call('alice', 'POST', create, { body: owners })).status).toBe(202);

@@ -71,8 +71,10 @@ describe('a variable that names a database', () => {
   it('is filled in by a creation, a PUT, a PATCH and a dry run', async () => {
     const { env, filled } = await createDatabase('filled');
     const put = (body: object) => api.call('mallory', 'PUT', `${deployments}/filled`, { body });
-    const tried = await create({ identifier: 'filled', env }, '?dryRun=server');
-    expect(tried.body.manifest.spec.template.spec.containers[0].env[0].value).toBe(filled[0].value);
+    const dryRunResponse = await create({ identifier: 'filled', env }, '?dryRun=server');
+    expect(dryRunResponse.body.manifest.spec.template.spec.containers[0].env[0].value).toBe(
+      filled[0].value,
+    );
     const made = await create({ identifier: 'filled', env });
     expect(made.body.spec.env).toEqual(filled);
     for (const body of [{ image, env }, made.body.spec]) expect((await put(body)).status).toBe(200);

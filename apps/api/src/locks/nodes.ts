@@ -14,7 +14,7 @@ import type { ScopeName } from './schemas.ts';
 /** A node waits for up to 1 s for its leader's status. */
 const statusDeadlineMs = 2_000;
 /** If the second node fails too, the cause is the cluster. */
-const nodesTriedMax = 2;
+const attemptsMax = 2;
 
 const metadataByScope = { REGIONAL: {}, GLOBAL: { 'windlass-group': 'regions' } };
 
@@ -74,7 +74,7 @@ export class LockNodes {
   async call<Value>(work: (calls: Node['locks']['calls']) => Promise<Value>): Promise<Value> {
     const nodes = [...this.#nodes.values()]
       .toSorted((left, right) => right.respondedMs - left.respondedMs)
-      .slice(0, nodesTriedMax);
+      .slice(0, attemptsMax);
     let failure: unknown = toUnreachableError(this.#configured, null);
     for (const node of nodes) {
       try {

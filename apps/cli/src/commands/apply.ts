@@ -96,9 +96,9 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
     const { kind, name, place } = document;
     try {
       if (options.dryRun && kind === 'database') {
-        yield await tryDatabase(session, document, newDatabases);
+        yield await dryRunDatabase(session, document, newDatabases);
       } else if (options.dryRun) {
-        yield await tryDeployment(session, document, newDatabases);
+        yield await dryRunDeployment(session, document, newDatabases);
       } else if (kind === 'database') {
         const wait = options.wait || hasDeployments;
         yield await putDatabase(session, document, { ...options, wait });
@@ -148,7 +148,7 @@ async function untilSettled(session: Session, name: string, options: WaitOptions
   throw timedOut(session, { kind: 'database', name }, options);
 }
 
-async function tryDatabase(session: Session, document: Document, created: Set<unknown>) {
+async function dryRunDatabase(session: Session, document: Document, created: Set<unknown>) {
   const { name } = document;
   const init = {
     params: { path: { id: name }, query: DRY_RUN },
@@ -170,7 +170,7 @@ async function tryDatabase(session: Session, document: Document, created: Set<un
   return { data: { database: name, ...dryRun }, names: [`database/${name}`], lines };
 }
 
-async function tryDeployment(
+async function dryRunDeployment(
   session: Session,
   { name, body }: Document,
   newDatabases: ReadonlySet<unknown>,

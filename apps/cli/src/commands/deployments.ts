@@ -120,9 +120,9 @@ async function rejectLostEdits(
   const edited = live?.outsideChanges.flatMap(({ fields }) => fields) ?? [];
   if (!edited.some((field) => field.startsWith(list))) return;
   const params = { path: { id }, query: { dryRun: 'server' } } as const;
-  const tried = await bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { params, body }));
+  const dryRun = await bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { params, body }));
   const wanted = moved.map((name) => `${list}[name=${name}].image`);
-  const lost = ('diff' in tried ? tried.diff : [])
+  const lost = ('diff' in dryRun ? dryRun.diff : [])
     .map(({ path }) => path)
     .filter((path) => path.startsWith(list) && !wanted.includes(path));
   if (lost.length === 0) return;

@@ -22,7 +22,7 @@ export type DatabaseView = {
 };
 
 /** At the end of an operation, the ETag can change several times within a moment. */
-const TRIES_MAX = 5;
+const ATTEMPTS_MAX = 5;
 
 /** @param operations newest first, and read after the database, so that none is missing */
 export function viewOf(
@@ -63,12 +63,12 @@ export async function sendIfUnchanged(
   const shownOf = ({ newest, planned }: DatabaseView) =>
     canonicalJson([newest?.id ?? null, fields.map((field) => Reflect.get(planned, field) ?? null)]);
   let { etag } = seen;
-  for (let tries = 1; ; tries += 1) {
+  for (let attempts = 1; ; attempts += 1) {
     try {
       await calls.send(etag);
       return;
     } catch (error) {
-      if (!hasStatus(error, 412) || tries === TRIES_MAX) throw error;
+      if (!hasStatus(error, 412) || attempts === ATTEMPTS_MAX) throw error;
       const current = await calls.read();
       if (shownOf(current) !== shownOf(seen)) throw error;
       etag = current.etag;

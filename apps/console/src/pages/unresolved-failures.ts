@@ -9,9 +9,9 @@ type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
  * @param operations newest first
  */
 export function unresolvedFailures(operations: readonly Operation[]): string[] {
-  const tried = operations.filter(({ status }) => status !== 'cancelled');
-  return tried
+  const attempted = operations.filter(({ status }) => status !== 'cancelled');
+  return attempted
     .filter(({ status }) => status === 'failed' || status === 'deadline')
-    .filter((failed) => tried.find(({ type }) => type === failed.type) === failed)
+    .filter((failed) => attempted.find(({ type }) => type === failed.type) === failed)
     .map(({ id }) => id);
 }

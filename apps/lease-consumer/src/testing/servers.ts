@@ -36,7 +36,7 @@ export function connectTables(endpoint: string): Dynamodb {
     ...standInAws,
     endpoint,
     connectDeadlineMs: responseMsMax,
-    tryDeadlineMs: responseMsMax,
+    attemptDeadlineMs: responseMsMax,
     retry: { callDeadlineMs: responseMsMax },
   });
 }

@@ -20,7 +20,7 @@ export function servedGroups(regional: ServedService, regions: ServedService): S
       const chosen = Object.keys(own).map((name) => {
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both are of one service
         const [here, there] = [own[name], other[name]] as [Handler, Handler];
-        return [name, name === 'session' ? bySession(here, there) : byCall(here, there)];
+        return [name, name === 'session' ? bySession(here, there) : routeUnary(here, there)];
       });
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as grpc-js calls them
       return Object.fromEntries(chosen) as UntypedServiceImplementation;
@@ -28,7 +28,7 @@ export function servedGroups(regional: ServedService, regions: ServedService): S
   };
 }
 
-function byCall(here: Handler, there: Handler): Handler {
+function routeUnary(here: Handler, there: Handler): Handler {
   return (call, callback) =>
     (isForRegions(call) || isGlobal(call.request) ? there : here)(call, callback);
 }

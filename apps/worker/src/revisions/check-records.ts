@@ -6,7 +6,7 @@ import { isManaged } from '@windlass/base';
 import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
 import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
-import { FailureCode, nothingToDo, type TryOutcome } from './outcome.ts';
+import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
 export type RecordChecks = {
   /** Ends the claimed revision, and records what runs instead. False if the claim is lost. */
@@ -27,7 +27,7 @@ export async function checkRecords(
   claim: ClaimedRevision,
   { deployment: live, isRevisionOurs }: DeploymentState,
   isUnwritten: boolean,
-): Promise<TryOutcome | null> {
+): Promise<AttemptOutcome | null> {
   const { operation, applied, installation } = claim;
   const isEnd = operation === 'DELETE' || operation === 'UNADOPT';
   const isGone = live === null || !isManaged(live.metadata);
@@ -53,6 +53,6 @@ export async function checkRecords(
   );
 }
 
-function failure(code: string, message: string): TryOutcome {
+function failure(code: string, message: string): AttemptOutcome {
   return { kind: 'final', error: { code, message } };
 }

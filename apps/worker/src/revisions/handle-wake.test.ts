@@ -27,7 +27,7 @@ const notCalled = () => Promise.reject(new Error('not called'));
 
 it('counts attempts in the dead letter, not claims', async () => {
   const lastError = { code: 'kubernetes-unavailable', message: 'connection refused' };
-  const exhausted: ClaimOutcome = { kind: 'exhausted', revision, tries: 3, lastError };
+  const exhausted: ClaimOutcome = { kind: 'exhausted', revision, attempts: 3, lastError };
   const publishDeadLetter = vi.fn<HandleWakeDeps['publishDeadLetter']>(async () => undefined);
   const claimRevision = vi.fn<HandleWakeDeps['revisions']['claimRevision']>();
   claimRevision.mockResolvedValueOnce(exhausted).mockResolvedValueOnce({ kind: 'idle' });
@@ -49,7 +49,7 @@ it('counts attempts in the dead letter, not claims', async () => {
       claimLeaseMs: 1_000,
       attemptsMax: 3,
       backoff: { initialMs: 1, maxMs: 1 },
-      tryRevision: notCalled,
+      attemptRevision: notCalled,
       publishDeadLetter,
       recordWritten: notCalled,
       wakeActivity: () => undefined,

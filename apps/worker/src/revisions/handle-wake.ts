@@ -22,7 +22,7 @@ import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { WorkerMeters } from '../meters.ts';
 import { watchLease } from './lease-watch.ts';
-import { FailureCode, type TryOutcome } from './outcome.ts';
+import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
   readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findStalled'>;
@@ -33,12 +33,15 @@ export type HandleWakeDeps = {
   readonly attemptsMax: number;
   readonly backoff: BackoffPolicy;
   /** `isLeased` returns true while the claim is certainly still valid. */
-  readonly tryRevision: (claim: ClaimedRevision, isLeased: () => boolean) => Promise<TryOutcome>;
+  readonly attemptRevision: (
+    claim: ClaimedRevision,
+    isLeased: () => boolean,
+  ) => Promise<AttemptOutcome>;
   /** Publishes to the dead-letter stream, and waits for its acknowledgement. */
   readonly publishDeadLetter: (
     claim: ClaimedRevision,
     reason: string,
-    tries: number,
+    attempts: number,
   ) => Promise<void>;
   /** Updates the row of a written object. Never rejects, because the watcher also reports it. */
   readonly recordWritten: (claim: ClaimedRevision, object: Deployment) => Promise<void>;
@@ -104,10 +107,10 @@ async function carryOut(
     withSpan(
       'revision.try',
       { identifier: claim.identifier, revision: claim.revision, operation: claim.operation },
-      () => keepingClaim(deps, claim, () => deps.tryRevision(claim, isLeased)),
+      () => keepingClaim(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
-  deps.meters.tries.inc({ operation: claim.operation, outcome: outcome.kind });
+  deps.meters.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
   const fields = {
     identifier: claim.identifier,
     revision: claim.revision,
@@ -149,7 +152,7 @@ async function carryOut(
 /** Delays after an outage are shorter than after a failure, so that work resumes soon. */
 function delayOf(
   { attempt }: ClaimedRevision,
-  { retryAfterMs, counts }: Extract<TryOutcome, { readonly kind: 'passing' }>,
+  { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'passing' }>,
   backoff: BackoffPolicy,
 ): number {
   const maxMs = counts ? backoff.maxMs : Math.min(backoff.maxMs, uncountedDelayMaxMs);
@@ -175,23 +178,23 @@ function traceIdOf(traceparent: string): string {
 /** The stream must acknowledge the dead letter before the revision ends. */
 async function giveUp(
   deps: HandleWakeDeps,
-  { revision: claim, tries, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
+  { revision: claim, attempts, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
 ): Promise<void> {
   const error: Failure = {
     code: lastError?.code ?? FailureCode.AttemptsUsedUp,
-    message: `Given up after ${formatCount(tries, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
+    message: `Given up after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
-  await deps.publishDeadLetter(claim, error.message, tries);
+  await deps.publishDeadLetter(claim, error.message, attempts);
   deps.log.error('revision_dead_lettered', {
     identifier: claim.identifier,
     revision: claim.revision,
-    attempts: tries,
+    attempts: attempts,
     ...error,
   });
   await end(deps, claim, {
     kind: 'failure',
     error,
-    deadLetter: deadLetterInput(claim, error.message, tries),
+    deadLetter: deadLetterInput(claim, error.message, attempts),
   });
 }
 

@@ -2,13 +2,13 @@ import { KubeError } from '@windlass/kube';
 import { expect, it } from 'vitest';
 import { outcomeOfError } from './outcome.ts';
 
-const triedWith = (status: number) =>
+const toOutcome = (status: number) =>
   outcomeOfError(new KubeError({ operation: 'get', status, reason: '', message: 'no' }));
 
 it.each([0, 401, 429, 502, 503, 504])('%i is an outage, which uses up no attempt', (status) => {
-  expect(triedWith(status)).toMatchObject({ kind: 'passing', counts: false });
+  expect(toOutcome(status)).toMatchObject({ kind: 'passing', counts: false });
 });
 
 it('a failed webhook uses up an attempt, because it may be about the request', () => {
-  expect(triedWith(500)).toMatchObject({ kind: 'passing', counts: true });
+  expect(toOutcome(500)).toMatchObject({ kind: 'passing', counts: true });
 });

@@ -1,9 +1,9 @@
-/** The result of one attempt to apply a revision, always decided in `tryRevision`. */
+/** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
 import { Obstacle, type Plan } from '@windlass/deployment-model';
 import { classifyKubeError, type Deployment, type KubeError } from '@windlass/kube';
 import type { Failure } from '@windlass/postgres';
 
-export type TryOutcome =
+export type AttemptOutcome =
   /** The cluster matches the revision. `written` is the object, if this attempt wrote it. */
   | { readonly kind: 'done'; readonly written: Deployment | null }
   /** Retries can't help. The error has Kubernetes' message, or the object in the way. */
@@ -17,7 +17,7 @@ export type TryOutcome =
       readonly counts: boolean;
     };
 
-export const nothingToDo: TryOutcome = { kind: 'done', written: null };
+export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
@@ -55,7 +55,7 @@ const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]
 export function outcomeOfObstacle({
   obstacle,
   message,
-}: Extract<Plan, { readonly kind: 'obstacle' }>): TryOutcome {
+}: Extract<Plan, { readonly kind: 'obstacle' }>): AttemptOutcome {
   switch (obstacle) {
     case Obstacle.Foreign:
       return { kind: 'final', error: { code: FailureCode.ForeignObject, message } };
@@ -79,7 +79,7 @@ export function outcomeOfObstacle({
   }
 }
 
-export function outcomeOfError(error: KubeError): TryOutcome {
+export function outcomeOfError(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
   switch (kind) {
     case 'final':

@@ -4,8 +4,8 @@ import { deployments, horizontalPodAutoscalers, type KubeClient, services } from
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { accept, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
-import type { TryOutcome } from './outcome.ts';
-import { tryRevision } from './try-revision.ts';
+import type { AttemptOutcome } from './outcome.ts';
+import { attemptRevision } from './try-revision.ts';
 
 let fixture: WorkerFixture;
 let stop: () => Promise<void>;
@@ -239,17 +239,17 @@ describe('a revision', () => {
     await held(['example.com/load-balancer']);
     await kube.delete(services, key);
     const claim = claimOf(fixture, request.id, 'leaving', request.revision + 1, 'nginx:new');
-    const tryAgain = () =>
-      tryAs(kube, () => true, {
+    const retry = () =>
+      attemptAs(kube, () => true, {
         ...claim,
         spec: { ...claim.spec, service: { ports: [{ port: 81 }] } },
       });
-    expect(await tryAgain()).toMatchObject({
+    expect(await retry()).toMatchObject({
       kind: 'passing',
       error: { code: 'object-terminating' },
     });
     await held([]);
-    expect(await tryAgain()).toMatchObject({ kind: 'done' });
+    expect(await retry()).toMatchObject({ kind: 'done' });
     const service = await kube.get(services, key);
     expect(service.metadata.deletionTimestamp).toBeUndefined();
     expect(service['spec']).toMatchObject({ ports: [{ port: 81 }] });
@@ -302,12 +302,12 @@ it('refuses the Secret that encrypts the backups, whatever the API allows', asyn
   const update = claimOf(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
   const env = [{ name: 'KEY', secretKeyRef: { name: 'backups', key: 'RESTIC_PASSWORD' } }];
   const reading = { ...update, spec: { ...update.spec, env }, patch: { env } };
-  const outcome = await tryAs(fixture.kube, () => true, reading);
+  const outcome = await attemptAs(fixture.kube, () => true, reading);
   expect(outcome).toMatchObject({ kind: 'final', error: { code: 'policy-violation' } });
   const envFrom = [{ secretRef: { name: 'backups' } }];
   for (const patch of [{ envFrom }, { initContainers: [{ name: 'i', image: 'a', envFrom }] }]) {
     const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
-    expect(await tryAs(fixture.kube, () => true, claim)).toEqual(outcome);
+    expect(await attemptAs(fixture.kube, () => true, claim)).toEqual(outcome);
   }
   const live = await fixture.find('curious');
   expect(live?.spec?.template?.spec?.containers[0]).not.toHaveProperty('env');
@@ -318,7 +318,7 @@ it('refuses the Secret that encrypts the backups, whatever the API allows', asyn
     patch: { image: 'nginx:1.28' },
     applied: null,
   };
-  expect(await tryAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'final' });
+  expect(await attemptAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'final' });
   expect(await fixture.find('curious-2')).toBeNull();
 });
 
@@ -329,7 +329,7 @@ it('refuses a change that mounts the volume of a failed one, because others may 
   const volumeMounts = [{ name: 'host', mountPath: '/host' }];
   const patch = { initContainers: [{ name: 'i', image: 'a', volumeMounts }] };
   const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
-  const outcome = await tryAs(fixture.kube, () => true, claim);
+  const outcome = await attemptAs(fixture.kube, () => true, claim);
   expect(outcome).toMatchObject({ kind: 'final', error: { code: 'earlier-change-failed' } });
 });
 
@@ -338,7 +338,10 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
     const request = await fixture.create('paused');
     await fixture.ended(request);
     const late = claimOf(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
-    expect(await tryAs(fixture.kube, () => false, late)).toEqual({ kind: 'done', written: null });
+    expect(await attemptAs(fixture.kube, () => false, late)).toEqual({
+      kind: 'done',
+      written: null,
+    });
     const live = await fixture.find('paused');
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:1.27');
   });
@@ -353,12 +356,12 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
       ...fixture.kube,
       // Pauses the worker between confirming its claim and writing.
       mergePatch: (async (...call: Parameters<KubeClient['mergePatch']>) => {
-        if (!isPaused) await tryAs(fixture.kube, () => true, newest);
+        if (!isPaused) await attemptAs(fixture.kube, () => true, newest);
         isPaused = true;
         return fixture.kube.mergePatch(...call);
       }) as KubeClient['mergePatch'],
     };
-    const outcome = await tryAs(kube, () => !isPaused, claim);
+    const outcome = await attemptAs(kube, () => !isPaused, claim);
     expect(outcome).toEqual({ kind: 'done', written: null });
     const live = await fixture.find('between');
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:new');
@@ -369,7 +372,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
     const request = await fixture.create('undead');
     await fixture.ended(request);
     await fixture.ended(await fixture.change('undead', 'DELETE'));
-    await tryAs(
+    await attemptAs(
       fixture.kube,
       () => true,
       claimOf(fixture, request.id, 'undead', request.revision, 'nginx:old'),
@@ -444,11 +447,11 @@ describe('the worker', () => {
 });
 
 /** @param holdsClaim false for a worker that was paused for longer than its lease */
-function tryAs(
+function attemptAs(
   kube: KubeClient,
   holdsClaim: () => boolean,
   claim: ClaimedRevision,
-): Promise<TryOutcome> {
+): Promise<AttemptOutcome> {
   const signal = AbortSignal.timeout(45_000);
   const deps = {
     kube,
@@ -461,7 +464,7 @@ function tryAs(
     backupSecret: `${claim.namespace}/backups`,
     teams: fixture.teams,
   };
-  return tryRevision(deps, claim);
+  return attemptRevision(deps, claim);
 }
 
 function claimOf(

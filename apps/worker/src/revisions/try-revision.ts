@@ -31,14 +31,14 @@ import type { TeamStore } from '@windlass/postgres';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import { identityOf } from './identity.ts';
 import {
+  type AttemptOutcome,
   FailureCode,
   nothingToDo,
   outcomeOfError,
   outcomeOfObstacle,
-  type TryOutcome,
 } from './outcome.ts';
 
-export type TryDeps = RecordChecks & {
+export type AttemptDeps = RecordChecks & {
   readonly kube: KubeClient;
   readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
@@ -65,7 +65,10 @@ const nothingThere: DeploymentState = {
   formerTemplate: null,
 };
 
-export async function tryRevision(deps: TryDeps, claim: ClaimedRevision): Promise<TryOutcome> {
+export async function attemptRevision(
+  deps: AttemptDeps,
+  claim: ClaimedRevision,
+): Promise<AttemptOutcome> {
   if (addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
   const isEnd = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
   const [problem] = isEnd ? [] : dependencyProblems(claim.spec);
@@ -75,7 +78,7 @@ export async function tryRevision(deps: TryDeps, claim: ClaimedRevision): Promis
   }
   try {
     for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
-      const outcome = await tryOnce(deps, claim, reread);
+      const outcome = await applyOnce(deps, claim, reread);
       if (outcome !== 'read-again') return outcome;
     }
     const message = `The object was changed by others during ${conflictRereadsMax} attempts in a row.`;
@@ -87,7 +90,7 @@ export async function tryRevision(deps: TryDeps, claim: ClaimedRevision): Promis
   }
 }
 
-function rejectBackupSecret({ backupSecret }: TryDeps): TryOutcome {
+function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
   const message = `No deployment may use the Secret ${backupSecret}, which encrypts the backups of all databases.`;
   return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
 }
@@ -123,11 +126,11 @@ function takesOverBackupSecret(
  * know whether somebody has deleted or edited the Ingress.
  */
 async function checkHost(
-  { teams }: TryDeps,
+  { teams }: AttemptDeps,
   { namespace, spec }: ClaimedRevision,
   { ingress: live }: DeploymentState,
   calls: readonly PlannedCall[],
-): Promise<TryOutcome | null> {
+): Promise<AttemptOutcome | null> {
   const call = calls.find(({ kind }) => kind === 'Ingress');
   const setsAddress = call?.verb === 'create' || (call?.verb === 'patch' && 'spec' in call.patch);
   if (!setsAddress || spec.ingress === undefined) return null;
@@ -143,11 +146,11 @@ async function checkHost(
   return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
 }
 
-async function tryOnce(
-  deps: TryDeps,
+async function applyOnce(
+  deps: AttemptDeps,
   claim: ClaimedRevision,
   reread: number,
-): Promise<TryOutcome | 'read-again'> {
+): Promise<AttemptOutcome | 'read-again'> {
   try {
     return await readAndWrite(deps, claim, reread);
   } catch (error) {
@@ -161,20 +164,20 @@ async function tryOnce(
 }
 
 async function readAndWrite(
-  deps: TryDeps,
+  deps: AttemptDeps,
   claim: ClaimedRevision,
   reread: number,
-): Promise<TryOutcome> {
+): Promise<AttemptOutcome> {
   const { kube, signal } = deps;
   const { operation, spec } = claim;
   const change = { ...claim, identity: identityOf(claim) };
-  const isFirstTry = claim.attempt === 1 && reread === 0;
+  const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =
-    isFirstTry && operation === 'CREATE' && spec.service === undefined
+    isFirstAttempt && operation === 'CREATE' && spec.service === undefined
       ? nothingThere
       : await readDeploymentState(kube, change, { signal });
-  const stopped = await checkRecords(deps, claim, state, isFirstTry);
+  const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
   if (stopped !== null) return stopped;
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
@@ -188,11 +191,11 @@ async function readAndWrite(
 
 /** All or nothing: sends the later calls as dry runs before anything is written. */
 async function send(
-  { kube, signal }: TryDeps,
+  { kube, signal }: AttemptDeps,
   change: WantedChange,
   calls: readonly PlannedCall[],
   live: Deployment | null,
-): Promise<TryOutcome> {
+): Promise<AttemptOutcome> {
   const { identity } = change;
   for (const call of calls.slice(1)) {
     await sendPlanned(kube, call, { identity, owner: live }, { signal, dryRun: true });

@@ -13,7 +13,7 @@ import { status } from '@grpc/grpc-js';
 import { backoffDelayMs, pause } from '@windlass/base';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
-import { callTryMs, failureBackoff } from './session/limits.ts';
+import { attemptTimeoutMs, failureBackoff } from './session/limits.ts';
 import type { Surroundings } from './surroundings.ts';
 import { type CallFailure, failureOf, type Transport } from './transport.ts';
 
@@ -44,20 +44,20 @@ export async function callNode<Method extends DescMethodUnary>(
   const endMs = surroundings.nowMs() + callDeadlineMs;
   // A node's own reason says more than a timeout: the last try may have only a millisecond left.
   let explained: CallFailure | null = null;
-  for (let tries = 1; ; tries += 1) {
+  for (let attempt = 1; ; attempt += 1) {
     if (closing.aborted) throw new LockError('Closed', 'the client is closed');
-    const address = addressOf(calls, tries);
+    const address = addressOf(calls, attempt);
     const remainingMs = endMs - surroundings.nowMs();
-    const timeoutMs = isRepeatable ? Math.min(remainingMs, callTryMs) : remainingMs;
+    const timeoutMs = isRepeatable ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
     try {
       const response = await transport.call(address, pathOf(method), bytes, timeoutMs, closing);
       return fromBinary<Method['output']>(method.output, response);
     } catch (error) {
       const failure = failureOf(error);
       if (closing.aborted) throw new LockError('Closed', 'the client is closed', error);
-      const delayMs = backoffDelayMs(tries, failureBackoff, surroundings.random);
+      const delayMs = backoffDelayMs(attempt, failureBackoff, surroundings.random);
       const isLate = surroundings.nowMs() + delayMs >= endMs;
-      const isUnsent = mayFitElsewhere(calls, failure, tries);
+      const isUnsent = mayFitElsewhere(calls, failure, attempt);
       const mayRepeat = isRepeatable || isUnsent || failure.code === 'NotLeader';
       const isOver = !isTransient(failure) && !isUnsent;
       if (isOver || !mayRepeat) throw lockErrorOfFailure(failure);
@@ -80,8 +80,8 @@ export function isTransient({ code, status: grpcStatus }: CallFailure): boolean 
 }
 
 /** If a certificate isn't accepted, nothing was sent. Another node may have a valid one. */
-export function mayFitElsewhere({ addresses }: NodeCalls, { code }: CallFailure, tries: number) {
-  return code === 'Untrusted' && tries < addresses.length;
+export function mayFitElsewhere({ addresses }: NodeCalls, { code }: CallFailure, attempt: number) {
+  return code === 'Untrusted' && attempt < addresses.length;
 }
 
 export function lockErrorOfFailure({ cause, code, message }: CallFailure): LockError {
@@ -100,9 +100,9 @@ export function messageBytes<Schema extends DescMessage>(
 }
 
 /** The preferred node first, then all others in turn. */
-export function addressOf({ addresses, preferred }: NodeCalls, tries: number): string {
+export function addressOf({ addresses, preferred }: NodeCalls, attempt: number): string {
   const first = preferred();
   // -1: the leader isn't in `addresses`, and is tried before them.
   const place = first === '' ? 0 : addresses.indexOf(first);
-  return addresses[(place + tries - 1) % addresses.length] ?? first;
+  return addresses[(place + attempt - 1) % addresses.length] ?? first;
 }

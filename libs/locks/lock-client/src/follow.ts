@@ -34,13 +34,13 @@ export async function* follow(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { closing, surroundings, transport } = calls;
   const over = signal === undefined ? closing : AbortSignal.any([closing, signal]);
-  let tries = 0;
+  let attempt = 0;
   /** In a row. The next message resets them. */
   let failures = 0;
   let servedMs = surroundings.nowMs();
   while (!over.aborted) {
-    tries += 1;
-    const stream = transport.stream(addressOf(calls, tries), path, request());
+    attempt += 1;
+    const stream = transport.stream(addressOf(calls, attempt), path, request());
     over.addEventListener('abort', stream.cancel, { once: true });
     const silence = silenceAlarm(surroundings, silenceMs, stream.cancel);
     let cause: unknown = null;

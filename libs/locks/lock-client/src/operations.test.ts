@@ -255,10 +255,10 @@ describe('the end of a wait', () => {
   ] as const)('says why the nodes refuse the session: %s', async (code, message) => {
     const world = new ScriptedWorld();
     const asked = watched(world.client().acquire('a', { waitMs: 1_000 }));
-    for (let tries = 0; asked.state() === 'pending'; tries += 1) {
+    for (let attempts = 0; asked.state() === 'pending'; attempts += 1) {
       await world.pass(300);
       if (world.stream.isCancelled) continue;
-      if (tries % 2 === 0) world.stream.end({ code, message });
+      if (attempts % 2 === 0) world.stream.end({ code, message });
       else world.stream.reply({ redirect: 'leader:9090' });
     }
     const told = expect.stringMatching(`^a: not granted in time; a:1.*: ${message}`);

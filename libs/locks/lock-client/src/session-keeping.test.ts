@@ -207,10 +207,10 @@ describe('the next node', () => {
     void watched(client.acquire('a', { waitMs: 60_000 }));
     await world.turn();
     const pauses: number[] = [];
-    for (let tries = 1; tries < 12; tries += 1) {
+    for (let attempts = 1; attempts < 12; attempts += 1) {
       const brokeMs = world.nowMs;
       world.stream.end();
-      while (world.streams.length === tries) await world.pass(5);
+      while (world.streams.length === attempts) await world.pass(5);
       pauses.push(world.nowMs - brokeMs);
     }
     expect(pauses[0]).toBeLessThanOrEqual(20);
@@ -244,12 +244,12 @@ describe('the next node', () => {
     const world = new ScriptedWorld();
     const client = world.client({ addresses: ['a:1'] });
     void watched(client.acquire('a', { waitMs: 60_000 }));
-    const triesAtMs: number[] = [];
-    while (triesAtMs.length < 5) {
+    const attemptsAtMs: number[] = [];
+    while (attemptsAtMs.length < 5) {
       await world.pass(5);
-      if (world.streams.length > triesAtMs.length) triesAtMs.push(world.nowMs);
+      if (world.streams.length > attemptsAtMs.length) attemptsAtMs.push(world.nowMs);
     }
-    const pauses = triesAtMs.slice(1).map((atMs, place) => atMs - (triesAtMs[place] ?? 0));
+    const pauses = attemptsAtMs.slice(1).map((atMs, place) => atMs - (attemptsAtMs[place] ?? 0));
     for (const [place, pause] of pauses.entries()) {
       expect(pause).toBeGreaterThanOrEqual(800 * 2 ** place);
     }

@@ -1,7 +1,7 @@
 import { systemClock } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { ApiUnreachable } from './problem.ts';
-import { createSend, TRIES_MAX } from './send.ts';
+import { ATTEMPTS_MAX, createSend } from './send.ts';
 
 type Reply = (request: Request) => Response | Promise<Response>;
 const busy =
@@ -15,15 +15,15 @@ const broken: Reply = () => {
 
 function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
   const pausesMs: number[] = [];
-  let tries = 0;
+  let attempts = 0;
   let nowMs = Date.parse('2026-01-01T00:00:00Z');
   const send = createSend({
     deadlineMs,
     credentials: async () => ({}),
     surroundings: {
       fetch: async (request) => {
-        tries += 1;
-        const reply = replies[Math.min(tries, replies.length) - 1] ?? done;
+        attempts += 1;
+        const reply = replies[Math.min(attempts, replies.length) - 1] ?? done;
         return reply(request);
       },
       clock: { ...systemClock, nowMs: () => nowMs, monotonicMs: () => nowMs },
@@ -34,7 +34,7 @@ function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
       },
     },
   });
-  return { send, pausesMs, tries: () => tries };
+  return { send, pausesMs, tries: () => attempts };
 }
 
 const get = (path = '') => new Request(`http://127.0.0.1/${path}`);
@@ -66,9 +66,9 @@ describe('send', () => {
     const { send, pausesMs, tries } = setUp([broken]);
     const error = await send(get()).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(ApiUnreachable);
-    expect(error).toMatchObject({ reason: 'network', tries: TRIES_MAX });
+    expect(error).toMatchObject({ reason: 'network', tries: ATTEMPTS_MAX });
     expect(pausesMs).toEqual([100, 200, 400, 800, 1_600, 3_200, 5_000]);
-    expect(tries()).toBe(TRIES_MAX);
+    expect(tries()).toBe(ATTEMPTS_MAX);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import { ApiUnreachable, retryAfterMsOf, UnreachableReason } from './problem.ts'
 import type { Surroundings } from './surroundings.ts';
 
 /** With the delays, this takes 5 to 11 seconds: enough for a restart of the API. */
-export const TRIES_MAX = 8;
+export const ATTEMPTS_MAX = 8;
 /** Short at first: most failures are a single broken connection. */
 const backoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
@@ -61,26 +61,26 @@ async function sendUntil(
   const signal = AbortSignal.any([request.signal, deadline.over]);
   const body = request.body === null ? null : await request.text();
   let lastResponse: Response | null = null;
-  for (let tries = 1; ; tries += 1) {
+  for (let attempts = 1; ; attempts += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
     if (outcome.kind === 'no-answer' && deadline.over.aborted) {
       // An earlier error names the cause. Only for reads: the last try of a change may have worked.
       if (lastResponse !== null && request.method === 'GET') return lastResponse;
-      throw new ApiUnreachable(UnreachableReason.Deadline, tries, outcome.cause);
+      throw new ApiUnreachable(UnreachableReason.Deadline, attempts, outcome.cause);
     }
     lastResponse = outcome.kind === 'answer' ? outcome.response : null;
     const delayMs =
-      delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(tries, backoff, random);
+      delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
     const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
-    if (tries < TRIES_MAX && inTime && mayRepeat(request, outcome)) {
+    if (attempts < ATTEMPTS_MAX && inTime && mayRepeat(request, outcome)) {
       await surroundings.pause(delayMs, signal);
       request.signal.throwIfAborted();
       continue;
     }
     if (outcome.kind === 'answer') return outcome.response;
     const reason = inTime ? UnreachableReason.Network : UnreachableReason.Deadline;
-    throw new ApiUnreachable(reason, tries, outcome.cause);
+    throw new ApiUnreachable(reason, attempts, outcome.cause);
   }
 }
 

@@ -90,17 +90,17 @@ describe('watchMaxDeliveries', () => {
   it('takes over if a dead letter could not be stored after the last delivery', async () => {
     const { bus, prefix, watch, messages } = await setUp();
     await publish(bus, wake(prefix, 'web'));
-    let tries = 0;
+    let attempts = 0;
     consumeRevisions(bus, prefix, {
       deliveriesMax: 2,
       handle: async () => ({ kind: 'retry', reason: 'later' }),
       onDeadLetter: async () => {
-        tries += 1;
+        attempts += 1;
         throw new Error('the database is away');
       },
     });
     await eventually(async () => expect(await messages('ADVISORIES')).toBe(1));
-    expect(tries).toBe(1);
+    expect(attempts).toBe(1);
     const seen: string[] = [];
     watch(async ({ subject }, reason) => void seen.push(`${subject}: ${reason}`));
     await eventually(async () => expect(await messages('REVISIONS')).toBe(0));

@@ -21,18 +21,18 @@ export async function queryOne<Row>(
 const raceStates: ReadonlySet<string> = new Set(['23505', '40001', '40P01']);
 
 /** After a lost race, the next try sees the winner's rows. More lost races are no coincidence. */
-const raceTriesMax = 4;
+const raceAttemptsMax = 4;
 
 /**
  * Repeats the work if another transaction was faster: it took a unique key, or PostgreSQL resolved
  * a deadlock. The work must be one statement or one transaction.
  */
 export async function retryRaces<Value>(work: () => Promise<Value>): Promise<Value> {
-  for (let tries = 1; ; tries += 1) {
+  for (let attempts = 1; ; attempts += 1) {
     try {
       return await work();
     } catch (error) {
-      if (tries === raceTriesMax || !raceStates.has(sqlStateOf(error) ?? '')) throw error;
+      if (attempts === raceAttemptsMax || !raceStates.has(sqlStateOf(error) ?? '')) throw error;
     }
   }
 }

@@ -9,16 +9,16 @@ describe('eventually', () => {
   });
 
   it('throws the last failure after the deadline', async () => {
-    let tries = 0;
+    let attempts = 0;
     const attempt = eventually(
       () => {
-        tries += 1;
-        throw new Error(`try ${tries}`);
+        attempts += 1;
+        throw new Error(`try ${attempts}`);
       },
       { deadlineMs: 60 },
     );
     await expect(attempt).rejects.toThrow(/^try \d+$/);
-    expect(tries).toBeGreaterThan(1);
+    expect(attempts).toBeGreaterThan(1);
     await expect(eventually(() => false, { deadlineMs: 1 })).rejects.toThrow(/still false/);
   });
 

@@ -53,7 +53,7 @@ async function outcomeOf<Value>(
   deadlineMs: number,
 ): Promise<Outcome<Value>> {
   const stop = new AbortController();
-  const tried = async (): Promise<Outcome<Value>> => {
+  const run = async (): Promise<Outcome<Value>> => {
     try {
       const value = await attempt();
       if (value !== false) return { ok: true, value };
@@ -67,7 +67,7 @@ async function outcomeOf<Value>(
   // Aborted below if the attempt was faster.
   tooLate.catch(() => undefined);
   try {
-    return await Promise.race([tried(), tooLate]);
+    return await Promise.race([run(), tooLate]);
   } finally {
     stop.abort();
   }

@@ -123,9 +123,9 @@ export class StreamConsumer {
 
   async #start(): Promise<void> {
     const { leaving, ports, rebalanceWake } = this.#parts;
-    for (let tries = 1; !leaving.aborted; tries += 1) {
+    for (let attempts = 1; !leaving.aborted; attempts += 1) {
       if (await this.#join()) break;
-      await ports.time.sleep(backoffDelayMs(tries, startBackoff, ports.random), leaving);
+      await ports.time.sleep(backoffDelayMs(attempts, startBackoff, ports.random), leaving);
     }
     if (leaving.aborted) return;
     this.#hasJoined = true;

@@ -383,7 +383,7 @@ export class HeldLeases {
   async #finish({ held, work }: Holding, childShardIds: readonly string[]): Promise<boolean> {
     const { ports, settings, view } = this.#parts;
     const { initialPosition } = settings;
-    for (let tries = 1; !held.signal.aborted; tries += 1) {
+    for (let attempts = 1; !held.signal.aborted; attempts += 1) {
       const listed = await ports.shards.list();
       const lease = { ...held.row, checkpoint: work.processed };
       const plan = listed.ok
@@ -399,7 +399,7 @@ export class HeldLeases {
       const what = `children of ${held.leaseKey} (${childShardIds.join(', ')})`;
       const reason = plan?.ok === false ? plan.error.message : 'the shards could not be listed';
       ports.observe({ kind: 'unavailable', what, reason });
-      await ports.time.sleep(backoffDelayMs(tries, finishBackoff, ports.random), held.signal);
+      await ports.time.sleep(backoffDelayMs(attempts, finishBackoff, ports.random), held.signal);
     }
     return false;
   }

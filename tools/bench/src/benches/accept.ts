@@ -1,6 +1,6 @@
 /** Accepting requests: POST on our API, against a bare Fastify route that inserts one row. */
 import { Pool } from 'pg';
-import { createCall } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-call.ts';
 import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
@@ -28,11 +28,11 @@ export async function benchAccept(): Promise<void> {
     const outcomes: { ours: LoadOutcome; peer: LoadOutcome }[] = [];
     for (let round = 0; round <= rounds; round += 1) {
       const peer = await httpLoad(bare.url, count, inFlight, (index) => ({
-        ...createCall(`bare-${round}-${index}`),
+        ...buildCreateRequest(`bare-${round}-${index}`),
         path: '/create',
       }));
       const ours = await httpLoad(api.url, count, inFlight, (index) =>
-        createCall(`accept-${round}-${index}`),
+        buildCreateRequest(`accept-${round}-${index}`),
       );
       // The first round is the warm-up.
       if (round > 0) outcomes.push({ ours, peer });

@@ -10,7 +10,7 @@ import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
 import { acceptBurst } from '../parts/accept-burst.ts';
 import { runBareApply } from '../parts/bare-apply.ts';
-import { createCall } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-call.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { percentile } from '../parts/percentile.ts';
@@ -72,7 +72,7 @@ export async function benchDeployments(): Promise<void> {
     const totals: number[] = [];
     for (let index = 0; index < latencySamples; index += 1) {
       const name = `idle-${index}`;
-      await httpLoad(url, 1, 1, () => createCall(name));
+      await httpLoad(url, 1, 1, () => buildCreateRequest(name));
       totals.push(await eventually(() => acceptedToEndedMs(pool, name)));
     }
     const alone = await runBareApply(program, {

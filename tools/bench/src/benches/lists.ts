@@ -2,8 +2,8 @@
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
-import { createCall } from '../parts/create-call.ts';
-import { type HttpCall, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
+import { buildCreateRequest } from '../parts/create-call.ts';
+import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
@@ -38,7 +38,7 @@ const filters = [
   'overview',
 ];
 /** Filters get fewer calls, because there are many of them. */
-const callsPerFilterCall = 10;
+const filterRequestsDivisor = 10;
 const options = {
   calls: { default: '2000', min: 1, max: 1_000_000 },
   clients: { default: '4', min: 1, max: 256 },
@@ -76,7 +76,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
     }
     printTable(`Pages of 50 with ${clients} in flight, ${calls} calls each`, [peer, ...rows]);
     if (read.value.parts.includes('filters')) {
-      await measureFilters(api.url, Math.ceil(calls / callsPerFilterCall), clients);
+      await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
     }
     if (rows.length === 0) return;
     const slowestMs = Math.max(...rows.map(({ p99Ms }) => p99Ms));
@@ -88,7 +88,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   }
 }
 
-type CallOf = (index: number) => HttpCall;
+type CallOf = (index: number) => HttpRequest;
 
 async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
   const rows = [];
@@ -109,7 +109,7 @@ async function warmFigures(url: string, calls: number, clients: number, callOf: 
 const teamOf = (index: number) => `team-${index % teams}`;
 const developerOf = (index: number) => `developer-${index % teams}`;
 
-function get(user: string, path: string): HttpCall {
+function get(user: string, path: string): HttpRequest {
   return { method: 'GET', path, headers: { 'x-user-id': user }, body: '' };
 }
 
@@ -167,11 +167,11 @@ const troubles = [
 
 async function fill(url: string, database: Pool): Promise<void> {
   const outcome = await httpLoad(url, deployments, 64, (index) => {
-    const call = createCall(`app-${index}`);
+    const create = buildCreateRequest(`app-${index}`);
     return {
-      ...call,
-      headers: { ...call.headers, 'x-user-id': developerOf(index) },
-      body: JSON.stringify({ ...JSON.parse(call.body), namespace: teamOf(index) }),
+      ...create,
+      headers: { ...create.headers, 'x-user-id': developerOf(index) },
+      body: JSON.stringify({ ...JSON.parse(create.body), namespace: teamOf(index) }),
     };
   });
   figuresOf(outcome, 202);
@@ -188,7 +188,7 @@ async function fill(url: string, database: Pool): Promise<void> {
 }
 
 /** Checks that each side does the work: an empty page would be fast. */
-async function checkPage(url: string, { path, headers }: HttpCall): Promise<void> {
+async function checkPage(url: string, { path, headers }: HttpRequest): Promise<void> {
   const page = (await (await fetch(`${url}${path}`, { headers })).json()) as { items?: unknown[] };
   if (page.items?.length !== 50) throw new Error(`${path} has no full page`);
 }

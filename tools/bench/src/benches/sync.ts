@@ -8,7 +8,7 @@ import { connectKube, deployments, listAndWatch } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
-import { createCall } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-call.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
@@ -37,7 +37,7 @@ export async function benchSync(): Promise<void> {
     const api = await platform.startApp('api', { RATE_LIMIT_MAX: '0' });
     await platform.startApp('worker');
     await platform.startApp('watcher');
-    await httpLoad(api.url, deploymentsCount, 8, (index) => createCall(`sync-${index}`));
+    await httpLoad(api.url, deploymentsCount, 8, (index) => buildCreateRequest(`sync-${index}`));
     await eventually(async () => (await rowCount(database)) === deploymentsCount, { deadlineMs });
 
     const sent = new Map<string, number>();

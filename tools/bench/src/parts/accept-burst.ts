@@ -1,5 +1,5 @@
 /** Sends a burst of creations. */
-import { createCall } from './create-call.ts';
+import { buildCreateRequest } from './create-call.ts';
 import { httpLoad } from './http-load.ts';
 
 const inFlight = 64;
@@ -11,7 +11,7 @@ const inFlight = 64;
  */
 export async function acceptBurst(url: string, prefix: string, count: number): Promise<void> {
   const { statuses } = await httpLoad(url, count, inFlight, (index) =>
-    createCall(`${prefix}-${index}`),
+    buildCreateRequest(`${prefix}-${index}`),
   );
   if (statuses['202'] !== count)
     throw new Error(

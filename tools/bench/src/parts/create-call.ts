@@ -1,7 +1,7 @@
-import type { HttpCall } from './http-load.ts';
+import type { HttpRequest } from './http-load.ts';
 
 /** The smallest creation. There are 16 users, so that quotas and locks per user matter. */
-export function createCall(identifier: string): HttpCall {
+export function buildCreateRequest(identifier: string): HttpRequest {
   return {
     method: 'POST',
     path: '/api/v1/deployments/requests/create',

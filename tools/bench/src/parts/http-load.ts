@@ -1,7 +1,7 @@
 /** Sends requests over keep-alive connections, with a fixed number in flight. */
 import { Agent, request } from 'node:http';
 
-export type HttpCall = {
+export type HttpRequest = {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export async function httpLoad(
   baseUrl: string,
   count: number,
   inFlight: number,
-  callOf: (index: number) => HttpCall,
+  callOf: (index: number) => HttpRequest,
 ): Promise<LoadOutcome> {
   const { hostname, port } = new URL(baseUrl);
   const agent = new Agent({ keepAlive: true, maxSockets: inFlight });
@@ -48,16 +48,16 @@ export async function httpLoad(
   return { seconds: (performance.now() - startedMs) / 1_000, latenciesMs, statuses };
 }
 
-function send(agent: Agent, hostname: string, port: string, call: HttpCall): Promise<number> {
+function send(agent: Agent, hostname: string, port: string, options: HttpRequest): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   const sent = request(
     {
       agent,
       hostname,
       port,
-      method: call.method,
-      path: call.path,
-      headers: { ...call.headers, 'content-length': Buffer.byteLength(call.body) },
+      method: options.method,
+      path: options.path,
+      headers: { ...options.headers, 'content-length': Buffer.byteLength(options.body) },
       timeout: responseDeadlineMs,
     },
     (response) => {
@@ -68,6 +68,6 @@ function send(agent: Agent, hostname: string, port: string, call: HttpCall): Pro
   );
   sent.on('error', reject);
   sent.on('timeout', () => sent.destroy(new Error(`no answer within ${responseDeadlineMs} ms`)));
-  sent.end(call.body);
+  sent.end(options.body);
   return promise;
 }

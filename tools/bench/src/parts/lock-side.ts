@@ -28,7 +28,7 @@ const unavailableStatus = 75;
  * On a quiet machine, the leader doesn't change for hours. On a busy one with a slow disk, it
  * sometimes does.
  */
-const triesMax = 3;
+const attemptsMax = 3;
 
 /** By then, there is a new leader, and all members know it. */
 const settledMs = 2_000;
@@ -99,7 +99,7 @@ export type PrintedFigures = {
 
 export function createLockSide(servers: LockServers, program: LockProgram): LockSide {
   let runs = 0;
-  const tryOnce = async (load: LockLoad): Promise<LockFigures | null> => {
+  const runOnce = async (load: LockLoad): Promise<LockFigures | null> => {
     runs += 1;
     const [syncs, cpu] = [await servers.syncs(), servers.cpuSeconds()];
     const { exitStatus, stderr, stdout } = await execute(program.command, [
@@ -127,10 +127,10 @@ export function createLockSide(servers: LockServers, program: LockProgram): Lock
     };
   };
   const run = async (load: LockLoad): Promise<LockFigures | null> => {
-    for (let tries = 1; tries <= triesMax; tries += 1) {
-      const figures = await tryOnce(load);
+    for (let attempts = 1; attempts <= attemptsMax; attempts += 1) {
+      const figures = await runOnce(load);
       if (figures !== null) return figures;
-      console.log(`${nameOf(load)}: run ${tries} doesn't count, because the leader changed`);
+      console.log(`${nameOf(load)}: run ${attempts} doesn't count, because the leader changed`);
       await sleep(settledMs);
     }
     return null;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { bundleApp } from './bundle-app.ts';
-import { tryBundle } from './try-bundle.ts';
+import { smokeTestBundle } from './try-bundle.ts';
 
 const modules = resolve(import.meta.dirname, '../../../../node_modules');
 
@@ -21,7 +21,7 @@ describe('a bundle', { timeout: 200_000 }, () => {
       console.log(statusCode, process.argv[2], 'Settings');
     `);
     expect(await bundleApp(folder)).toEqual({ ok: true, value: null });
-    expect(tryBundle(folder)).toEqual({ ok: true, value: '200 --help Settings\n' });
+    expect(smokeTestBundle(folder)).toEqual({ ok: true, value: '200 --help Settings\n' });
     const notices = readFileSync(join(folder, 'dist/THIRD-PARTY.txt'), 'utf8');
     expect(notices).toContain(readFileSync(join(modules, 'fastify/LICENSE'), 'utf8').trim());
     expect(notices).toMatch(/^abstract-logging \S+ \(MIT\)\s+.* no licence file.*\s+MIT License/m);
@@ -66,7 +66,7 @@ describe('a bundle', { timeout: 200_000 }, () => {
     `);
     await bundleApp(folder, { version: '0.2.0-rc.1', commit: 'abc' });
     const value = 'Settings {"app":"demo","version":"0.2.0-rc.1","commit":"abc"}\n';
-    expect(tryBundle(folder)).toEqual({ ok: true, value });
+    expect(smokeTestBundle(folder)).toEqual({ ok: true, value });
   });
 
   it("fails if an import doesn't exist", async () => {
@@ -80,7 +80,7 @@ describe('a bundle', { timeout: 200_000 }, () => {
       createRequire(import.meta.url)('fastify');
     `);
     expect(await bundleApp(folder)).toMatchObject({ ok: true });
-    const outcome = tryBundle(folder);
+    const outcome = smokeTestBundle(folder);
     expect(outcome).toMatchObject({ ok: false, error: expect.stringContaining('fastify') });
   });
 });

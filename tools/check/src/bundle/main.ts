@@ -4,12 +4,12 @@
  */
 import { statSync } from 'node:fs';
 import { bundleApp } from './bundle-app.ts';
-import { tryBundle } from './try-bundle.ts';
+import { smokeTestBundle } from './try-bundle.ts';
 
 const folder = process.cwd();
 const { WINDLASS_VERSION: version, WINDLASS_COMMIT: commit = 'unknown' } = process.env;
 const bundled = await bundleApp(folder, version ? { version, commit } : undefined);
-const outcome = bundled.ok ? tryBundle(folder) : bundled;
+const outcome = bundled.ok ? smokeTestBundle(folder) : bundled;
 if (outcome.ok) {
   console.log(`dist/main.js: ${Math.round(statSync('dist/main.js').size / 1024)} KiB`);
 } else {

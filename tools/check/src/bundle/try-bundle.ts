@@ -10,7 +10,7 @@ const helpDeadlineMs = 60_000;
 /**
  * Returns the output of `--help`, run from an empty folder. The error says what happened instead.
  */
-export function tryBundle(appFolder: string): Result<string, string> {
+export function smokeTestBundle(appFolder: string): Result<string, string> {
   const folder = mkdtempSync(join(tmpdir(), 'windlass-bundle-'));
   try {
     cpSync(join(appFolder, 'dist'), folder, { recursive: true });

@@ -5,10 +5,10 @@ import { backoffDelayMs, pause, required, systemRandom } from '@windlass/base';
 export type ApiResponse = {
   readonly status: number;
   readonly body: unknown;
-  readonly tries: number;
+  readonly attempts: number;
 };
 
-export type Call = {
+export type ApiRequest = {
   readonly userId: string;
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   readonly path: string;
@@ -18,16 +18,19 @@ export type Call = {
 };
 
 /** A frozen server never answers. A healthy one does so within this time, even under load. */
-const tryDeadlineMs = 5_000;
+const attemptDeadlineMs = 5_000;
 const backoff = { initialMs: 200, maxMs: 3_000 };
 /** Worth a retry: the API asks for one, or something that it needs is unavailable. */
 const transientStatuses: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
 
 export type Api = {
   /** One attempt. Rejects if there is no answer. */
-  readonly once: (call: Call, signal: AbortSignal) => Promise<ApiResponse>;
+  readonly once: (request: ApiRequest, signal: AbortSignal) => Promise<ApiResponse>;
   /** Null if there was no final answer before the signal aborted. */
-  readonly sendWithRetries: (call: Call, signal: AbortSignal) => Promise<ApiResponse | null>;
+  readonly sendWithRetries: (
+    request: ApiRequest,
+    signal: AbortSignal,
+  ) => Promise<ApiResponse | null>;
 };
 
 /**
@@ -38,37 +41,41 @@ export type Api = {
  */
 export function createApi(baseUrls: readonly string[]): Api {
   let turns = 0;
-  const send = async (call: Call, turn: number, signal: AbortSignal): Promise<ApiResponse> => {
+  const send = async (
+    request: ApiRequest,
+    turn: number,
+    signal: AbortSignal,
+  ): Promise<ApiResponse> => {
     const baseUrl = required(baseUrls[turn % baseUrls.length], 'the address of an API');
-    const response = await fetch(`${baseUrl}/api/v1${call.path}`, {
-      method: call.method,
+    const response = await fetch(`${baseUrl}/api/v1${request.path}`, {
+      method: request.method,
       headers: {
-        'x-user-id': call.userId,
-        ...(call.key === null ? {} : { 'x-request-id': call.key }),
-        ...(call.body === null ? {} : { 'content-type': 'application/json' }),
+        'x-user-id': request.userId,
+        ...(request.key === null ? {} : { 'x-request-id': request.key }),
+        ...(request.body === null ? {} : { 'content-type': 'application/json' }),
       },
-      body: call.body === null ? null : JSON.stringify(call.body),
-      signal: AbortSignal.any([signal, AbortSignal.timeout(tryDeadlineMs)]),
+      body: request.body === null ? null : JSON.stringify(request.body),
+      signal: AbortSignal.any([signal, AbortSignal.timeout(attemptDeadlineMs)]),
     });
     const text = await response.text();
     const body: unknown = text.startsWith('{') ? JSON.parse(text) : text;
-    return { status: response.status, body, tries: 1 };
+    return { status: response.status, body, attempts: 1 };
   };
   return {
-    once: (call, signal) => send(call, turns++, signal),
-    sendWithRetries: async (call, signal) => {
+    once: (request, signal) => send(request, turns++, signal),
+    sendWithRetries: async (request, signal) => {
       // All calls in progress listen to the same signal.
       setMaxListeners(0, signal);
       let turn = turns++;
-      for (let tries = 1; !signal.aborted; tries += 1) {
-        const response = await send(call, turn, signal).catch((error: unknown) => {
+      for (let attempts = 1; !signal.aborted; attempts += 1) {
+        const response = await send(request, turn, signal).catch((error: unknown) => {
           if (!(error instanceof Error) || error.name !== 'TimeoutError') turn += 1;
           return null;
         });
         if (response !== null && !transientStatuses.has(response.status))
-          return { ...response, tries };
+          return { ...response, attempts };
         if (response !== null) turn += 1;
-        const delayMs = backoffDelayMs(tries, backoff, systemRandom);
+        const delayMs = backoffDelayMs(attempts, backoff, systemRandom);
         await pause(delayMs, signal);
       }
       return null;
@@ -95,8 +102,14 @@ export async function listAll(
   let cursor = '';
   for (let page = 0; page < pagesMax; page += 1) {
     const query = `?limit=200${cursor}`;
-    const call: Call = { userId, method: 'GET', path: `${path}${query}`, key: null, body: null };
-    const response = await api.once(call, signal);
+    const request: ApiRequest = {
+      userId,
+      method: 'GET',
+      path: `${path}${query}`,
+      key: null,
+      body: null,
+    };
+    const response = await api.once(request, signal);
     const pageItems = member(response.body, 'items');
     if (response.status !== 200 || !Array.isArray(pageItems)) {
       throw new Error(`GET ${path} returned ${response.status}`);

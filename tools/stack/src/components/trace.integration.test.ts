@@ -72,12 +72,12 @@ describe('the trace of a request', () => {
   it('goes through the outbox, NATS and the worker to the API server, with the right parents', async () => {
     const api = await startApp('api');
     const watcher = await startApp('watcher', { WATCH_NAMESPACE: namespace });
-    const created = await call(api.url, 'POST', createPath, incoming, {
+    const created = await send(api.url, 'POST', createPath, incoming, {
       identifier: 'traced',
       image: 'nginx:1.27',
     });
     // The worker doesn't run yet. When it starts, one wake-up carries out both revisions.
-    await call(api.url, 'PATCH', `/api/v1/deployments/requests/${created}`, changing, {
+    await send(api.url, 'PATCH', `/api/v1/deployments/requests/${created}`, changing, {
       image: 'nginx:1.28',
     });
     const worker = await startApp('worker');
@@ -135,7 +135,7 @@ function pathFrom(trace: Trace, requestName: string) {
     requestName,
     ({ service, name }) => service === 'api' && name === requestName,
   );
-  const tried = find(
+  const attempt = find(
     'revision.try',
     ({ service, name }) => service === 'worker' && name === 'revision.try',
   );
@@ -145,8 +145,8 @@ function pathFrom(trace: Trace, requestName: string) {
   const processed = find('of the message', ({ name }) => name.startsWith('process '));
   expect(request.parentSpanId).toBe(trace.spanId);
   expect(written.service).toBe('worker');
-  expect(written.parentSpanId).toBe(tried.spanId);
-  return { request, processed, tried, written };
+  expect(written.parentSpanId).toBe(attempt.spanId);
+  return { request, processed, tried: attempt, written };
 }
 
 function requestsOf({ traceId }: Trace, method: string) {
@@ -160,7 +160,7 @@ function traceparent(traceId: string, spanId: string): string {
 }
 
 /** @returns the request's ID */
-async function call(
+async function send(
   url: string,
   method: string,
   path: string,

@@ -86,8 +86,8 @@ it('counts nothing as applied after a second adoption has failed', async () => {
   await change(db.store, changing(identifier, { operation: 'ADOPT', adopted }));
   await finish(db.store, identifier, 'failure');
 
-  const tried = await db.store.changeRequest(changing(identifier, { dryRun: true }));
+  const planned = await db.store.changeRequest(changing(identifier, { dryRun: true }));
   await change(db.store, changing(identifier, { operation: 'DELETE' }));
   const claimed = await claim(db.store, identifier);
-  expect([tried, claimed]).toMatchObject([{ applied: null }, { adopted, applied: null }]);
+  expect([planned, claimed]).toMatchObject([{ applied: null }, { adopted, applied: null }]);
 });

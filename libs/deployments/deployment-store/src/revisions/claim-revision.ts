@@ -83,7 +83,7 @@ function claimOf(row: ClaimRow): Claim {
       return {
         kind: 'exhausted',
         revision: claimedRevision(row),
-        tries: required(row.attempts, 'attempts'),
+        attempts: required(row.attempts, 'attempts'),
         lastError: failure(row.errorCode, row.errorMessage),
       };
     default:

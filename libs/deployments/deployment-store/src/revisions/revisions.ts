@@ -72,7 +72,7 @@ export type ClaimOutcome =
       readonly kind: 'exhausted';
       readonly revision: ClaimedRevision;
       /** Number of tries. Claims that only write the dead letter don't count. */
-      readonly tries: number;
+      readonly attempts: number;
       readonly lastError: Failure | null;
     };
 

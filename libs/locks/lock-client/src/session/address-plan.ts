@@ -8,8 +8,8 @@ import { backoffDelayMs, type Random } from '@windlass/base';
 import { LockError } from '../lock-error.ts';
 import {
   brokenSuspicionMs,
+  electionAttemptsMax,
   electionBackoff,
-  electionTriesMax,
   failureBackoff,
   redirectsMax,
   silentSuspicionMs,
@@ -86,8 +86,8 @@ export class AddressPlan {
   /** Why the nodes that were tried don't serve the session. Empty if one does. */
   get reasons(): readonly { readonly address: string; readonly error: LockError }[] {
     const { address } = this.#current;
-    const isFirstTry = this.#failed.size === 0 && !this.#isServed && address !== '';
-    if (isFirstTry) return [{ address, error: new LockError('Unavailable', 'no answer yet') }];
+    const isFirstAttempt = this.#failed.size === 0 && !this.#isServed && address !== '';
+    if (isFirstAttempt) return [{ address, error: new LockError('Unavailable', 'no answer yet') }];
     return [...this.#failed].map(([failed, { error }]) => ({ address: failed, error }));
   }
 
@@ -133,7 +133,7 @@ export class AddressPlan {
     if (leader === address) this.#decided = { address, isCarried: true };
     if (leader === '') this.#note(new LockError('NotLeader', 'knows no leader'), nowMs);
     this.#elections += 1;
-    const policy = this.#elections > electionTriesMax ? failureBackoff : electionBackoff;
+    const policy = this.#elections > electionAttemptsMax ? failureBackoff : electionBackoff;
     return backoffDelayMs(this.#elections, policy, this.#random);
   }
 

@@ -75,7 +75,7 @@ export const electionBackoff = { initialMs: 20, maxMs: 200 };
 export const failureBackoff = { initialMs: 20, maxMs: 500 };
 
 /** After this many redirects without a leader, or to a dead one, an election isn't the reason. */
-export const electionTriesMax = 20;
+export const electionAttemptsMax = 20;
 
 /**
  * When closing, how long withLock() functions can take to stop before their locks are released.
@@ -90,7 +90,7 @@ export const closeDeadlineMs = 1_000;
 export const addressesKeptMax = 16;
 
 /** Time limit for one try of a read. After that, the node may be frozen. */
-export const callTryMs = 2_000;
+export const attemptTimeoutMs = 2_000;
 
 /** A watch gets a message at least every 10 s. */
 export const watchSilenceMs = 25_000;

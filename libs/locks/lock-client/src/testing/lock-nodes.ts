@@ -24,7 +24,7 @@ export type LockCallResult<Value> =
 
 type RetryOptions = {
   /** Timeout of one attempt. */
-  readonly tryMs: number;
+  readonly attemptMs: number;
   /** A time of performance.now(). The last attempt starts before it. */
   readonly untilMs: number;
   readonly random: Random;
@@ -60,7 +60,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
 
   async function callWithRetries<Value>(
     call: LockCall<Value>,
-    { tryMs, untilMs, random }: RetryOptions,
+    { attemptMs, untilMs, random }: RetryOptions,
   ): Promise<LockCallResult<Value>> {
     const startedMs = performance.now();
     let at = random.integer(0, nodes.length - 1);
@@ -68,7 +68,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
       const node = nodes[at % nodes.length];
       if (node === undefined) break;
       try {
-        const value = await call(node.locks, { deadlineMs: tryMs });
+        const value = await call(node.locks, { deadlineMs: attemptMs });
         slowestMs = Math.max(slowestMs, performance.now() - startedMs);
         return { kind: 'answered', value, sentMs };
       } catch (error) {
@@ -106,7 +106,7 @@ export async function isValid(
   const { key, scope = LockScope.REGIONAL, token } = lock;
   const request = { key, token: BigInt(token), scope };
   const untilMs = performance.now() + validateMs;
-  const callWithRetries = { tryMs: 1_000, untilMs, random };
+  const callWithRetries = { attemptMs: 1_000, untilMs, random };
   const response = await nodes.call(
     (calls, call) => calls.validate(request, call),
     callWithRetries,

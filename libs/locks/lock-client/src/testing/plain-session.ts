@@ -27,7 +27,7 @@ export type PlainSessionOptions = {
 };
 
 /** A running node answers at once. A paused one never does. */
-const tryMs = 1_000;
+const attemptMs = 1_000;
 /** Time for the answer, in addition to the wait of an acquire. */
 const responseMs = 1_000;
 /** Number of renewals per TTL. */
@@ -36,7 +36,7 @@ const renewalsPerTtl = 4;
 const safetyMs = 50;
 const safetyShare = 0.01;
 /** An operation is repeated for as long as the session can live. */
-const lastTriesMs = 30_000;
+const retryForMs = 30_000;
 const openingMs = 10_000;
 
 const modes = {
@@ -50,7 +50,7 @@ export async function openPlainSession(options: PlainSessionOptions): Promise<Lo
   const { nodes, ttlMs, clientName, random, scope = LockScope.REGIONAL } = options;
   const request = { ttlMs, clientName, scope };
   const opened = await nodes.call((calls, call) => calls.openSession(request, call), {
-    tryMs,
+    attemptMs,
     untilMs: performance.now() + openingMs,
     random,
   });
@@ -119,7 +119,7 @@ class PlainSession implements LockSession {
   async close(): Promise<void> {
     await this.fallAsleep();
     // If this gets no answer, the session ends with its TTL.
-    await this.#call((calls, call) => calls.closeSession(this.#session, call), tryMs);
+    await this.#call((calls, call) => calls.closeSession(this.#session, call), attemptMs);
     this.#isLost = true;
   }
 
@@ -130,7 +130,7 @@ class PlainSession implements LockSession {
       const sequence = this.#next();
       const { scope, sessionId } = this.#session;
       const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
-      const response = await this.#call((calls, call) => calls.release(request, call), tryMs);
+      const response = await this.#call((calls, call) => calls.release(request, call), attemptMs);
       switch (response.kind) {
         case 'answered':
           return response.value.holdCount === 0
@@ -164,9 +164,9 @@ class PlainSession implements LockSession {
     return sentMs + this.ttlMs * (1 - safetyShare) - safetyMs;
   }
 
-  #call<Value>(call: LockCall<Value>, perTryMs: number): Promise<LockCallResult<Value>> {
-    const untilMs = performance.now() + lastTriesMs;
-    return this.#nodes.call(call, { tryMs: perTryMs, untilMs, random: this.#random });
+  #call<Value>(call: LockCall<Value>, timeoutMs: number): Promise<LockCallResult<Value>> {
+    const untilMs = performance.now() + retryForMs;
+    return this.#nodes.call(call, { attemptMs: timeoutMs, untilMs, random: this.#random });
   }
 
   async #renew(): Promise<void> {
@@ -178,7 +178,7 @@ class PlainSession implements LockSession {
       const response = await this.#nodes.call(
         (calls, call) => calls.renewSession(this.#session, call),
         {
-          tryMs: everyMs,
+          attemptMs: everyMs,
           untilMs: this.#reliableUntilMs,
           random: this.#random,
         },

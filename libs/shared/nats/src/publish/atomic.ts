@@ -82,7 +82,7 @@ export async function publishAtomic(
   const endMs = startedMs + (batch.deadlineMs ?? deadlineMsDefault);
   const remainingMs = () => Math.max(0, endMs - performance.now());
   let outcome: Result<number, AtomicFailure> = notConnected;
-  for (let tries = 1; tries === 1 || remainingMs() >= attemptMsMin; tries += 1) {
+  for (let attempts = 1; attempts === 1 || remainingMs() >= attemptMsMin; attempts += 1) {
     const attachment = await link.whenConnected(remainingMs());
     if (attachment === null) break;
     outcome = await publishOnce(
@@ -92,7 +92,7 @@ export async function publishAtomic(
     );
     if (outcome === noStream) await withDeadline(streams.restore(), remainingMs());
     if (outcome.ok || outcome.error.kind !== 'unavailable') break;
-    const pauseMs = backoffDelayMs(tries, retryBackoff, systemRandom);
+    const pauseMs = backoffDelayMs(attempts, retryBackoff, systemRandom);
     await pause(Math.min(pauseMs, remainingMs()), link.closed);
   }
   const label = outcome.ok ? 'stored' : outcome.error.kind;

@@ -102,14 +102,14 @@ async function publishInWindow(
   for (let attempt = 1; attempt <= attemptsMax && remainingMs() > 0; attempt += 1) {
     const attachment = await link.whenConnected(Math.max(0, remainingMs()));
     if (attachment === null) break;
-    const tried = await publishOnce(
+    const result = await publishOnce(
       attachment.jetstream,
       publication,
       traceparent,
       Math.max(1, Math.min(attemptTimeoutMs, remainingMs())),
     );
-    if (tried.ok) return tried;
-    last = tried.error;
+    if (result.ok) return result;
+    last = result.error;
     if (last.kind === 'refused') return failure('refused', last);
     if (last.kind === 'full') return failure('full', last);
     if (last.kind === 'no-responders') await withDeadline(streams.restore(), remainingMs());

@@ -125,14 +125,14 @@ async function findWritableSchema(pool: Pool): Promise<string> {
 async function lock(holder: Client, options: MigrateOptions): Promise<void> {
   const deadlineMs = options.lockDeadlineMs ?? lockDeadlineMsDefault;
   const startedMs = performance.now();
-  for (let tries = 0; ; tries += 1) {
+  for (let attempts = 0; ; attempts += 1) {
     await holder.query(`${beginReadCommitted}; SET LOCAL idle_in_transaction_session_timeout = 0`);
     const { rows } = await holder.query<{ readonly held: boolean }>(
       `SELECT pg_try_advisory_xact_lock(${migrationLockKey}) AS held`,
     );
     if (rows[0]?.held === true) return;
     await holder.query('ROLLBACK');
-    if (tries === 0) options.log.info('migration_lock_awaited', { deadline_ms: deadlineMs });
+    if (attempts === 0) options.log.info('migration_lock_awaited', { deadline_ms: deadlineMs });
     if (performance.now() - startedMs >= deadlineMs) {
       throw new WindlassError(
         'deadline',

@@ -9,7 +9,7 @@ import { errorCode } from './system-error.ts';
 /**
  * Attempts to take the lock of a dead holder. Others may try too, and one of them wins each time.
  */
-const triesMax = 10;
+const attemptsMax = 10;
 
 /**
  * Takes the lock for `own` and returns null, or returns the live holder that has it.
@@ -22,7 +22,7 @@ export function takeLock(path: string, own: ProcessIdentity): ProcessIdentity | 
   const aside = `${path}.${own.pid}.dead`;
   writeFileSync(mine, JSON.stringify(own), { mode: 0o600 });
   try {
-    for (let attempt = 0; attempt < triesMax; attempt += 1) {
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       if (link(mine, path)) return null;
       const holder = readIdentity(path);
       if (holder === null) continue;

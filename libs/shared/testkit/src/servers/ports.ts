@@ -12,7 +12,7 @@ const portMin = 20_000;
 const portMax = 29_999;
 
 /** Free ports are easy to find. If this many tries fail, something else is wrong. */
-const triesMax = 200;
+const attemptsMax = 200;
 
 /**
  * Returns different ports of 127.0.0.1 on which nothing listens. While this process lives, no other
@@ -21,7 +21,7 @@ const triesMax = 200;
  */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
-  for (let tries = 0; tries < triesMax && ports.size < count; tries += 1) {
+  for (let attempts = 0; attempts < attemptsMax && ports.size < count; attempts += 1) {
     const port = portMin + Math.floor(Math.random() * (portMax - portMin + 1));
     if ((await isFree(port)) && (await reserve(port))) ports.add(port);
   }

@@ -169,7 +169,8 @@ describe('the coordinator row', () => {
 describe('a table that does not answer', () => {
   it('is reported as unavailable, with the reason', async () => {
     const { fleet } = port({
-      scan: () => Promise.resolve({ kind: 'throttled', tableName: 'app-metadata', triesCount: 6 }),
+      scan: () =>
+        Promise.resolve({ kind: 'throttled', tableName: 'app-metadata', attemptCount: 6 }),
       saveWorker: () => Promise.reject(new Error('socket hang up')),
     });
     expect(await fleet.read()).toEqual({

@@ -32,7 +32,7 @@ beforeAll(async () => {
     endpoint: own.current().url,
     onCall: (report) => calls.push(report),
     connectDeadlineMs: responseMsMax,
-    tryDeadlineMs: responseMsMax,
+    attemptDeadlineMs: responseMsMax,
     retry: { callDeadlineMs: responseMsMax },
   });
   stop = own.drop;

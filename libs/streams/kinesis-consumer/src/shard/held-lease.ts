@@ -185,7 +185,7 @@ export class HeldLease {
   async #writeNow(write: Write): Promise<HeldWrite> {
     const { random, time, worker } = this.#parts;
     let isOpen = false;
-    for (let tries = 1; !this.signal.aborted; tries += 1) {
+    for (let attempts = 1; !this.signal.aborted; attempts += 1) {
       // The write before this one has noticed the request.
       if (write.yieldsToLeader && this.#row.checkpointOwner === worker) return 'handover';
       const sentMs = time.monotonicMs();
@@ -212,7 +212,7 @@ export class HeldLease {
           }
           isOpen = true;
           this.checkTime();
-          await time.sleep(backoffDelayMs(tries, retryBackoff, random), this.signal);
+          await time.sleep(backoffDelayMs(attempts, retryBackoff, random), this.signal);
           break;
         default:
           outcome satisfies never;

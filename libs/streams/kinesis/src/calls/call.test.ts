@@ -4,7 +4,7 @@ import { systemTiming } from './timing.ts';
 
 it('names whole milliseconds, because people read this in the overview', async () => {
   const result = await callRepeatedly(() => new Promise(() => undefined), {
-    tryTimeoutMs: 1.25,
+    attemptTimeoutMs: 1.25,
     deadlineMs: 1.75,
     signal: new AbortController().signal,
     timing: { ...systemTiming, random: { next: () => 0.5 } },

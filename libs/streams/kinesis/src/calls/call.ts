@@ -9,7 +9,7 @@ type SendOptions = { readonly abortSignal: AbortSignal };
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 
 /** Enough for short errors, but few enough to report an outage within seconds. */
-const unavailableTriesMax = 5;
+const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
 const repeatDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
@@ -18,7 +18,7 @@ const repeatDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
  */
 export async function callOnce<Output>(
   send: Send<Output>,
-  tryTimeoutMs: number,
+  attemptTimeoutMs: number,
   signal: AbortSignal,
 ): Promise<Result<Output, KinesisFailure>> {
   if (signal.aborted) return fail(aborted);
@@ -30,8 +30,11 @@ export async function callOnce<Output>(
   };
   const onAbort = () => giveUp(aborted);
   const timer = setTimeout(() => {
-    giveUp({ kind: 'unavailable', message: `no response within ${Math.round(tryTimeoutMs)} ms` });
-  }, tryTimeoutMs);
+    giveUp({
+      kind: 'unavailable',
+      message: `no response within ${Math.round(attemptTimeoutMs)} ms`,
+    });
+  }, attemptTimeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   const request = async () => {
     try {
@@ -49,8 +52,8 @@ export async function callOnce<Output>(
   }
 }
 
-export type RepeatedCall = {
-  readonly tryTimeoutMs: number;
+export type RetryOptions = {
+  readonly attemptTimeoutMs: number;
   /** For all tries and the delays between them. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
@@ -63,19 +66,19 @@ export type RepeatedCall = {
  */
 export async function callRepeatedly<Output>(
   send: Send<Output>,
-  call: RepeatedCall,
+  call: RetryOptions,
 ): Promise<Result<Output, KinesisFailure>> {
   const { signal, timing } = call;
   const endMs = timing.clock.monotonicMs() + call.deadlineMs;
   let unavailable = 0;
   for (let failures = 1; ; failures += 1) {
     const leftMs = endMs - timing.clock.monotonicMs();
-    const result = await callOnce(send, Math.min(call.tryTimeoutMs, leftMs), signal);
+    const result = await callOnce(send, Math.min(call.attemptTimeoutMs, leftMs), signal);
     if (result.ok) return result;
     const { kind, message } = result.error;
     if (kind !== 'throttled' && kind !== 'unavailable') return result;
     if (kind === 'unavailable') unavailable += 1;
-    if (unavailable >= unavailableTriesMax) return result;
+    if (unavailable >= unavailableAttemptsMax) return result;
     const pauseMs = fullJitterMs(failures, repeatDelays, timing.random);
     if (timing.clock.monotonicMs() + pauseMs >= endMs) {
       return fail({

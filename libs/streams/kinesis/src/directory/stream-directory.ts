@@ -9,7 +9,7 @@ import {
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, ok, type Result, required, unreachable } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
-import { callRepeatedly, type RepeatedCall, type Send } from '../calls/call.ts';
+import { callRepeatedly, type RetryOptions, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -33,7 +33,7 @@ export type StreamOptions = {
 };
 
 /** A page of 1,000 shards takes less than a second. */
-const tryTimeoutMs = 10_000;
+const attemptTimeoutMs = 10_000;
 /** With 1,000 shards each, this is more than an account can have. Prevents endless paging. */
 const pagesMax = 200;
 const pageSizeByDefault = 1_000;
@@ -69,7 +69,7 @@ function callsUntil({ timing }: Directory, { deadlineMs, signal }: WaitOptions) 
   const endMs = timing.clock.monotonicMs() + deadlineMs;
   const leftMs = () => endMs - timing.clock.monotonicMs();
   const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> => {
-    const repeated: RepeatedCall = { tryTimeoutMs, deadlineMs: leftMs(), signal, timing };
+    const repeated: RetryOptions = { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing };
     return callRepeatedly(send, repeated);
   };
   const late = (waitedFor: string): KinesisFailure => {

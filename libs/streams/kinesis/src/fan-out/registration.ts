@@ -24,7 +24,7 @@ export type FanOutConsumer =
 
 /** A consumer is CREATING for some seconds. After this time, the next read continues to wait. */
 const registrationDeadlineMs = 30_000;
-const tryTimeoutMs = 10_000;
+const attemptTimeoutMs = 10_000;
 /** DescribeStreamConsumer allows 20 calls per second, for all workers together. */
 const activePollMs = 1_000;
 
@@ -74,7 +74,7 @@ export class ConsumerRegistration {
     const { client, directory, signal, timing } = this.#parts;
     const leftMs = () => endMs - timing.clock.monotonicMs();
     const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> =>
-      callRepeatedly(send, { tryTimeoutMs, deadlineMs: leftMs(), signal, timing });
+      callRepeatedly(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
     const stream = await directory.describe({ deadlineMs: leftMs(), signal });
     if (!stream.ok) return stream;
     const named = { StreamARN: stream.value.streamArn, ConsumerName };

@@ -29,9 +29,9 @@ export type PollingOptions = {
 /** Maximum size of a GetRecords response. The first one can be as large. */
 const responseBytesMax = 10 * 1024 * 1024;
 /** 10 MiB take 5 s at 2 MiB/s. */
-const tryTimeoutMs = 15_000;
+const attemptTimeoutMs = 15_000;
 /** If Kinesis is unavailable, a read returns the error after this many tries. */
-const triesMax = 4;
+const attemptsMax = 4;
 /** New iterators per read. A new one can't have expired too. */
 const renewalsMax = 2;
 /** The first delay is 200 ms on average. The rate limit of Kinesis requires that anyway. */
@@ -89,7 +89,7 @@ class PollingReader implements ShardReader {
 
   async #read(signal: AbortSignal, recordsMax: number): Promise<ShardRead> {
     let renewals = 0;
-    for (let tries = 1; ; ) {
+    for (let attempts = 1; ; ) {
       if (this.#end !== null) return endRead(this.#end);
       await this.#wait(signal);
       if (signal.aborted) return { kind: 'aborted' };
@@ -108,9 +108,9 @@ class PollingReader implements ShardReader {
         this.#place.loseIterator();
         continue;
       }
-      const told = await this.#onFailure(failure, tries === triesMax, signal);
+      const told = await this.#onFailure(failure, attempts === attemptsMax, signal);
       if (told !== null) return told;
-      tries += 1;
+      attempts += 1;
     }
   }
 
@@ -136,7 +136,7 @@ class PollingReader implements ShardReader {
     });
     const response = await callOnce(
       (how) => connection.client.send(command, how),
-      tryTimeoutMs,
+      attemptTimeoutMs,
       signal,
     );
     if (!response.ok) {
@@ -165,7 +165,7 @@ class PollingReader implements ShardReader {
       Limit: recordsLimit,
     });
     this.#pacing.onCall(this.#nowMs());
-    const response = await callOnce((how) => client.send(command, how), tryTimeoutMs, signal);
+    const response = await callOnce((how) => client.send(command, how), attemptTimeoutMs, signal);
     if (!response.ok) return response;
     const nextIterator = response.value.NextShardIterator ?? null;
     const childShards = childShardsOf(response.value.ChildShards ?? []);
@@ -195,7 +195,7 @@ class PollingReader implements ShardReader {
   /** Returns the result for the caller, or null to try again. Sets the delay for the next call. */
   async #onFailure(
     failure: KinesisFailure,
-    isLastTry: boolean,
+    isLastAttempt: boolean,
     signal: AbortSignal,
   ): Promise<Step> {
     if (failure.kind === 'aborted') return { kind: 'aborted' };
@@ -206,7 +206,7 @@ class PollingReader implements ShardReader {
         this.#pacing.onRejected(this.#nowMs());
         return { kind: 'throttled', refusals: this.#failuresInRow, message: failure.message };
       case 'unavailable':
-        return isLastTry ? { kind: 'failed', failure } : null;
+        return isLastAttempt ? { kind: 'failed', failure } : null;
       default:
         return { kind: 'failed', failure };
     }

@@ -19,7 +19,7 @@ export type Stream = {
 
 type Changed = Result<StreamSummary, KinesisFailure>;
 
-const tryTimeoutMs = 10_000;
+const attemptTimeoutMs = 10_000;
 
 /** Creates the stream if it doesn't exist. An existing stream isn't changed. */
 export async function createStream(
@@ -95,7 +95,7 @@ async function change<Output>(
   options: WaitOptions,
 ): Promise<Changed> {
   const { deadlineMs, signal } = options;
-  const call = { tryTimeoutMs, deadlineMs, signal, timing: systemTiming };
+  const call = { attemptTimeoutMs, deadlineMs, signal, timing: systemTiming };
   const sent = await callRepeatedly(send, call);
   return sent.ok ? directory.whenActive(options) : sent;
 }

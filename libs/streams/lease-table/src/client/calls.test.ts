@@ -18,15 +18,15 @@ const failedCondition = () =>
 /** Gives these answers one after the other, then repeats the last one. Errors are thrown. */
 function setUp(...responses: (object | Error)[]) {
   const reports: CallReport[] = [];
-  let triesCount = 0;
+  let attemptCount = 0;
   const caller = newCaller({
-    retry: { triesMax: 4, initialMs: 1, maxMs: 2, callDeadlineMs: 60_000 },
+    retry: { attemptsMax: 4, initialMs: 1, maxMs: 2, callDeadlineMs: 60_000 },
     random: seededRandom('calls'),
     onCall: (report) => reports.push(report),
   });
   const send = async () => {
-    const response = responses[Math.min(triesCount, responses.length - 1)] ?? {};
-    triesCount += 1;
+    const response = responses[Math.min(attemptCount, responses.length - 1)] ?? {};
+    attemptCount += 1;
     if (response instanceof Error) throw response;
     return response;
   };
@@ -48,7 +48,7 @@ describe('call', () => {
 
   it('returns `throttled` after the last try', async () => {
     const { call, reports } = setUp(throttled());
-    expect(await call()).toEqual({ kind: 'throttled', tableName: 'app', triesCount: 4 });
+    expect(await call()).toEqual({ kind: 'throttled', tableName: 'app', attemptCount: 4 });
     expect(reports).toMatchObject([{ outcome: 'throttled', tries: Array(4).fill('throttled') }]);
   });
 

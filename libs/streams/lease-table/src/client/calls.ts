@@ -17,14 +17,14 @@ import {
   type Trouble,
   troubleOf,
 } from './failures.ts';
-import { callDeadlineMs, retryInitialMs, retryMaxMs, triesMax } from './limits.ts';
+import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
 export type CallOptions = {
   /** Ends the call early. The deadline of the whole call still applies. */
   readonly signal?: AbortSignal;
 };
 
-type TryOutcome = 'done' | Trouble['kind'] | 'deadline';
+type AttemptOutcome = 'done' | Trouble['kind'] | 'deadline';
 
 /** The report of one call, for metrics. */
 export type CallReport = {
@@ -33,9 +33,9 @@ export type CallReport = {
   readonly tableName: string;
   /** `table` for calls that create or describe tables. */
   readonly access: 'read' | 'write' | 'table';
-  readonly outcome: TryOutcome;
+  readonly outcome: AttemptOutcome;
   /** The result of each request, in order. A successful call can start with throttled requests. */
-  readonly tries: readonly TryOutcome[];
+  readonly tries: readonly AttemptOutcome[];
   readonly durationMs: number;
   /** Consumed capacity of the last try, if DynamoDB returns it. */
   readonly units: number | null;
@@ -43,7 +43,7 @@ export type CallReport = {
 
 type RetryPolicy = {
   /** Maximum number of requests per call, including the first one. */
-  readonly triesMax: number;
+  readonly attemptsMax: number;
   /** Upper limit of the first delay. Doubles with each try. */
   readonly initialMs: number;
   readonly maxMs: number;
@@ -52,7 +52,7 @@ type RetryPolicy = {
 };
 
 const defaultRetryPolicy: RetryPolicy = {
-  triesMax,
+  attemptsMax,
   initialMs: retryInitialMs,
   maxMs: retryMaxMs,
   callDeadlineMs,
@@ -149,31 +149,31 @@ async function sendWithRetries<Output>(
   random: Pick<Random, 'next'>,
   ending: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
-): Promise<{ readonly tries: readonly TryOutcome[]; readonly result: CallOutcome<Output> }> {
-  const tries: TryOutcome[] = [];
+): Promise<{ readonly tries: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
+  const attempts: AttemptOutcome[] = [];
   let mayHaveHappened = false;
   for (;;) {
     let cause: unknown;
     try {
       ending.throwIfAborted();
       const output = await send(ending);
-      tries.push('done');
-      return { tries, result: { kind: 'done', output, mayHaveHappened } };
+      attempts.push('done');
+      return { tries: attempts, result: { kind: 'done', output, mayHaveHappened } };
     } catch (error) {
       cause = error;
     }
     if (ending.aborted) {
-      tries.push('deadline');
-      return { tries, result: { kind: 'failed', outcome: 'deadline', cause } };
+      attempts.push('deadline');
+      return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
     const trouble = troubleOf(cause);
-    tries.push(trouble.kind);
+    attempts.push(trouble.kind);
     if (!isWorthATry(trouble)) {
-      return { tries, result: answerOf(trouble, cause, mayHaveHappened) };
+      return { tries: attempts, result: answerOf(trouble, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= trouble.kind === 'unavailable';
-    if (tries.length < policy.triesMax) {
-      await pause(fullJitterMs(tries.length, policy, random), ending);
+    if (attempts.length < policy.attemptsMax) {
+      await pause(fullJitterMs(attempts.length, policy, random), ending);
       if (!ending.aborted) continue;
     }
     // `throttled` promises that nothing was done.
@@ -181,7 +181,7 @@ async function sendWithRetries<Output>(
     const result: CallOutcome<Output> = throttled
       ? { kind: 'throttled' }
       : { kind: 'failed', outcome: 'unavailable', cause };
-    return { tries, result };
+    return { tries: attempts, result };
   }
 }
 
@@ -214,11 +214,11 @@ function answerOf(
 function withTable<Output>(
   result: Exclude<CallOutcome<Output>, Failed>,
   tableName: string,
-  triesCount: number,
+  attemptCount: number,
 ): CallResult<Output> {
   switch (result.kind) {
     case 'throttled':
-      return { kind: 'throttled', tableName, triesCount };
+      return { kind: 'throttled', tableName, attemptCount };
     case 'table-missing':
       return { kind: 'table-missing', tableName };
     case 'access-denied':

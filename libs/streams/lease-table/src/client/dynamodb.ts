@@ -5,7 +5,7 @@ import { DynamoDBClient, type DynamoDBClientConfig } from '@aws-sdk/client-dynam
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { needlessMiddleware, rereadFiles, withFreshCredentials } from '@windlass/kinesis/aws';
 import { type Caller, type CallerOptions, newCaller } from './calls.ts';
-import { connectDeadlineMs, socketsMax, tryDeadlineMs } from './limits.ts';
+import { attemptDeadlineMs, connectDeadlineMs, socketsMax } from './limits.ts';
 
 export type DynamodbOptions = CallerOptions & {
   /** Default: found by the AWS SDK (AWS_REGION, the profile, the instance). */
@@ -17,7 +17,7 @@ export type DynamodbOptions = CallerOptions & {
   /** For opening a connection. */
   readonly connectDeadlineMs?: number;
   /** For one request and its answer. */
-  readonly tryDeadlineMs?: number;
+  readonly attemptDeadlineMs?: number;
 };
 
 export type Dynamodb = Caller & {
@@ -38,7 +38,7 @@ export function connectDynamodb(options: DynamodbOptions = {}): Dynamodb {
     cacheMiddleware: true,
     requestHandler: new NodeHttpHandler({
       connectionTimeout: options.connectDeadlineMs ?? connectDeadlineMs,
-      requestTimeout: options.tryDeadlineMs ?? tryDeadlineMs,
+      requestTimeout: options.attemptDeadlineMs ?? attemptDeadlineMs,
       throwOnRequestTimeout: true,
       httpAgent: new HttpAgent({ keepAlive: true, maxSockets: socketsMax }),
       httpsAgent: new HttpsAgent({ keepAlive: true, maxSockets: socketsMax }),

@@ -5,7 +5,7 @@ import { isTransient } from '@windlass/errors';
 /** What a call can return instead of its result. Nothing was done. */
 export type DynamodbFailure =
   /** DynamoDB throttled all tries. */
-  | { readonly kind: 'throttled'; readonly tableName: string; readonly triesCount: number }
+  | { readonly kind: 'throttled'; readonly tableName: string; readonly attemptCount: number }
   /** The table doesn't exist, or isn't ready yet. */
   | { readonly kind: 'table-missing'; readonly tableName: string }
   /** Credentials are missing, wrong or expired, or lack a permission. `reason` has no secrets. */

@@ -27,7 +27,7 @@ afterEach(async () => {
   opened = null;
 });
 
-async function setUp(options: Pick<DynamodbOptions, 'tryDeadlineMs'> = {}): Promise<{
+async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): Promise<{
   direct: LeaseTable;
   table: LeaseTable;
   lease: Lease;
@@ -135,9 +135,9 @@ describe('throttling', () => {
     faults.push(throttled, throttled);
     expect(await table.renew(lease)).toMatchObject({ kind: 'done' });
     expect(proxy.calls).toHaveLength(3);
-    const tries = ['throttled', 'throttled', 'done'];
+    const attempts = ['throttled', 'throttled', 'done'];
     expect(reports).toMatchObject([
-      { operation: 'renew', access: 'write', outcome: 'done', tries, units: 1 },
+      { operation: 'renew', access: 'write', outcome: 'done', tries: attempts, units: 1 },
     ]);
   });
 
@@ -145,7 +145,7 @@ describe('throttling', () => {
     const { table, lease, proxy, faults } = await setUp();
     faults.push(...Array.from({ length: 50 }, () => throttled));
     const { tableName } = table;
-    expect(await table.renew(lease)).toEqual({ kind: 'throttled', tableName, triesCount: 6 });
+    expect(await table.renew(lease)).toEqual({ kind: 'throttled', tableName, attemptCount: 6 });
     expect(proxy.calls).toHaveLength(6);
   });
 });
@@ -174,7 +174,7 @@ describe('other failures', () => {
 
   it('gives up a hanging request, and retries', async () => {
     // Not shorter: the next tries have the same limit, and the machine may be busy.
-    const { table, lease, faults, reports } = await setUp({ tryDeadlineMs: 2_000 });
+    const { table, lease, faults, reports } = await setUp({ attemptDeadlineMs: 2_000 });
     faults.push(hang);
     expect(await table.renew(lease)).toMatchObject({ kind: 'done' });
     expect(reports[0]?.durationMs).toBeGreaterThanOrEqual(1_990);

@@ -4,7 +4,7 @@
 export const connectDeadlineMs = 1_000;
 
 /** DynamoDB answers calls for single rows in about 10 ms. After this, try another connection. */
-export const tryDeadlineMs = 2_000;
+export const attemptDeadlineMs = 2_000;
 
 /**
  * For a call with all its tries. Less than the failover time of leases (10 s by default), so that a
@@ -13,7 +13,7 @@ export const tryDeadlineMs = 2_000;
 export const callDeadlineMs = 6_000;
 
 /** With delays from 50 ms that double, 6 tries take up to 1.5 s. Most throttling is over then. */
-export const triesMax = 6;
+export const attemptsMax = 6;
 export const retryInitialMs = 50;
 export const retryMaxMs = 1_000;
 

@@ -24,7 +24,7 @@ export function connectTo(endpoint: string, { retry, ...more }: DynamodbOptions 
     credentials: testCredentials,
     endpoint,
     connectDeadlineMs: responseMsMax,
-    tryDeadlineMs: responseMsMax,
+    attemptDeadlineMs: responseMsMax,
     retry: { callDeadlineMs: responseMsMax, ...retry },
     ...more,
   });

@@ -82,7 +82,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
 }
 
 function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
-  const { promised, refused, meddlings, cancellations, retries, repeatedCalls } = ledger;
+  const { promised, refused, meddlings, cancellations, retries, retriedRequests } = ledger;
   const operations = last?.operations ?? [];
   const byStatus = Map.groupBy(operations, ({ status }) => status);
   const repairs = operations.filter(({ origin }) => origin === 'drift').length;
@@ -94,7 +94,7 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
     { name: 'database operations ended, with repairs', value: counted(ended) },
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
-    { name: 'database calls repeated', value: String(repeatedCalls) },
+    { name: 'database calls repeated', value: String(retriedRequests) },
     { name: 'database calls refused', value: counted(refused) },
     { name: 'direct edits and operator faults', value: String(meddlings.length) },
   ];

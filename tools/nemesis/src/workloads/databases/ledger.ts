@@ -38,7 +38,7 @@ export type Ledger = {
   readonly refused: Map<string, number>;
   cancellations: number;
   retries: number;
-  repeatedCalls: number;
+  retriedRequests: number;
 };
 
 export function createLedger(): Ledger {
@@ -51,6 +51,6 @@ export function createLedger(): Ledger {
     refused: new Map(),
     cancellations: 0,
     retries: 0,
-    repeatedCalls: 0,
+    retriedRequests: 0,
   };
 }

@@ -1,7 +1,7 @@
 /** Chooses a user's next request, from what the API shows about the database. Pure. */
 import type { Random } from '@windlass/base';
 import type { Engine, OperationType } from '@windlass/database-model';
-import { type Call, member } from '../api.ts';
+import { type ApiRequest, member } from '../api.ts';
 
 /** A database as its user sees it. */
 export type View = {
@@ -13,7 +13,7 @@ export type View = {
 
 export type Order = {
   readonly type: OperationType;
-  readonly method: Call['method'];
+  readonly method: ApiRequest['method'];
   readonly path: string;
   readonly body: Readonly<Record<string, unknown>> | null;
 };

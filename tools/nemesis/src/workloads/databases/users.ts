@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
-import { type Api, type ApiResponse, type Call, member } from '../api.ts';
+import { type Api, type ApiRequest, type ApiResponse, member } from '../api.ts';
 import type { Ledger } from './ledger.ts';
 import { deletion, nextOrder, type Order, viewOf } from './orders.ts';
 
@@ -109,7 +109,7 @@ export function createUsers(options: UsersOptions): Users {
 
 function createClient({ api, ledger, random, prefix }: UsersOptions, signal: AbortSignal) {
   let nextKey = 0;
-  const sendBodiless = (slot: Slot, method: Call['method'], path: string) =>
+  const sendBodiless = (slot: Slot, method: ApiRequest['method'], path: string) =>
     api.sendWithRetries({ userId: slot.userId, method, path, key: null, body: null }, signal);
 
   const send = async (slot: Slot, order: Order): Promise<void> => {
@@ -120,7 +120,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     const response = await api.sendWithRetries({ ...request, userId: slot.userId, key }, signal);
     if (response === null) return;
     ledger.pending.delete(key);
-    if (response.tries > 1) ledger.repeatedCalls += 1;
+    if (response.attempts > 1) ledger.retriedRequests += 1;
     note(ledger, slot, { type, key }, response);
   };
 
@@ -169,7 +169,7 @@ function note(
   response: ApiResponse,
 ): void {
   if (response.status !== 202 && response.status !== 200) {
-    if (response.tries > 1) ledger.rejectedLate.add(key);
+    if (response.attempts > 1) ledger.rejectedLate.add(key);
     recordRejection(ledger, slot, type, response);
     return;
   }

@@ -27,8 +27,8 @@ export function checkRequests(
   ];
 }
 
-function findPending({ pending: calls }: Ledger): readonly Violation[] {
-  return [...calls].map(([key, { identifier, operation }]) => ({
+function findPending({ pending: requests }: Ledger): readonly Violation[] {
+  return [...requests].map(([key, { identifier, operation }]) => ({
     rule: 'unanswered',
     subject: identifier,
     detail: `${operation} got no answer, although it was repeated`,

@@ -94,7 +94,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
       const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
         ...(last === null ? [] : outcomes(last, ledger.promised)),
-        { name: 'calls repeated until answered', value: String(ledger.repeatedCalls) },
+        { name: 'calls repeated until answered', value: String(ledger.retriedRequests) },
         { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
         { name: 'slowest answer', value: seconds(ledger.slowestResponseMs) },
         {

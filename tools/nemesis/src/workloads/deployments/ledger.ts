@@ -31,7 +31,7 @@ export type Ledger = {
   readonly pending: Map<string, { readonly identifier: string; readonly operation: string }>;
   /** Expected refusals by code, for example a change during a deletion. */
   readonly refused: Map<string, number>;
-  repeatedCalls: number;
+  retriedRequests: number;
   slowestResponseMs: number;
   racesRun: number;
 };
@@ -42,7 +42,7 @@ export function createLedger(): Ledger {
     incidents: [],
     pending: new Map(),
     refused: new Map(),
-    repeatedCalls: 0,
+    retriedRequests: 0,
     slowestResponseMs: 0,
     racesRun: 0,
   };

@@ -1,7 +1,7 @@
 /** Many clients that send the same request with the same ID at once. */
 import type { Random } from '@windlass/base';
 import { type Fault, nothingToUndo } from '../../faults/fault.ts';
-import { type Api, type Call, member } from '../api.ts';
+import { type Api, type ApiRequest, member } from '../api.ts';
 import { creation } from './intent.ts';
 import type { Ledger, Promised } from './ledger.ts';
 import { emptySlot, promisedBy, type Slot, type Traffic } from './traffic.ts';
@@ -49,10 +49,10 @@ async function race(
   const wish = creation(identifier, random);
   const key = `${runId}-race-${place}`;
   const path = '/deployments/requests/create';
-  const call: Call = { userId, method: 'POST', path, key, body: wish.body };
+  const request: ApiRequest = { userId, method: 'POST', path, key, body: wish.body };
   ledger.pending.set(key, { identifier, operation: 'CREATE' });
   const responses = await Promise.all(
-    Array.from({ length: clients }, () => api.sendWithRetries(call, signal)),
+    Array.from({ length: clients }, () => api.sendWithRetries(request, signal)),
   );
   const given = responses.filter((response) => response !== null);
   const first = given.find(({ status }) => status === 202) ?? given[0];

@@ -4,7 +4,7 @@
  * Different deployments change in parallel.
  */
 import type { Random } from '@windlass/base';
-import { type Api, type ApiResponse, type Call, member } from '../api.ts';
+import { type Api, type ApiRequest, type ApiResponse, member } from '../api.ts';
 import { change, creation, type Intent, type Wish } from './intent.ts';
 import { countRejection, type Ledger, type Promised } from './ledger.ts';
 
@@ -66,8 +66,8 @@ export function createTraffic(options: TrafficOptions): Traffic {
 
   const send = async (slot: Slot, wish: Wish) => {
     nextKey += 1;
-    const call = callOf(slot, wish, `${runId}-${nextKey}`);
-    await carryOut(options, slot, wish, call, ending.signal);
+    const request = callOf(slot, wish, `${runId}-${nextKey}`);
+    await carryOut(options, slot, wish, request, ending.signal);
   };
   const follow = (work: (signal: AbortSignal) => Promise<void>) => {
     const done = work(ending.signal).finally(() => inFlight.delete(done));
@@ -106,23 +106,23 @@ export function emptySlot(userId: string, identifier: string): Slot {
   return { userId, identifier, busy: false, intent: null, requestId: null };
 }
 
-function callOf(slot: Slot, wish: Wish, key: string): Call {
+function callOf(slot: Slot, wish: Wish, key: string): ApiRequest {
   const { userId, identifier, requestId } = slot;
   const requests = '/deployments/requests';
-  const call = (method: Call['method'], path: string): Call => {
+  const request = (method: ApiRequest['method'], path: string): ApiRequest => {
     return { userId, method, path, key, body: wish.body };
   };
   switch (wish.operation) {
     case 'CREATE':
-      return call('POST', `${requests}/create`);
+      return request('POST', `${requests}/create`);
     case 'UPDATE':
-      return call('PATCH', `${requests}/${requestId}`);
+      return request('PATCH', `${requests}/${requestId}`);
     case 'DELETE':
-      return call('DELETE', `${requests}/${requestId}`);
+      return request('DELETE', `${requests}/${requestId}`);
     case 'SCALE':
     case 'PAUSE':
     case 'RESUME':
-      return call('POST', `/deployments/${identifier}/${wish.operation.toLowerCase()}`);
+      return request('POST', `/deployments/${identifier}/${wish.operation.toLowerCase()}`);
     default:
       return wish.operation satisfies never;
   }
@@ -132,19 +132,19 @@ async function carryOut(
   { api, ledger, onPromised }: TrafficOptions,
   slot: Slot,
   wish: Wish,
-  call: Call,
+  request: ApiRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const { identifier, userId } = slot;
   const { operation, after } = wish;
-  const key = call.key ?? '';
+  const key = request.key ?? '';
   const startedMs = performance.now();
   ledger.pending.set(key, { identifier, operation });
-  const response = await api.sendWithRetries(call, signal);
+  const response = await api.sendWithRetries(request, signal);
   if (response === null) return;
   ledger.pending.delete(key);
   ledger.slowestResponseMs = Math.max(ledger.slowestResponseMs, performance.now() - startedMs);
-  if (response.tries > 1) ledger.repeatedCalls += 1;
+  if (response.attempts > 1) ledger.retriedRequests += 1;
   const promised = promisedBy(response, { userId, identifier, key, operation, after });
   if (promised !== null) {
     ledger.promised.push(promised);
@@ -163,7 +163,7 @@ async function carryOut(
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: identifier,
-    detail: `${operation} got the answer ${response.status} ${code} after ${response.tries} tries`,
+    detail: `${operation} got the answer ${response.status} ${code} after ${response.attempts} tries`,
     fields: { userId, key, body: response.body },
   });
 }

@@ -104,8 +104,8 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
     clear: async () => {
       const deadline = AbortSignal.timeout(shownDeadlineMs);
       for (const { name, userId } of subjects) {
-        const call = { userId, method: 'DELETE', path: `/deployments/${name}` } as const;
-        await hands.api.sendWithRetries({ ...call, key: null, body: null }, deadline);
+        const request = { userId, method: 'DELETE', path: `/deployments/${name}` } as const;
+        await hands.api.sendWithRetries({ ...request, key: null, body: null }, deadline);
       }
     },
     close: () => Promise.resolve(),
@@ -124,14 +124,14 @@ async function inTheCluster({ cluster }: Hands, { name }: Subject): Promise<Seen
 }
 
 async function shownByApi({ api, signal }: Hands, { name, userId }: Subject): Promise<Seen | null> {
-  const call = {
+  const request = {
     userId,
     method: 'GET',
     path: `/deployments/${name}`,
     key: null,
     body: null,
   } as const;
-  const response = await api.sendWithRetries(call, signal);
+  const response = await api.sendWithRetries(request, signal);
   if (response?.status !== 200) return null;
   return { image: member(response.body, 'image'), replicas: member(response.body, 'replicas') };
 }
