@@ -21,7 +21,7 @@ export function watchAws(
     [applicationName, startedMs],
     [metadataTableName(applicationName), startedMs],
   ]);
-  let isStreamAway = false;
+  let isStreamUnreachable = false;
   health.readiness('dynamodb', () => {
     for (const [tableName, ms] of lastResponseMs) {
       if (clock.monotonicMs() - ms < failoverMs) continue;
@@ -29,7 +29,7 @@ export function watchAws(
     }
   });
   health.readiness('kinesis', () => {
-    if (isStreamAway) throw new Error(`no list of shards for ${failoverMs} ms`);
+    if (isStreamUnreachable) throw new Error(`no list of shards for ${failoverMs} ms`);
   });
   return {
     dynamodb: ({ outcome, tableName }) => {
@@ -38,7 +38,7 @@ export function watchAws(
         lastResponseMs.set(tableName, clock.monotonicMs());
     },
     observe: (event) => {
-      if (event.kind === 'ability-changed') isStreamAway = event.away.includes('stream');
+      if (event.kind === 'ability-changed') isStreamUnreachable = event.away.includes('stream');
     },
   };
 }

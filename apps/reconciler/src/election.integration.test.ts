@@ -62,8 +62,8 @@ it.each(['PostgreSQL', 'the lock manager'])(
     await second?.end();
     expect(await store.leader()).toMatchObject({ instanceId: null });
 
-    const isAway = () => Promise.reject(new Error('PostgreSQL is away'));
-    const deposed = await stand('pod-c', { ...store, resign: isAway }).win(signal);
+    const isDown = () => Promise.reject(new Error('PostgreSQL is away'));
+    const deposed = await stand('pod-c', { ...store, resign: isDown }).win(signal);
     await store.depose();
     await eventually(() => expect(deposed?.signal.aborted).toBe(true));
     await expect(deposed?.end()).rejects.toThrow('PostgreSQL is away');

@@ -117,10 +117,10 @@ describe('two single pods', { timeout: 240_000 }, () => {
   });
 
   it('get ready while the cluster is away, because they accept requests', async () => {
-    const away = join(folder.path, 'away');
+    const movedPath = join(folder.path, 'away');
     const kubeconfig = readFileSync(cluster.kubeconfigPath, 'utf8');
-    writeFileSync(away, kubeconfig.replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:1'));
-    const pod = startPod('pod-away', { database, nats, cluster }, { KUBECONFIG: away });
+    writeFileSync(movedPath, kubeconfig.replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:1'));
+    const pod = startPod('pod-away', { database, nats, cluster }, { KUBECONFIG: movedPath });
     onTestFinished(async () => {
       pod.signal('SIGTERM');
       await pod.ended;

@@ -62,11 +62,11 @@ describe('the announcer', () => {
   });
 
   it('keeps a change that could not be published, and then publishes the newest one', async () => {
-    let isAway = true;
+    let isDown = true;
     const published: string[] = [];
     const { announcer } = setUp({
       publish: async ({ resourceVersion }) => {
-        if (isAway) throw new Error('no responders');
+        if (isDown) throw new Error('no responders');
         published.push(resourceVersion);
       },
     });
@@ -74,7 +74,7 @@ describe('the announcer', () => {
     await vi.advanceTimersByTimeAsync(50);
     announcer.announce(change('web', '2'));
     expect(announcer.waiting()).toBe(1);
-    isAway = false;
+    isDown = false;
     await vi.advanceTimersByTimeAsync(2_000);
     expect(published).toEqual(['2']);
     expect(announcer.waiting()).toBe(0);

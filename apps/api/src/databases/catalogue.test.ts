@@ -22,6 +22,6 @@ it('lists the engines of other operators while the API service of one is down', 
 });
 
 it('reports an outage instead of an empty list', async () => {
-  const away = clusterWithout('postgresql.cnpg.io', 'kubedb.com');
-  await expect(readCatalogue(away)).rejects.toBeInstanceOf(KubeError);
+  const unavailable = clusterWithout('postgresql.cnpg.io', 'kubedb.com');
+  await expect(readCatalogue(unavailable)).rejects.toBeInstanceOf(KubeError);
 });

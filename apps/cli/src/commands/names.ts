@@ -46,8 +46,8 @@ export async function requestOf(
 ): Promise<Schemas['DeploymentRequest'] | null> {
   const params = { query: { identifier, limit: 1 } };
   const [request] = (await bodyOf(api.GET('/api/v1/deployments/requests', { params }))).items;
-  const isGone = request?.type === 'DELETE' && request.status === 'SUCCESS';
-  return request === undefined || isGone ? null : request;
+  const isDeleted = request?.type === 'DELETE' && request.status === 'SUCCESS';
+  return request === undefined || isDeleted ? null : request;
 }
 
 export function databaseOf({ api }: Session, name: string): Promise<Schemas['Database'] | null> {

@@ -35,7 +35,7 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
   const listeners = new Set<() => void>();
   let count: number | null = null;
   /** Each outage is logged once. */
-  let isAway = false;
+  let isUnreachable = false;
 
   function saw(now: number | null): void {
     if (now === count) return;
@@ -47,15 +47,16 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
     try {
       const key = { namespace, name, signal, deadlineMs: readDeadlineMs };
       const found = await findObject(kube, statefulSets, key);
-      isAway = false;
+      isUnreachable = false;
       // With `kubectl delete --cascade=orphan`, the pods keep running until the StatefulSet is
       // created again, so the last number still applies. Without `replicas`, Kubernetes uses 1.
       if (found === null) log.warn('statefulset_missing', { namespace, name, workers: count });
       saw(found === null ? count : (found.spec?.replicas ?? 1));
       return true;
     } catch (error) {
-      if (!signal.aborted && !isAway) log.warn('statefulset_not_read', { namespace, name, error });
-      isAway = true;
+      if (!signal.aborted && !isUnreachable)
+        log.warn('statefulset_not_read', { namespace, name, error });
+      isUnreachable = true;
       return false;
     }
   }

@@ -64,7 +64,7 @@ export class StatusTracker {
   #lastError = '';
   #failure = '';
   #errorSinceMs: number | null = null;
-  #away: readonly string[] = [];
+  #unreachable: readonly string[] = [];
   #moveCount = 0;
   #unreadSinceMs = new Map<string, number>();
   #shardCount = 0;
@@ -97,7 +97,7 @@ export class StatusTracker {
       const sinceMs = this.#over.leases > 0 ? this.#over.sinceMs : nowMs;
       this.#over = { leases: event.leasesOver, recommended: event.recommendedReplicas, sinceMs };
     } else {
-      if (event.kind === 'ability-changed') this.#away = event.away;
+      if (event.kind === 'ability-changed') this.#unreachable = event.away;
       if (event.kind === 'coordination-changed') {
         this.#leasesPerWorkerMax = event.coordination.maxLeasesPerWorker;
       }
@@ -184,8 +184,9 @@ export class StatusTracker {
   #errorOf(survey: LeaseSurvey | null, nowMs: number): string {
     if (this.#isStopping || this.#failure !== '') return this.#failure;
     if (survey === null) return this.#lastError;
-    if (this.#away.includes('stream')) return this.#errors.get('shards') ?? "can't reach Kinesis";
-    if (this.#away.includes('output')) return "can't reach NATS";
+    if (this.#unreachable.includes('stream'))
+      return this.#errors.get('shards') ?? "can't reach Kinesis";
+    if (this.#unreachable.includes('output')) return "can't reach NATS";
     // A round that takes many leases delays the next scan.
     if (nowMs - survey.readMs < 2 * this.#failoverMs) return '';
     return this.#errors.get('tables') ?? "can't reach DynamoDB";

@@ -43,13 +43,13 @@ export function sendImage(
   images: Images,
   stream: Writable,
   respond: (chunk: Uint8Array) => unknown,
-  gone: AbortSignal,
+  cancelled: AbortSignal,
 ): Promise<void> {
   return images.lend(async ({ image }, recalled) => {
-    const ended = AbortSignal.any([gone, recalled]);
+    const ended = AbortSignal.any([cancelled, recalled]);
     stream.write(respond(backupMark));
     for (const chunk of chunksOf(image)) {
-      if (gone.aborted) return;
+      if (cancelled.aborted) return;
       if (recalled.aborted) {
         const message =
           "ownWaitMsMax: the backup is read too slowly, and delays the node's own snapshot";

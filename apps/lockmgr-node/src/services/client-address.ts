@@ -14,13 +14,13 @@ export const clientKey = 'windlass-client';
 export type ClientOf = (metadata: Metadata, peer: PeerIdentity) => string | null;
 
 /** The address that grpc-js returns for a closed stream. */
-const goneAddress = 'unknown';
+const closedStreamAddress = 'unknown';
 
 export function clientAddresses(peers: Pick<PeerGuard, 'isNode'>): ClientOf {
   return (metadata, peer) => {
     const [forwarded] = metadata.get(clientKey);
     if (forwarded !== undefined && peers.isNode(metadata, peer)) return forwarded.toString();
-    return peer.address === goneAddress ? null : networkOf(peer.address);
+    return peer.address === closedStreamAddress ? null : networkOf(peer.address);
   };
 }
 

@@ -43,12 +43,12 @@ export async function serveOrForwardSession(
 ): Promise<void> {
   const { calls, checks, clientOf, connections, findRoute, quota } = parts;
   stream.pause();
-  const gone = new AbortController();
-  stream.once('cancelled', () => gone.abort());
+  const cancelled = new AbortController();
+  stream.once('cancelled', () => cancelled.abort());
   try {
     const address = await calls.leaderAddress({
-      signal: gone.signal,
-      onCancelled: (listener) => gone.signal.addEventListener('abort', listener),
+      signal: cancelled.signal,
+      onCancelled: (listener) => cancelled.signal.addEventListener('abort', listener),
     });
     const client = clientOf(stream.metadata, peerOf(stream));
     if (stream.cancelled || client === null) return;

@@ -177,18 +177,18 @@ function forward(
       { deadline },
       (error: ServiceError | null, response?: Buffer) => {
         forget();
-        context.signal.removeEventListener('abort', gone);
+        context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
         else reject(error === null ? new Error('no answer') : errorOfStatus(error, error));
       },
     );
-    function gone(): void {
+    function cancel(): void {
       call.cancel();
     }
     const forget = calls.onInterrupt((failure) => {
       call.cancel();
       reject(failure);
     });
-    context.signal.addEventListener('abort', gone, { once: true });
+    context.signal.addEventListener('abort', cancel, { once: true });
   });
 }

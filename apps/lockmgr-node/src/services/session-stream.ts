@@ -91,7 +91,7 @@ export function serveSession(
   }
 
   function reject(failure: unknown): void {
-    gone();
+    disconnect();
     unread.flush();
     fail(failure);
   }
@@ -100,7 +100,7 @@ export function serveSession(
     call.emit('error', statusOf(failure));
   }
 
-  function gone(): void {
+  function disconnect(): void {
     isOpen = false;
     runner.disconnect(stream);
     opened?.(null);
@@ -132,12 +132,12 @@ export function serveSession(
   });
   call.on('end', () => {
     if (!isOpen) return;
-    gone();
+    disconnect();
     unread.flush();
     call.end();
   });
-  call.on('cancelled', gone);
-  call.on('error', gone);
+  call.on('cancelled', disconnect);
+  call.on('error', disconnect);
 }
 
 const emptyFrame: SessionResponseFrame = {

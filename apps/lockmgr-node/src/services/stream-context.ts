@@ -4,13 +4,13 @@ import { peerOf, type UnaryContext } from '@windlass/grpc';
 
 /** Context for calls on behalf of a stream. They end with the stream. */
 export function contextOf(stream: ServerWritableStream<unknown, unknown>): UnaryContext {
-  const gone = new AbortController();
-  stream.once('cancelled', () => gone.abort());
-  if (stream.cancelled) gone.abort();
+  const cancelled = new AbortController();
+  stream.once('cancelled', () => cancelled.abort());
+  if (stream.cancelled) cancelled.abort();
   return {
     metadata: stream.metadata,
-    signal: gone.signal,
-    onCancelled: (listener) => gone.signal.addEventListener('abort', listener, { once: true }),
+    signal: cancelled.signal,
+    onCancelled: (listener) => cancelled.signal.addEventListener('abort', listener, { once: true }),
     remainingMs: () => null,
     peer: () => peerOf(stream),
   };

@@ -32,16 +32,16 @@ export class UnwantedGrants {
     if (call.operation.sequence === 0) return this.#calls.submit(call, context);
     const place = placeOf(call);
     this.#newest.set(place, call);
-    let isGone = false;
+    let isCancelled = false;
     try {
       return await this.#calls.submit(call, context);
     } catch (error) {
-      isGone = error instanceof LockFailure && error.code === LockCode.Cancelled;
+      isCancelled = error instanceof LockFailure && error.code === LockCode.Cancelled;
       throw error;
     } finally {
       // Otherwise, a retry has overtaken this call.
       if (this.#newest.get(place) === call) {
-        if (isGone) this.#releaseLater(call);
+        if (isCancelled) this.#releaseLater(call);
         else this.#newest.delete(place);
       }
     }

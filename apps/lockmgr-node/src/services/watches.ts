@@ -83,11 +83,11 @@ export class Watches {
       if (shown.length > 0) write(inParts(events.index, shown), isPast);
     };
     if (index === 0) index = appliedIndex;
-    let isGone = false;
+    let isClosed = false;
     /** True while past events are being sent. New events are then added to these. */
     let isBehind = true;
     const catchUp = () => {
-      if (isGone) return;
+      if (isClosed) return;
       const { events, gap } = this.#history.after(index, pastBytesPerTurn);
       if (gap) {
         index = this.#history.completeAfter;
@@ -115,8 +115,8 @@ export class Watches {
       if (!isBehind) index = Math.max(index, runner.replica.machine.appliedIndex);
       write([responseOf(index, [], false)]);
     }, signOfLifeMs);
-    whenGone(stream, () => {
-      isGone = true;
+    onClose(stream, () => {
+      isClosed = true;
       stopEvents();
       stopNotices();
       stopPolling();
@@ -139,7 +139,7 @@ export class Watches {
     let term = -1;
     let value: Uint8Array = noBytes;
     let isCurrent = false;
-    let isGone = false;
+    let isClosed = false;
     const notify = () => {
       // While this node is disconnected, its last known holder may no longer be the leader.
       if (!isCurrent || runner.replica.raft.leader === 0) return;
@@ -157,15 +157,15 @@ export class Watches {
     });
     const stopNotices = onNotice(runner, ['state-received', 'leader-changed'], notify);
     const stopPolling = endWithoutLeader(runner, stream);
-    whenGone(stream, () => {
-      isGone = true;
+    onClose(stream, () => {
+      isClosed = true;
       stopEvents();
       stopNotices();
       stopPolling();
     });
     await caughtUp();
     isCurrent = true;
-    if (!isGone) notify();
+    if (!isClosed) notify();
   }
 }
 
@@ -265,7 +265,7 @@ function eventBytes({ key, metadata }: Pick<LockEvent, 'key' | 'metadata'>): num
   return numbersBytes + 3 * key.length + metadata.length;
 }
 
-function whenGone(stream: ChangeStream<unknown>, cleanup: Cleanup): void {
+function onClose(stream: ChangeStream<unknown>, cleanup: Cleanup): void {
   stream.once('cancelled', cleanup);
   stream.once('error', cleanup);
   stream.once('close', cleanup);

@@ -9,16 +9,16 @@ type Nodes = readonly LockmgrNode[];
 
 /** After this time without contact, a leader steps down, and acknowledges nothing anyway. */
 const unheardMsMax = 300;
-const awayMsMax = 800;
+const downtimeMsMax = 800;
 
 export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
   const follower = async (random: Random) => random.pick((await cluster.roles()).followers);
-  const awayMs = (random: Random) => random.integer(0, awayMsMax);
+  const downtimeMs = (random: Random) => random.integer(0, downtimeMsMax);
   const pauseMs = (random: Random) => random.integer(1_000, 3_000);
   return [
     {
       name: 'kill the leader',
-      inflict: async (random) => killed([await cluster.leader()], awayMs(random)),
+      inflict: async (random) => killed([await cluster.leader()], downtimeMs(random)),
     },
     {
       name: 'end the leader',
@@ -30,7 +30,7 @@ export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
     },
     {
       name: 'kill a follower',
-      inflict: async (random) => killed([await follower(random)], awayMs(random)),
+      inflict: async (random) => killed([await follower(random)], downtimeMs(random)),
     },
     {
       name: 'pause a follower',
@@ -70,9 +70,9 @@ async function restarted(node: LockmgrNode): Promise<void> {
   await node.start();
 }
 
-export async function killed(nodes: Nodes, awayMs: number): Promise<void> {
+export async function killed(nodes: Nodes, downtimeMs: number): Promise<void> {
   await ofAll(nodes, (node) => node.kill());
-  await sleep(awayMs);
+  await sleep(downtimeMs);
   await ofAll(nodes, (node) => node.start());
 }
 
@@ -91,7 +91,7 @@ export async function killedUnheard(nodes: Nodes, others: Nodes, random: Random)
   await sleep(random.integer(20, unheardMsMax));
   await ofAll(nodes, (node) => node.kill());
   await ofAll(others, (node) => node.resume());
-  await sleep(random.integer(0, awayMsMax));
+  await sleep(random.integer(0, downtimeMsMax));
   await ofAll(nodes, (node) => node.start());
 }
 

@@ -168,7 +168,7 @@ it('notices a missed change while the API service of another operator is down', 
 
 it('creates a database after an outage of the cluster that was longer than its deadline', async () => {
   const created: string[] = [];
-  let isAway = true;
+  let isDown = true;
   let lateChecks = 0;
   let firstCheckAt: number | null = null;
   const { wake } = await setUp(
@@ -176,7 +176,7 @@ it('creates a database after an outage of the cluster that was longer than its d
     {
       serves: async () => false,
       get: async () => {
-        if (!isAway) throw new KubeError({ operation: 'get', ...notFound });
+        if (!isDown) throw new KubeError({ operation: 'get', ...notFound });
         firstCheckAt ??= Date.now();
         if (Date.now() > firstCheckAt + creationDeadlineMs) lateChecks += 1;
         throw new KubeError({ operation: 'get', status: 0, reason: '', message: 'refused' });
@@ -191,6 +191,6 @@ it('creates a database after an outage of the cluster that was longer than its d
   );
   await wake();
   await eventually(() => expect(lateChecks).toBeGreaterThan(1));
-  isAway = false;
+  isDown = false;
   await eventually(() => expect(created).toEqual(['postgreses']));
 });

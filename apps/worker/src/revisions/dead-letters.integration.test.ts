@@ -11,11 +11,11 @@ import {
 } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
-let isAway = true;
+let isDown = true;
 
 beforeAll(async () => {
   fixture = await workerFixture();
-  fixture.start({ kube: sometimesAway(fixture.kube) });
+  fixture.start({ kube: withOutages(fixture.kube) });
 });
 afterAll(async () => {
   await fixture?.close();
@@ -42,7 +42,7 @@ describe('a revision without attempts left', () => {
     );
     expect(items).toMatchObject([{ identifier: 'unlucky', attempts: testSettings.attemptsMax }]);
 
-    isAway = false;
+    isDown = false;
     const id = items[0]?.id ?? '';
     const replayed = await fixture.deadLetters.replayDeadLetter(
       { userId: 'ada' },
@@ -81,10 +81,10 @@ describe('a malformed message', () => {
   });
 });
 
-function sometimesAway(kube: KubeClient): KubeClient {
+function withOutages(kube: KubeClient): KubeClient {
   const gated = <Call extends (...parameters: never[]) => Promise<unknown>>(call: Call): Call =>
     (async (...parameters: Parameters<Call>) => {
-      if (!isAway) return call(...parameters);
+      if (!isDown) return call(...parameters);
       throw new KubeError({
         operation: 'test',
         status: 500,

@@ -53,12 +53,12 @@ export function forceRelease(state: State, key: string, token: number, output: O
   const lock = state.locks.get(key);
   if (lock === undefined) return 0;
   const holds = holdsOfLock(lock).filter((hold) => token === 0 || hold.token === token);
-  for (const hold of holds) takeAway(state, hold, output);
+  for (const hold of holds) revokeHold(state, hold, output);
   if (holds.length > 0) grantToWaiters(state, lock, output);
   return holds.length;
 }
 
-function takeAway(state: State, hold: Hold, output: Output): void {
+function revokeHold(state: State, hold: Hold, output: Output): void {
   const { lock, session, token } = hold;
   const code = LockCode.ForceReleased;
   state.removeHold(hold);

@@ -410,7 +410,7 @@ export class LockReplica {
     if (leader === this.#knownLeader) return;
     this.#knownLeader = leader;
     if (leader !== 0) this.#outbox.notice({ kind: 'leader-changed', term, leader });
-    if (leader !== 0 && !leads) this.#turnAway();
+    if (leader !== 0 && !leads) this.#redirectEarly();
   }
 
   /** Starts to serve clients. All entries up to the first one of this leadership are applied. */
@@ -441,7 +441,7 @@ export class LockReplica {
     const term = this.#leadTerm;
     this.#leader = null;
     this.#leadTerm = 0;
-    this.#turnAway();
+    this.#redirectEarly();
     if (leader === null) return;
     this.#outbox.notice({ kind: 'leadership-lost', term });
     abandon(leader, this.#raft.status(), this.#routes, this.#outbox, this.leaderAddress);
@@ -449,7 +449,7 @@ export class LockReplica {
   }
 
   /** Redirects clients that waited for this node's leadership to the current leader. */
-  #turnAway(): void {
+  #redirectEarly(): void {
     const early = this.#early;
     this.#early = new Map();
     for (const item of early.values()) {

@@ -113,8 +113,8 @@ function applyChange(
 }
 
 function differenceCount(before: readonly NodeId[], after: ReadonlySet<NodeId>): number {
-  const gone = before.filter((id) => !after.has(id)).length;
-  return gone + after.size - (before.length - gone);
+  const removed = before.filter((id) => !after.has(id)).length;
+  return removed + after.size - (before.length - removed);
 }
 
 function sortedIds(ids: ReadonlySet<NodeId>): readonly NodeId[] {

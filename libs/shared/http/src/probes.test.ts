@@ -32,23 +32,23 @@ describe.each(['/health', '/actuator/health', '/actuator/health/liveness'])('%s'
 
 describe.each(['/ready', '/actuator/health/readiness'])('%s', (path) => {
   it('lists the dependencies, and logs the reason for each change', async () => {
-    let isAway = true;
+    let isDown = true;
     demo.health.readiness('nats', () => undefined);
     demo.health.readiness('postgres', () => {
-      if (isAway) throw new Error('connection refused');
+      if (isDown) throw new Error('connection refused');
     });
-    const away = [
+    const unavailable = [
       503,
       { status: 'not-ready', dependencies: { nats: 'ready', postgres: 'unavailable' } },
     ];
     const ready = [200, { status: 'ready', dependencies: { nats: 'ready', postgres: 'ready' } }];
-    expect(await get(path)).toEqual(away);
-    isAway = false;
+    expect(await get(path)).toEqual(unavailable);
+    isDown = false;
     expect(await get(path)).toEqual(ready);
-    isAway = true;
-    expect(await get(path)).toEqual(away);
-    expect(await get(path)).toEqual(away);
-    isAway = false;
+    isDown = true;
+    expect(await get(path)).toEqual(unavailable);
+    expect(await get(path)).toEqual(unavailable);
+    isDown = false;
     expect(await get(path)).toEqual(ready);
     expect(demo.entries.filter(({ msg }) => msg === 'readiness_changed')).toMatchObject([
       { level: 'info', ready: false, postgres: 'connection refused' },
@@ -61,17 +61,17 @@ describe.each(['/ready', '/actuator/health/readiness'])('%s', (path) => {
 
 describe('/ready with an optional dependency', () => {
   it('is 200 while that is unavailable, but shows and logs it', async () => {
-    let isAway = true;
+    let isDown = true;
     demo.health.readiness('postgres', () => undefined);
     demo.health.optional('nats', () => {
-      if (isAway) throw new Error('no connection to NATS');
+      if (isDown) throw new Error('no connection to NATS');
     });
     const shown = (nats: string) => [
       200,
       { status: 'ready', dependencies: { nats, postgres: 'ready' } },
     ];
     expect(await get('/ready')).toEqual(shown('unavailable'));
-    isAway = false;
+    isDown = false;
     expect(await get('/ready')).toEqual(shown('ready'));
     expect(demo.entries.filter(({ msg }) => msg === 'readiness_changed')).toMatchObject([
       { level: 'warn', ready: true, nats: { message: 'no connection to NATS' } },

@@ -10,13 +10,13 @@ describe('createHealth', () => {
 
   it('keeps parts of the process and dependencies apart', async () => {
     const health = createHealth();
-    const away = new Error('connection refused');
+    const outage = new Error('connection refused');
     health.liveness('relay', () => undefined);
-    health.readiness('postgres', () => Promise.reject(away));
+    health.readiness('postgres', () => Promise.reject(outage));
     expect(await health.live()).toEqual({ ok: true, components: { relay: { ok: true } } });
     expect(await health.ready()).toEqual({
       ok: false,
-      components: { postgres: { ok: false, error: away } },
+      components: { postgres: { ok: false, error: outage } },
     });
   });
 
@@ -33,13 +33,13 @@ describe('createHealth', () => {
 
   it('recovers when the check does, whether it throws or rejects', async () => {
     const health = createHealth();
-    let isAway = true;
-    health.readiness('postgres', () => (isAway ? Promise.reject(new Error('away')) : null));
+    let isDown = true;
+    health.readiness('postgres', () => (isDown ? Promise.reject(new Error('away')) : null));
     health.readiness('nats', () => {
-      if (isAway) throw new Error('away');
+      if (isDown) throw new Error('away');
     });
     expect((await health.ready()).ok).toBe(false);
-    isAway = false;
+    isDown = false;
     expect(await health.ready()).toEqual({
       ok: true,
       components: { nats: { ok: true }, postgres: { ok: true } },
@@ -48,14 +48,14 @@ describe('createHealth', () => {
 
   it('is ready even if an optional component fails, and shows that', async () => {
     const health = createHealth();
-    const away = new Error('connection refused');
-    health.optional('nats', () => Promise.reject(away));
+    const outage = new Error('connection refused');
+    health.optional('nats', () => Promise.reject(outage));
     health.readiness('postgres', () => undefined);
     expect(await health.ready()).toEqual({
       ok: true,
-      components: { nats: { ok: false, error: away }, postgres: { ok: true } },
+      components: { nats: { ok: false, error: outage }, postgres: { ok: true } },
     });
-    health.readiness('cluster', () => Promise.reject(away));
+    health.readiness('cluster', () => Promise.reject(outage));
     expect((await health.ready()).ok).toBe(false);
   });
 

@@ -287,7 +287,7 @@ export class Rebalancer {
 
   async #deleteCrashedWorkers(): Promise<void> {
     const { ports, view } = this.#parts;
-    for (const row of view.longGone(ports.time.monotonicMs())) {
+    for (const row of view.listAbandonedWorkers(ports.time.monotonicMs())) {
       if (!(await ports.fleet.removeWorker(row)).ok) return;
     }
   }

@@ -3,11 +3,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { processFaults } from './process-faults.ts';
 import type { StackProcesses } from './stack-processes.ts';
 
-const awayMs = { min: 60_000, max: 180_000 };
+const outageMs = { min: 60_000, max: 180_000 };
 const servers = ['postgres', 'nats', 'etcd', 'kube-apiserver'];
 
 const find = (own: readonly string[], name: string) =>
-  processFaults(own, awayMs).find((fault) => fault.name === name);
+  processFaults(own, outageMs).find((fault) => fault.name === name);
 
 describe('processFaults', () => {
   it('freezes one of two workers, which is no outage', () => {
@@ -23,7 +23,7 @@ describe('processFaults', () => {
   });
 
   it('treats the single pod like a worker, and the reconciler like the other apps', () => {
-    const names = (own: readonly string[]) => processFaults(own, awayMs).map(({ name }) => name);
+    const names = (own: readonly string[]) => processFaults(own, outageMs).map(({ name }) => name);
     const late = 'freeze app past its lease';
     expect(names(['app'])).toEqual(['kill app', 'freeze app', late]);
     expect(find(['app'], late)).toMatchObject({ isOutage: true });
@@ -33,16 +33,16 @@ describe('processFaults', () => {
 
   it('keeps the given duration of outages', () => {
     for (const server of ['postgres', 'nats', 'kube-apiserver']) {
-      expect(find(servers, `freeze ${server}`)).toMatchObject({ holdMs: awayMs, isOutage: true });
+      expect(find(servers, `freeze ${server}`)).toMatchObject({ holdMs: outageMs, isOutage: true });
       expect(find(servers, `keep ${server} down`)).toMatchObject({
-        holdMs: awayMs,
+        holdMs: outageMs,
         isOutage: true,
       });
     }
   });
 
   it("has no faults for the user's own servers", () => {
-    const names = processFaults(['api', 'worker-2'], awayMs).map((fault) => fault.name);
+    const names = processFaults(['api', 'worker-2'], outageMs).map((fault) => fault.name);
     expect(names).toEqual([
       'kill api',
       'freeze api',

@@ -40,15 +40,15 @@ const target = {
 const app = { ...target, kill: 2, freeze: 1, isOutage: false };
 
 /** A fault is an outage if it affects a server, or if it freezes the only worker for long. */
-function targetsOf(own: readonly string[], awayMs: Span): readonly Target[] {
-  const server = { ...target, kill: 1, freeze: 1, down: 1, freezeMs: awayMs, isOutage: true };
+function targetsOf(own: readonly string[], outageMs: Span): readonly Target[] {
+  const server = { ...target, kill: 1, freeze: 1, down: 1, freezeMs: outageMs, isOutage: true };
   // The single pod, `app`, contains a worker.
   const isWorker = (name: string) => ['worker', 'app'].includes(appOfComponent(name) ?? '');
   const workers = own.filter(isWorker);
   const others = own.filter((name) =>
     ['watcher', 'reconciler'].includes(appOfComponent(name) ?? ''),
   );
-  const lateMs = { min: pastTheLease.min, max: Math.max(pastTheLease.max, awayMs.max) };
+  const lateMs = { min: pastTheLease.min, max: Math.max(pastTheLease.max, outageMs.max) };
   return [
     { ...app, component: 'api' },
     ...workers.map((component) => ({ ...app, component, kill: 3 })),
@@ -79,15 +79,15 @@ const amidWorkMs = { min: 20, max: 200 };
 
 /**
  * @param own names of the components that are processes of the stack
- * @param awayMs how long a server is frozen or kept down
+ * @param outageMs how long a server is frozen or kept down
  */
-export function processFaults(own: readonly string[], awayMs: Span): readonly Fault[] {
-  return targetsOf(own, awayMs)
+export function processFaults(own: readonly string[], outageMs: Span): readonly Fault[] {
+  return targetsOf(own, outageMs)
     .filter(({ component }) => own.includes(component))
     .flatMap((each) => [
       ...(each.kill > 0 ? [killFault(each)] : []),
       ...(each.freeze > 0 ? [freezeFault(each)] : []),
-      ...(each.down > 0 ? [downFault(each, awayMs)] : []),
+      ...(each.down > 0 ? [downFault(each, outageMs)] : []),
     ]);
 }
 

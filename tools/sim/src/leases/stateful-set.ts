@@ -25,7 +25,7 @@ export class StatefulSet {
   /** Workers that were replaced, but still run. */
   readonly #doubles = new Set<FleetWorker>();
   /** Names of pods that no node has room for, and until when. */
-  readonly #away = new Map<string, number>();
+  readonly #unschedulable = new Map<string, number>();
 
   constructor(fleet: FleetModel, random: Random, events: PodEvents) {
     this.#fleet = fleet;
@@ -60,7 +60,10 @@ export class StatefulSet {
   /** Sends SIGKILL. */
   crash(worker: FleetWorker): void {
     worker.kill();
-    this.#away.set(worker.name, this.#fleet.time.nowMs + this.#random.integer(200, 15_000));
+    this.#unschedulable.set(
+      worker.name,
+      this.#fleet.time.nowMs + this.#random.integer(200, 15_000),
+    );
   }
 
   /**
@@ -82,7 +85,7 @@ export class StatefulSet {
     const { replicas, time, workers } = this.#fleet;
     for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
       const name = `kds-consumer-${ordinal}`;
-      if (workers.has(name) || (this.#away.get(name) ?? 0) > time.nowMs) continue;
+      if (workers.has(name) || (this.#unschedulable.get(name) ?? 0) > time.nowMs) continue;
       this.#events.started(this.#fleet.start(name));
     }
     for (const worker of workers.values()) {

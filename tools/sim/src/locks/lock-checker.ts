@@ -29,7 +29,7 @@ export class LockChecker {
   readonly #wantedMode: (session: number, key: string) => LockMode | null;
   readonly #now: () => number;
   /** Tokens of locks that an operator has released, and when. Their clients may not know it yet. */
-  readonly #takenAway = new Map<number, number>();
+  readonly #revoked = new Map<number, number>();
   /** The changes at each index, from the first node that applied it. */
   readonly #events = new Map<number, readonly LockEvent[]>();
   /** The visible state at each surveyed index, from the first node that was surveyed there. */
@@ -90,7 +90,7 @@ export class LockChecker {
     this.#checkVersion(node, replica);
     if (output.events.length > 0) {
       checkMachine(node, replica.machine);
-      this.#checkTakenAway();
+      this.#checkRevoked();
     }
     if (output.frames.length + output.answers.length > 0) this.#checkDurable(node, replica);
   }
@@ -118,10 +118,10 @@ export class LockChecker {
   }
 
   /** Clients must learn about released locks, even if streams or leaders have failed since then. */
-  #checkTakenAway(): void {
-    if (this.#takenAway.size === 0) return;
+  #checkRevoked(): void {
+    if (this.#revoked.size === 0) return;
     for (const { client, key, notifiedMs, token } of this.#beliefs()) {
-      const takenMs = this.#takenAway.get(token);
+      const takenMs = this.#revoked.get(token);
       mustHold(
         takenMs === undefined || notifiedMs <= takenMs,
         'a client learns about released locks',
@@ -133,7 +133,7 @@ export class LockChecker {
 
   #firstApplied(event: LockEvent, node: SimulatedNode): void {
     const { key, kind, sessionId, token } = event;
-    if (kind === LockEventKind.ForceReleased) this.#takenAway.set(token, this.#now());
+    if (kind === LockEventKind.ForceReleased) this.#revoked.set(token, this.#now());
     if (kind === LockEventKind.Expired) this.expiries += 1;
     if (kind !== LockEventKind.Granted) return;
     this.grants += 1;
@@ -147,7 +147,7 @@ export class LockChecker {
     const mode = this.#wantedMode(sessionId, key);
     for (const belief of this.#beliefs()) {
       if (belief.key !== key || belief.session === sessionId) continue;
-      if (this.#takenAway.has(belief.token)) continue;
+      if (this.#revoked.has(belief.token)) continue;
       const together =
         belief.mode !== LockMode.Exclusive && (mode === null || belief.mode === mode);
       mustHold(

@@ -29,7 +29,7 @@ export function drawOperations(random: Random, isSteady: boolean): OperationKind
 }
 
 /** Longest time that a node is down to get a new disk or a new program. */
-const awayMsMax = 1_500;
+const downMsMax = 1_500;
 /** Longest time that a node still runs after SIGTERM. */
 const handOverMsMax = 100;
 
@@ -222,7 +222,7 @@ export class Operations {
   }
 
   #startLater(node: SimulatedNode): void {
-    const delayMs = this.#random.integer(1, this.#isOver ? awayMsMax / 5 : awayMsMax);
+    const delayMs = this.#random.integer(1, this.#isOver ? downMsMax / 5 : downMsMax);
     this.#world.scheduler.after(delayMs, () => node.start());
   }
 }

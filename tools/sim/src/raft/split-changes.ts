@@ -69,9 +69,9 @@ export class SplitChanges {
 
   /** Adds learners, which can become voters in the next step. */
   #newcomers({ voters }: Configuration): readonly ConfigurationChange[] {
-    const away = this.#nodes.filter(({ id }) => !voters.includes(id));
+    const nonVoters = this.#nodes.filter(({ id }) => !voters.includes(id));
     const count = this.#random.integer(1, 2);
-    return inAnyOrder(away, this.#random)
+    return inAnyOrder(nonVoters, this.#random)
       .slice(0, count)
       .map(({ id }) => ({
         kind: 'add-learner',

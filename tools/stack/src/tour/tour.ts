@@ -118,7 +118,7 @@ async function tourOfDeployments(
     if (theirs) await ensureNamespace(context);
     await walk(context);
   } catch (error) {
-    await clearAway(context);
+    await cleanUpAfterFailure(context);
     throw failedTour('the tour', error, settings.stack);
   } finally {
     if (theirs) {
@@ -148,7 +148,7 @@ async function show(step: Promise<string | null>): Promise<void> {
 }
 
 /** Cleans up after a failure, as far as the platform still works. */
-async function clearAway(context: TourContext): Promise<void> {
+async function cleanUpAfterFailure(context: TourContext): Promise<void> {
   try {
     await clearEarlier({ ...context, stepDeadlineMs: 10_000 });
   } catch (error) {

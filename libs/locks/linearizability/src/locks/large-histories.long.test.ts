@@ -47,7 +47,7 @@ const mutations: Readonly<Record<string, (history: LockHistory) => LockHistory>>
     ),
   }),
   'an expired holder whose token is accepted': (history) => {
-    const { get, token } = goneAt(history);
+    const { get, token } = findExpiredHold(history);
     const record: LockRecord = {
       caller: 'late',
       key: 'k',
@@ -103,7 +103,7 @@ function tokenOf({ output }: LockRecord): number {
 }
 
 /** A token of an expired session, and a later `get` that no longer showed it. */
-function goneAt({ deadlines, records }: LockHistory): {
+function findExpiredHold({ deadlines, records }: LockHistory): {
   readonly get: LockRecord;
   readonly token: number;
 } {

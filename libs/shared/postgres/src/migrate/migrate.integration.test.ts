@@ -234,8 +234,8 @@ describe('the command', { timeout }, () => {
     expect((await exitOf([], env)).code).toBe(3);
     const failed = await exitOf(['--allow-destructive'], env);
     expect(failed).toMatchObject({ code: 3, output: expect.stringContaining('nothing') });
-    const away = { ...env, DATABASE_URL: 'postgres://user:hidden@127.0.0.1:1/x' };
-    const unreachable = await exitOf([], away);
+    const unreachableEnv = { ...env, DATABASE_URL: 'postgres://user:hidden@127.0.0.1:1/x' };
+    const unreachable = await exitOf([], unreachableEnv);
     expect(unreachable.code).toBe(4);
     expect(unreachable.output).not.toContain('hidden');
   });

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { followRetention } from './retention.ts';
 
 it('reports the retention period at the start and after each check, even after errors', async () => {
-  const away = fail({ kind: 'unavailable', message: 'away' } as const);
-  const { asked, failures, onRetention } = await followed([summary(24), away, summary(168)]);
+  const unreachable = fail({ kind: 'unavailable', message: 'away' } as const);
+  const { asked, failures, onRetention } = await followed([summary(24), unreachable, summary(168)]);
   expect(onRetention).toEqual([86_400_000, 604_800_000]);
   expect(failures).toEqual(['unavailable']);
   expect(asked).toBe(3);

@@ -15,7 +15,7 @@ import {
 type Sighting = { readonly counter: number; readonly sinceMs: number };
 
 /** In failover times. After this long, a worker has no leases left. */
-const goneAfter = 10;
+const abandonedAfter = 10;
 
 /** As a share of the failover time. Leases are renewed every third of it, and seen later. */
 const lateAfter = 0.7;
@@ -128,11 +128,12 @@ export class FleetView {
   }
 
   /** Rows of workers that haven't been seen alive for ten failover times. */
-  longGone(nowMs: number): readonly WorkerStatus[] {
+  listAbandonedWorkers(nowMs: number): readonly WorkerStatus[] {
     const { failoverMs, self } = this.#options;
     return [...this.#workers.values()]
       .filter(
-        ({ row, sinceMs }) => row.workerId !== self && nowMs - sinceMs >= goneAfter * failoverMs,
+        ({ row, sinceMs }) =>
+          row.workerId !== self && nowMs - sinceMs >= abandonedAfter * failoverMs,
       )
       .map(({ row }) => row);
   }

@@ -59,10 +59,10 @@ export class Reachability {
     // The user's function may throw, or never return.
     const reaches = async () => within(ports.time, failoverMs, ports.reachesOutput());
     await this.#call('output', () => reaches().catch(() => false), Boolean);
-    const away = this.#unreachableFor(failoverMs);
-    if (away.join(' ') === this.#reported) return false;
-    this.#reported = away.join(' ');
-    ports.observe({ kind: 'ability-changed', isAble: away.length === 0, away });
+    const unreachable = this.#unreachableFor(failoverMs);
+    if (unreachable.join(' ') === this.#reported) return false;
+    this.#reported = unreachable.join(' ');
+    ports.observe({ kind: 'ability-changed', isAble: unreachable.length === 0, away: unreachable });
     return true;
   }
 

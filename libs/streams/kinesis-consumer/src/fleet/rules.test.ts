@@ -54,8 +54,8 @@ describe('a view of the fleet', () => {
   it('counts a worker as long dead after ten failover times, but never itself', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     view.sawWorkers([rowOf('me'), rowOf('other')], 0);
-    expect(view.longGone(9_999)).toEqual([]);
-    expect(view.longGone(10_000).map(({ workerId }) => workerId)).toEqual(['other']);
+    expect(view.listAbandonedWorkers(9_999)).toEqual([]);
+    expect(view.listAbandonedWorkers(10_000).map(({ workerId }) => workerId)).toEqual(['other']);
   });
 });
 

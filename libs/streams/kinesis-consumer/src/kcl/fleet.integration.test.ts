@@ -5,7 +5,7 @@ import type { ConsumerSettings } from '../settings.ts';
 import { FleetModel, type FleetWorker } from '../testing/fleet.ts';
 
 /** Two and a half minutes: KCL's rows must be unchanged for 90 s. */
-const goneMs = 150_000;
+const deadMs = 150_000;
 
 /** By then, KCL has renewed its new leases. */
 const firstRenewalMs = 13_000;
@@ -78,7 +78,7 @@ describe('our workers next to KCL 3.x', () => {
       worker.stop();
       await fleet.time.pass(30_000);
     }
-    await fleet.time.pass(goneMs);
+    await fleet.time.pass(deadMs);
     expect(ownersOf(fleet)).toEqual({ 'worker-0': 6, 'worker-1': 6 });
     expect(fleet.tables.kcl.lock?.ownerName).toBe('worker-0');
     expect([...fleet.tables.kcl.metrics.keys()]).toEqual([]);
@@ -158,7 +158,7 @@ describe('our workers next to KCL 3.x', () => {
     await fleet.time.pass(60_000);
     old.stop();
     const ours = fleet.start('worker-0');
-    await fleet.time.pass(goneMs);
+    await fleet.time.pass(deadMs);
     expect(fleet.tables.kcl.lock?.ownerName).toBe('worker-0');
     expect(ours.consumer.holdings).toHaveLength(6);
     const later = fleet.startKcl('kcl-b', '3.x');
@@ -213,7 +213,7 @@ describe('our workers next to KCL 3.x', () => {
     await fleet.time.pass(60_000);
     old.stop();
     const first = fleet.start('worker-0');
-    await fleet.time.pass(goneMs);
+    await fleet.time.pass(deadMs);
     const held = fleet.tables.kcl.lock;
     first.kill();
     fleet.start('worker-0');
@@ -283,7 +283,7 @@ describe('renewal by heartbeats', () => {
     const reported = eventsOf(fleet).findLast(({ kind }) => kind === 'kcl-workers-changed');
     expect(reported).toMatchObject({ workers: ['kcl-a'], isRenewalUnfit: true });
     old.kill();
-    await fleet.time.pass(goneMs);
+    await fleet.time.pass(deadMs);
     fleet.tables.leaseWrites.clear();
     await fleet.time.pass(60_000);
     for (const count of fleet.tables.leaseWrites.values()) expect(count).toBeLessThanOrEqual(2);

@@ -20,7 +20,7 @@ import type { KclRows, KclWorkerRow, TableScan } from '../ports/index.ts';
 const rowsMs = 90_000;
 
 /** Slightly more than one interval of KCL's metrics. A worker silent for so long is dead. */
-const goneMs = 35_000;
+const deadMs = 35_000;
 
 /** In failover times. KCL 2.x takes a lease after one. */
 const leasesAfter = 3;
@@ -125,13 +125,13 @@ export class KclPresence {
    * KCL is gone.
    */
   mayGiveTo(worker: string | null, nowMs: number): boolean {
-    return worker === null || !this.isLive || !this.#isGone(worker, nowMs);
+    return worker === null || !this.isLive || !this.#isDead(worker, nowMs);
   }
 
   /** The worker isn't one of ours, and hasn't written anything for so long that it must be dead. */
-  #isGone(worker: string, nowMs: number): boolean {
+  #isDead(worker: string, nowMs: number): boolean {
     const seenMs = this.#signs.get(worker) ?? this.#firstMs;
-    return !this.#isFirst && !this.#isOurs(worker) && nowMs - seenMs >= goneMs;
+    return !this.#isFirst && !this.#isOurs(worker) && nowMs - seenMs >= deadMs;
   }
 
   /** The lock has no owner, or its owner hasn't renewed it in time. */
@@ -175,7 +175,7 @@ export class KclPresence {
       if (untilMs <= nowMs) this.#liveUntil.delete(worker);
     }
     for (const [worker, signMs] of this.#signs) {
-      const isOld = nowMs - signMs >= Math.max(goneMs, this.#failoverMs);
+      const isOld = nowMs - signMs >= Math.max(deadMs, this.#failoverMs);
       if (!isOld) continue;
       this.#signs.delete(worker);
       this.#renewals.delete(worker);
