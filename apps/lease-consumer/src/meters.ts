@@ -107,7 +107,7 @@ export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
       }
     },
   );
-  const troubles = new Troubles();
+  const logThrottle = new LogThrottle();
 
   function observe(event: ConsumerEvent): void {
     switch (event.kind) {
@@ -203,14 +203,14 @@ export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
         return;
       case 'unavailable':
         failures.inc({ what: kindOf(event.what) });
-        if (troubles.isNews(event.what, event.reason, performance.now())) {
+        if (logThrottle.isNews(event.what, event.reason, performance.now())) {
           log.warn('unavailable', { what: event.what, reason: event.reason });
         }
         return;
       case 'processing-failed': {
         failures.inc({ what: 'processing' });
         const reason = event.error instanceof Error ? event.error.message : String(event.error);
-        if (troubles.isNews(`storing ${event.shardId}`, reason, performance.now())) {
+        if (logThrottle.isNews(`storing ${event.shardId}`, reason, performance.now())) {
           log.warn('records_not_stored', { shard: event.shardId, error: event.error });
         }
         return;
@@ -262,10 +262,10 @@ function kindOf(what: string): string {
 /** The same problem is logged again after this time. It can occur several times a second. */
 const repeatMs = 60_000;
 /** Far more than there are shards. The oldest entry is removed first. */
-const troublesMax = 1_000;
+const throttleEntriesMax = 1_000;
 
 /** Remembers what was logged, so that each problem adds only one line a minute. */
-class Troubles {
+class LogThrottle {
   readonly #logged = new Map<string, { readonly reason: string; readonly atMs: number }>();
 
   isNews(what: string, reason: string, nowMs: number): boolean {
@@ -274,7 +274,7 @@ class Troubles {
     this.#logged.delete(what);
     this.#logged.set(what, { reason, atMs: nowMs });
     const [oldest] = this.#logged.keys();
-    if (this.#logged.size > troublesMax && oldest !== undefined) this.#logged.delete(oldest);
+    if (this.#logged.size > throttleEntriesMax && oldest !== undefined) this.#logged.delete(oldest);
     return true;
   }
 }

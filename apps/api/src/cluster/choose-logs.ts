@@ -93,12 +93,12 @@ function chooseContainer(
   const crashed = getActiveStatuses(pod).filter(
     (each) => (previous === true || !each.ready) && hasExited(each),
   );
-  const [troubled] = crashed.toSorted(
+  const [failing] = crashed.toSorted(
     (left, right) =>
       Number(left.ready) - Number(right.ready) ||
       Number(right.name === main?.name) - Number(left.name === main?.name),
   );
-  return (blockingInitContainer(pod) ?? troubled ?? main)?.name;
+  return (blockingInitContainer(pod) ?? failing ?? main)?.name;
 }
 
 function hasExited({ restartCount, state }: ContainerStatus): boolean {

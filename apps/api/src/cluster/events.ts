@@ -21,10 +21,10 @@ export async function eventsOfAll(
   owners: readonly KubeObject[],
   podList: readonly Pod[],
 ): Promise<readonly ClusterEvent[]> {
-  const troubledFirst = podList.toSorted(
+  const unreadyFirst = podList.toSorted(
     (left, right) => Number(isReady(left)) - Number(isReady(right)),
   );
-  const objects = [...owners, ...troubledFirst.slice(0, podsMax)];
+  const objects = [...owners, ...unreadyFirst.slice(0, podsMax)];
   const found = await Promise.all(objects.map((object) => eventsOf(kube, namespace, object)));
   return found
     .flat()

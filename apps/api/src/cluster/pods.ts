@@ -37,7 +37,7 @@ export async function listPods(
 export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
   const { containers = [] } = pod.spec ?? {};
   const statuses = getActiveStatuses(pod);
-  const troubled = statuses.find((status) => reasonOf(status) !== null);
+  const failing = statuses.find((status) => reasonOf(status) !== null);
   const unscheduled = pod.status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
   );
@@ -52,12 +52,12 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     podIp: pod.status?.podIP ?? null,
     reason:
       pod.status?.reason ??
-      (troubled === undefined ? null : reasonOf(troubled)) ??
+      (failing === undefined ? null : reasonOf(failing)) ??
       unscheduled?.reason ??
       null,
     message:
       pod.status?.message ??
-      (troubled === undefined ? null : messageOf(troubled)) ??
+      (failing === undefined ? null : messageOf(failing)) ??
       unscheduled?.message ??
       null,
     containers: statuses.map((status) => ({

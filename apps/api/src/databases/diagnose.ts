@@ -18,8 +18,8 @@ import {
   type Finding,
   type NextStep,
   namespaceDeletedFinding,
+  problemThresholds,
   runbook,
-  troubleLimits,
 } from '../overview/diagnosis.ts';
 import { canRetry } from './plan.ts';
 import { adviseCreateAgain } from './refusals.ts';
@@ -101,7 +101,8 @@ function healthFinding({ database, operations, nowMs, age }: Context): Finding {
   };
   // An operation restarts pods one by one. Its deadline says when that takes too long.
   const isExpected = running !== undefined && health !== 'unhealthy';
-  const isLongUnknown = health === 'unknown' && nowMs - since.getTime() >= troubleLimits.waitingMs;
+  const isLongUnknown =
+    health === 'unknown' && nowMs - since.getTime() >= problemThresholds.waitingMs;
   const isDown = health === 'unhealthy' || health === 'missing';
   if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
     return { ...plain, severity: 'none' };
@@ -132,7 +133,7 @@ function stuckFinding({ database, operations, nowMs, age }: Context): Finding | 
   const oldest = open.at(-1);
   if (oldest === undefined) return null;
   const since = oldest.startedAt === null ? oldest.createdAt : oldest.deadline;
-  const patienceMs = oldest.startedAt === null ? troubleLimits.waitingMs : 0;
+  const patienceMs = oldest.startedAt === null ? problemThresholds.waitingMs : 0;
   if (nowMs - since.getTime() < patienceMs) return null;
   const what = oldest.startedAt === null ? 'has not started for' : 'is past its deadline by';
   const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;

@@ -6,7 +6,7 @@ import {
   countsInWords,
   type JobReports,
   namespaceDeletedState,
-  troubleLimits,
+  problemThresholds,
 } from '../overview/diagnosis.ts';
 import { describeOperation, diagnoseDatabase } from './diagnose.ts';
 
@@ -16,7 +16,7 @@ export function databaseReports(store: DatabaseStore, nowMs: () => number): JobR
     diagnose: async (scope, name) => {
       const database = await store.getDatabase(scope, name);
       if (database === null) return [];
-      const found = await store.withOperations([database], troubleLimits.failureMs);
+      const found = await store.withOperations([database], problemThresholds.failureMs);
       return found.map((each) => diagnoseDatabase(each, nowMs()));
     },
     changes: async (scope, ageMs, limit) =>
@@ -46,7 +46,7 @@ const countedStates = [
 async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
   const [total, suspects] = await Promise.all([
     store.countDatabases(scope),
-    store.listSuspects(scope, troubleLimits.failureMs),
+    store.listSuspects(scope, problemThresholds.failureMs),
   ]);
   const diagnoses = suspects.map((each) => diagnoseDatabase(each, nowMs));
   const counted = countedStates.map(([state, key, words]) => ({

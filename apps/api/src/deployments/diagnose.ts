@@ -1,4 +1,4 @@
-/** Says what is wrong with a deployment. Pure. The store's `findTroubled` has the same rules. */
+/** Says what is wrong with a deployment. Pure. The store's `listCandidates` has the same rules. */
 import { canonicalJson, formatAge, formatCount, namespaceDeletedReason } from '@windlass/base';
 import {
   describeRevision,
@@ -18,8 +18,8 @@ import {
   type Finding,
   type NextStep,
   namespaceDeletedFinding,
+  problemThresholds,
   runbook,
-  troubleLimits,
 } from '../overview/diagnosis.ts';
 import { presentHealth } from './schemas/deployment.ts';
 
@@ -147,7 +147,7 @@ function lastKnownHealth(
     case 'Deleting':
       return {
         ...plain,
-        severity: nowMs - since.getTime() < troubleLimits.waitingMs ? 'none' : 'warning',
+        severity: nowMs - since.getTime() < problemThresholds.waitingMs ? 'none' : 'warning',
         summary: `deleting for ${age(since)}${healthMessage.replace(/^[^;]*/, '')}`,
         next: [runbook('deletion-blocked')],
       };
@@ -199,7 +199,7 @@ function isStalled(
   nowMs: number,
 ): boolean {
   if (health !== 'Progressing' || progressReasons.includes(healthReason)) return false;
-  return nowMs - healthSince.getTime() >= troubleLimits.waitingMs;
+  return nowMs - healthSince.getTime() >= problemThresholds.waitingMs;
 }
 
 function explainProblem(
@@ -351,7 +351,7 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
   const { request, revisions, deadLetter, deployment } = status;
   const open = revisions.findLast((each) => each.status === 'OPEN');
   if (open !== undefined) {
-    if (nowMs - open.createdAt.getTime() < troubleLimits.waitingMs) return null;
+    if (nowMs - open.createdAt.getTime() < problemThresholds.waitingMs) return null;
     // The health says why a deletion waits. Afterwards, only a worker's next try is missing.
     if (open.operation === 'DELETE' && (deployment?.health ?? 'Deleting') === 'Deleting')
       return null;
@@ -369,7 +369,7 @@ function changeFinding(status: DeploymentStatus, nowMs: number, age: Age): Findi
   if (request.status !== 'FAILURE' || newest === undefined) return null;
   const since = request.updatedAt;
   const reason = request.error?.message ?? 'no reason is known';
-  const isRecent = nowMs - since.getTime() < troubleLimits.failureMs;
+  const isRecent = nowMs - since.getTime() < problemThresholds.failureMs;
   const isOpen = deadLetter === null ? isRecent : request.deadLettered;
   const replay: readonly NextStep[] =
     deadLetter === null || !isOpen

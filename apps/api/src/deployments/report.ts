@@ -10,7 +10,7 @@ import {
   countsInWords,
   type JobReports,
   problemsShownMax,
-  troubleLimits,
+  problemThresholds,
 } from '../overview/diagnosis.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDependencies } from './dependencies.ts';
@@ -48,11 +48,11 @@ export function deploymentReports(deps: Dependencies): JobReports {
 
 async function report({ status, nowMs }: Dependencies, scope: Scope) {
   const readAtMs = nowMs();
-  const [{ byHealth, unreadSince }, troubled] = await Promise.all([
+  const [{ byHealth, unreadSince }, unhealthy] = await Promise.all([
     status.countDeployments(scope),
-    status.findTroubled(scope, troubleLimits, problemsShownMax),
+    status.listCandidates(scope, problemThresholds, problemsShownMax),
   ]);
-  const statuses = await status.readStatuses(scope, troubled.identifiers);
+  const statuses = await status.readStatuses(scope, unhealthy.identifiers);
   const total = Object.values(byHealth).reduce((sum, count) => sum + count, 0);
   const unusual = {
     degraded: byHealth.Degraded ?? 0,
@@ -70,7 +70,7 @@ async function report({ status, nowMs }: Dependencies, scope: Scope) {
     problems: statuses
       .map((each) => diagnoseDeployment(each, null, nowMs()))
       .filter(({ severity }) => severity !== 'none'),
-    problemsOmitted: troubled.total - troubled.identifiers.length,
+    problemsOmitted: unhealthy.total - unhealthy.identifiers.length,
     readAtMs: unreadSince?.getTime() ?? readAtMs,
   };
 }

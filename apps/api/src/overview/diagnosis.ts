@@ -159,7 +159,7 @@ export function diagnosisOf(
  * How long a change may wait, and how long a failure stays a problem: over a weekend. A deleted
  * namespace is usually intended, and its team can no longer clear the problem, so that one ends soon.
  */
-export const troubleLimits = {
+export const problemThresholds = {
   waitingMs: 120_000,
   failureMs: 3 * 86_400_000,
   namespaceDeletedMs: 3_600_000,
@@ -171,7 +171,7 @@ export const namespaceDeletedState = 'namespace-deleted';
 export function namespaceDeletedFinding(namespace: string, since: Date, nowMs: number): Finding {
   const ageMs = nowMs - since.getTime();
   return {
-    severity: ageMs < troubleLimits.namespaceDeletedMs ? 'warning' : 'none',
+    severity: ageMs < problemThresholds.namespaceDeletedMs ? 'warning' : 'none',
     state: namespaceDeletedState,
     since,
     summary: `missing for ${formatAge(ageMs)}: its namespace ${namespace} was deleted`,

@@ -49,7 +49,7 @@ export function findingsOf(situation: Situation): readonly Finding[] {
   // Without workers, the rest is out of date, or only a consequence.
   const checks =
     outage === null && isRead
-      ? [unread, lag, recordsLost, workerTrouble, overflow, outputFilling, thrash]
+      ? [unread, lag, recordsLost, checkWorkers, overflow, outputFilling, thrash]
       : [recordsLost];
   const all = [outage, ...checks.map((check) => check(situation))].filter((each) => each !== null);
   return ['critical', 'warning'].flatMap((worst) => all.filter((each) => each.severity === worst));
@@ -164,20 +164,20 @@ function recordsLost({ application: { loss }, nowMs }: Situation): Finding | nul
   };
 }
 
-function workerTrouble({ application: { workers }, nowMs }: Situation): Finding | null {
-  const troubled = workers
+function checkWorkers({ application: { workers }, nowMs }: Situation): Finding | null {
+  const unhealthy = workers
     .filter(({ shards, state }) => state === 'unable' || (state === 'silent' && shards.length > 0))
     .sort((left, right) => (left.name < right.name ? -1 : 1));
-  const [first] = troubled;
+  const [first] = unhealthy;
   if (first === undefined) return null;
   const isSilent = first.state === 'silent';
-  const more = formatCount(troubled.length - 1, 'more worker is', 'more workers are');
+  const more = formatCount(unhealthy.length - 1, 'more worker is', 'more workers are');
   return {
     severity: 'warning',
     state: isSilent ? 'worker-silent' : 'worker-unable',
     sinceMs: isSilent ? first.heardMs : first.errorSinceMs,
     summary: `${first.name}${isSilent ? ' is' : ':'} ${describeWorker(first, 0, nowMs)}`,
-    causes: troubled.length > 1 ? [`${more} silent or can't read`] : [],
+    causes: unhealthy.length > 1 ? [`${more} silent or can't read`] : [],
     runbook: 'stream-lag-grows',
   };
 }

@@ -82,7 +82,7 @@ export async function supervise(
 function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<number>();
   let commandCode: number | null = null;
-  let troubleCode: number | null = null;
+  let lockFailureCode: number | null = null;
   let stoppingSinceMs: number | null = null;
 
   function check(): void {
@@ -96,15 +96,15 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
       stoppingSinceMs ??= nowMs;
     }
     // A command that has ended by itself only counts if it certainly had the lock until then.
-    const isInTrouble = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
-    if (isInTrouble && troubleCode === null) {
+    const isLockAtRisk = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
+    if (isLockAtRisk && lockFailureCode === null) {
       const { message, exitCode } = troubleOf(lock);
       printNotice(
         `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
       );
-      troubleCode = exitCode;
+      lockFailureCode = exitCode;
     }
-    if (commandCode !== null && !group.isAlive()) finish(troubleCode ?? commandCode);
+    if (commandCode !== null && !group.isAlive()) finish(lockFailureCode ?? commandCode);
     else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
       printNotice(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
       child.unref();

@@ -45,7 +45,7 @@ import { releaseRevision } from './revisions/release-revision.ts';
 import { renewClaim } from './revisions/renew-claim.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
-import { findTroubled } from './status/find-troubled.ts';
+import { listCandidates } from './status/find-troubled.ts';
 import { readStalledRevisions } from './status/read-stalled.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 import type { StatusStore } from './status/status.ts';
@@ -117,7 +117,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
     },
     status: {
       countDeployments: bound(countDeployments),
-      findTroubled: bound(findTroubled),
+      listCandidates: bound(listCandidates),
       readStatuses: bound(readStatuses),
       listRecentRevisions: bound(listRecentRevisions),
       countDeadLetters: bound(countDeadLetters),

@@ -159,7 +159,7 @@ SELECT request_id, replace(identifier, 'app', 'db'), namespace, identifier, user
   FROM identifiers`;
 
 /** For the overview: 100 deployments are degraded, and 100 databases have missed their backups. */
-const troubles = [
+const problemStatements = [
   `UPDATE deployments SET health = 'Degraded' WHERE identifier LIKE '%00'`,
   `UPDATE databases SET spec = '{"backupSchedule": "0 3 * * *"}', backups_read_at = now() + interval '3 days'
     WHERE name LIKE '%00'`,
@@ -177,7 +177,7 @@ async function fill(url: string, database: Pool): Promise<void> {
   figuresOf(outcome, 202);
   await database.query(deploymentRows);
   await database.query(databaseRows);
-  for (const statement of troubles) await database.query(statement);
+  for (const statement of problemStatements) await database.query(statement);
   await database.query(`UPDATE revisions SET status = 'SUCCESS', ended_at = now()`);
   // The relay of the outbox, and then autovacuum, would run during the first measurement.
   await eventually(

@@ -141,9 +141,9 @@ export class Faults {
     this.#later(lastsMs, () => link.heal());
   }
 
-  #later(ms: number, mend: () => void): void {
+  #later(ms: number, heal: () => void): void {
     this.#parts.fleet.time.after(ms, () => {
-      if (!this.#isOver) mend();
+      if (!this.#isOver) heal();
     });
   }
 }

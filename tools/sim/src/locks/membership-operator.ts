@@ -163,11 +163,11 @@ export class MembershipOperator {
   #part(side: readonly SimulatedNode[]): void {
     const { network, scheduler, trace } = this.#world;
     const rest = this.#cluster.nodes.filter((each) => !side.includes(each));
-    const mend = network.part(side.map(placeOf), rest.map(placeOf));
+    const heal = network.part(side.map(placeOf), rest.map(placeOf));
     trace.add('nodes', side.map(({ id }) => id).join(' '), 'are cut off from the rest');
     const lastsMs = this.#random.integer(cutMsMin, cutMsMax);
     this.#partedUntilMs = scheduler.nowMs + lastsMs;
-    scheduler.after(lastsMs, mend);
+    scheduler.after(lastsMs, heal);
   }
 
   get #leader(): SimulatedNode | undefined {

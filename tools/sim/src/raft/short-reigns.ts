@@ -41,7 +41,7 @@ export class ShortReigns {
   readonly #propose: (node: RaftNode, bytes: number) => void;
   #isOn = false;
   #reign: Reign | null = null;
-  #mend: () => void = () => undefined;
+  #heal: () => void = () => undefined;
   #down: RaftNode | null = null;
   #lastTerm = 0;
   #recounts = 0;
@@ -84,8 +84,8 @@ export class ShortReigns {
     const { scheduler, trace } = this.#world;
     this.#lastTerm = term;
     this.#reign = null;
-    this.#mend();
-    this.#mend = () => undefined;
+    this.#heal();
+    this.#heal = () => undefined;
     if (this.#random.chance(0.1)) return;
     const reign = { leader, term, commit, inherited: lastIndex - 1 };
     this.#reign = reign;
@@ -115,10 +115,10 @@ export class ShortReigns {
   #leaveWith(leader: RaftNode, company: readonly NodeId[]): void {
     const side = [leader.id, ...company];
     const rest = this.#nodes.map(({ id }) => id).filter((id) => !side.includes(id));
-    const before = this.#mend;
-    const mend = this.#world.network.part(side, rest);
-    this.#mend = () => {
-      mend();
+    const before = this.#heal;
+    const heal = this.#world.network.part(side, rest);
+    this.#heal = () => {
+      heal();
       before();
     };
   }
@@ -133,8 +133,8 @@ export class ShortReigns {
   #fall(reign: Reign): void {
     if (!this.#isOn || this.#reign !== reign) return;
     this.#reign = null;
-    this.#mend();
-    this.#mend = () => undefined;
+    this.#heal();
+    this.#heal = () => undefined;
     const { leader } = reign;
     const back = this.#down;
     this.#down = leader;

@@ -87,13 +87,13 @@ export class SplitChanges {
     const rest = this.#nodes.filter(({ id }) => !side.includes(id)).map(({ id }) => id);
     trace.add('change', JSON.stringify(changes), 'with', side.join(' '), 'cut off from the rest');
     this.#strikes += 1;
-    const mend = network.part(side, rest);
+    const heal = network.part(side, rest);
     let isProposed = false;
     leader.act((raft: Raft) => {
       isProposed = raft.proposeConfiguration(changes).ok;
     });
-    if (isProposed) scheduler.after(this.#random.integer(cutMsMin, cutMsMax), mend);
-    else mend();
+    if (isProposed) scheduler.after(this.#random.integer(cutMsMin, cutMsMax), heal);
+    else heal();
   }
 
   /** All learners become voters, and some voters are removed. */

@@ -47,5 +47,5 @@ export function loseRegion(
       if (kind === 'is cut off' || kind === 'hears nothing') network.cut(far, near);
     }
   }
-  scheduler.after(lastsMs, () => network.mendAll(inside, outside));
+  scheduler.after(lastsMs, () => network.healAll(inside, outside));
 }

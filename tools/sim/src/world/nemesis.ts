@@ -165,12 +165,12 @@ export class Nemesis {
         if (inward) network.cut(outside, inside);
       }
     }
-    this.#later(lastsMs, () => network.mendAll(group, rest));
+    this.#later(lastsMs, () => network.healAll(group, rest));
   }
 
-  #later(delayMs: number, mend: () => void): void {
+  #later(delayMs: number, heal: () => void): void {
     this.#world.scheduler.after(delayMs, () => {
-      if (!this.#isOver) mend();
+      if (!this.#isOver) heal();
     });
   }
 }

@@ -69,10 +69,10 @@ export class Network {
         this.cut(far, near);
       }
     }
-    return () => this.mendAll(inside, outside);
+    return () => this.healAll(inside, outside);
   }
 
-  mendAll(inside: readonly Endpoint[], outside: readonly Endpoint[]): void {
+  healAll(inside: readonly Endpoint[], outside: readonly Endpoint[]): void {
     for (const near of inside) {
       for (const far of outside) {
         this.mend(near, far);

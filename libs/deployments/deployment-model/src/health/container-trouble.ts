@@ -12,7 +12,7 @@ import {
   longRunMs,
 } from './container.ts';
 import { findNewestEvent, seenAtMs } from './events.ts';
-import type { Trouble } from './trouble.ts';
+import type { PodProblem } from './trouble.ts';
 
 /** Reasons for waiting that are part of a normal start. */
 const startingReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
@@ -49,31 +49,31 @@ const stopCauses = [
 ] as const;
 
 /** The problem of a container; null if there is none (yet). */
-export function containerTrouble(container: Container, nowMs: number): Trouble | null {
+export function findContainerProblem(container: Container, nowMs: number): PodProblem | null {
   const { name, isInit, status } = container;
   const { waiting, running, terminated } = status.state ?? {};
-  if (running !== undefined) return runningTrouble(container, nowMs);
+  if (running !== undefined) return findRunningContainerProblem(container, nowMs);
   if (isInit && terminated?.exitCode === 0) return null;
   const exit = terminated ?? status.lastState?.terminated;
   const { reason, message = reason } = waiting ?? {};
   if (reason === undefined || startingReasons.has(reason)) {
-    return exit === undefined ? null : exitTrouble(container, exit);
+    return exit === undefined ? null : toExitProblem(container, exit);
   }
-  if (reason === 'CrashLoopBackOff' && exit !== undefined) return exitTrouble(container, exit);
+  if (reason === 'CrashLoopBackOff' && exit !== undefined) return toExitProblem(container, exit);
   // Kubernetes has no list of these reasons, but their names follow this rule.
   const stuck = reason.startsWith('Err') || /(?:Error|BackOff|InvalidImageName)$/.test(reason);
   return { reason, message: `container ${name}: ${message}`, stuck };
 }
 
-function runningTrouble(container: Container, nowMs: number): Trouble | null {
+function findRunningContainerProblem(container: Container, nowMs: number): PodProblem | null {
   const { name, isInit, status, events } = container;
   const exit = status.lastState?.terminated;
   const startMs = getStartMs(container);
   const recoveredAtMs = findPeriodEnd(getSeenMs(container), getRecoveryMs(container), nowMs);
   if (exit !== undefined && recoveredAtMs !== null) {
-    return { ...exitTrouble(container, exit), runningSinceMs: startMs, untilMs: recoveredAtMs };
+    return { ...toExitProblem(container, exit), runningSinceMs: startMs, untilMs: recoveredAtMs };
   }
-  if (status.ready) return readyTrouble(container, nowMs);
+  if (status.ready) return findReadyContainerProblem(container, nowMs);
   // An init container doesn't have to be ready.
   if (isInit) return null;
   const probe = findNewestEvent(events, ({ reason }) => reason === 'Unhealthy');
@@ -84,7 +84,7 @@ function runningTrouble(container: Container, nowMs: number): Trouble | null {
   return { reason, message, stuck: false, untilMs };
 }
 
-function readyTrouble(container: Container, nowMs: number): Trouble | null {
+function findReadyContainerProblem(container: Container, nowMs: number): PodProblem | null {
   const { name, events } = container;
   const starting = { reason: 'Starting', stuck: false };
   const [liveness] = stopCauses;
@@ -107,7 +107,7 @@ function readyTrouble(container: Container, nowMs: number): Trouble | null {
   return { ...starting, message, untilMs };
 }
 
-function exitTrouble(container: Container, exit: ContainerStateTerminated): Trouble {
+function toExitProblem(container: Container, exit: ContainerStateTerminated): PodProblem {
   const { name, status } = container;
   const { restartCount, state } = status;
   const exits = restartCount + (state?.terminated === undefined ? 0 : 1);

@@ -1,18 +1,22 @@
 import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findWatchEnd, getContainers, longRunMs } from './container.ts';
-import { containerTrouble } from './container-trouble.ts';
+import { findContainerProblem } from './container-trouble.ts';
 import { newestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
-import { rankOf, type Trouble } from './trouble.ts';
+import { type PodProblem, rankOf } from './trouble.ts';
 
 /** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
 
 /** The worst problem of a pod; null if there is none (yet). */
-export function podTrouble(pod: Pod, events: readonly KubeEvent[], nowMs: number): Trouble | null {
-  const containers = getContainers(pod, events).map((each) => containerTrouble(each, nowMs));
-  if (pod.status?.phase === 'Failed') return failedPodTrouble(pod.status, worst(containers));
-  return worst([...conditionTroubles(pod), ...containers, ...startTroubles(pod, events)]);
+export function findPodProblem(
+  pod: Pod,
+  events: readonly KubeEvent[],
+  nowMs: number,
+): PodProblem | null {
+  const containers = getContainers(pod, events).map((each) => findContainerProblem(each, nowMs));
+  if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, worst(containers));
+  return worst([...listConditionProblems(pod), ...containers, ...listStartProblems(pod, events)]);
 }
 
 /** The pods whose events can change the health, those with the worst problems first. */
@@ -20,8 +24,8 @@ export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly 
   return pods
     .filter((pod) => !hasEnded(pod))
     .flatMap((pod) => {
-      const trouble = podTrouble(pod, [], nowMs);
-      if (trouble !== null) return [{ pod, rank: rankOf(trouble) }];
+      const problem = findPodProblem(pod, [], nowMs);
+      if (problem !== null) return [{ pod, rank: rankOf(problem) }];
       const isStable =
         condition(pod, 'Ready')?.status === 'True' && findRecheckMs([pod], nowMs) === undefined;
       return isStable ? [] : [{ pod, rank: Number.MAX_SAFE_INTEGER }];
@@ -43,7 +47,7 @@ export function hasEnded({ status }: Pod): boolean {
 }
 
 /** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
-export function evictionLoop(pods: readonly Pod[], nowMs: number): Trouble | null {
+export function evictionLoop(pods: readonly Pod[], nowMs: number): PodProblem | null {
   const [newest, before] = pods
     .filter(
       ({ status }) => status?.reason === 'Evicted' && /exceed.* limit/.test(status.message ?? ''),
@@ -63,32 +67,35 @@ export function evictionLoop(pods: readonly Pod[], nowMs: number): Trouble | nul
  * If the pod was evicted, or refused by its node, another pod replaces it, and may work. If it failed
  * without such a reason, its containers have failed, and nothing starts them again.
  */
-function failedPodTrouble(status: NonNullable<Pod['status']>, exit: Trouble | null): Trouble {
+function toFailedPodProblem(
+  status: NonNullable<Pod['status']>,
+  exit: PodProblem | null,
+): PodProblem {
   const reason = status.reason ?? 'PodFailed';
   const failed = { reason, message: status.message ?? reason, stuck: false };
   return status.reason !== undefined || exit === null ? failed : { ...exit, stuck: true };
 }
 
-function conditionTroubles(pod: Pod): readonly Trouble[] {
-  const troubles: Trouble[] = [];
+function listConditionProblems(pod: Pod): readonly PodProblem[] {
+  const problems: PodProblem[] = [];
   const scheduled = condition(pod, 'PodScheduled');
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') {
     const message = scheduled.message ?? 'no node can run the pod';
     const since = scheduled.lastTransitionTime;
-    troubles.push({ reason: 'Unschedulable', message, stuck: true, since });
+    problems.push({ reason: 'Unschedulable', message, stuck: true, since });
   }
   if (condition(pod, 'ContainersReady')?.status === 'True') {
     const ready = condition(pod, 'Ready');
     if (ready?.status === 'False') {
       const message = ready.message ?? "a readiness gate isn't ready";
-      troubles.push({ reason: 'NotReady', message, stuck: false });
+      problems.push({ reason: 'NotReady', message, stuck: false });
     }
   }
-  return troubles;
+  return problems;
 }
 
 /** If a pod doesn't start, only its events say why, such as FailedMount. */
-function startTroubles(pod: Pod, events: readonly KubeEvent[]): readonly Trouble[] {
+function listStartProblems(pod: Pod, events: readonly KubeEvent[]): readonly PodProblem[] {
   const started = (pod.status?.containerStatuses ?? []).some(
     (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,
   );
@@ -110,8 +117,8 @@ function condition(pod: Pod, type: string): ObjectCondition | undefined {
   return pod.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
-function worst(troubles: readonly (Trouble | null)[]): Trouble | null {
-  const found = troubles.filter((trouble) => trouble !== null);
+function worst(problems: readonly (PodProblem | null)[]): PodProblem | null {
+  const found = problems.filter((problem) => problem !== null);
   const worstFirst = found.toSorted(
     (left, right) => rankOf(left) - rankOf(right) || compareText(left.message, right.message),
   );

@@ -26,8 +26,8 @@ import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube
 import { newestWarning } from './events.ts';
 import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
-import { evictionLoop, findRecheckMs, hasEnded, podTrouble } from './pod-trouble.ts';
-import { getPatienceEndMs, rankOf, type Trouble } from './trouble.ts';
+import { evictionLoop, findPodProblem, findRecheckMs, hasEnded } from './pod-trouble.ts';
+import { getPatienceEndMs, type PodProblem, rankOf } from './trouble.ts';
 import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
@@ -49,14 +49,14 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
   const newest = newestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   const pastDeadline = deadlineOf(newest, deployment);
-  const trouble =
+  const problem =
     creationFailure(deployment) ??
     replicaFailure(deployment) ??
     evictionLoop(newest.pods, nowMs) ??
     worstPod(newest.pods, input.events, nowMs) ??
     missingPods(deployment, newest, input.events);
   const isOutage = isLongUnavailable(deployment, newest, nowMs);
-  if (trouble !== null) return toHealth(trouble, pastDeadline !== null || isOutage, nowMs);
+  if (problem !== null) return toHealth(problem, pastDeadline !== null || isOutage, nowMs);
   if (pastDeadline !== null) {
     const message = bounded(pastDeadline.message ?? 'no progress within the deadline');
     return { health: Health.Degraded, reason: 'ProgressDeadlineExceeded', message };
@@ -118,8 +118,8 @@ function completeHealth(
   nowMs: number,
 ): RolloutHealth {
   const live = pods.filter((pod) => !hasEnded(pod));
-  const trouble = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
-  if (trouble !== null) return toHealth(trouble, false, nowMs);
+  const problem = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
+  if (problem !== null) return toHealth(problem, false, nowMs);
   const { desired, ready } = countsOf(deployment);
   return {
     health: Health.Healthy,
@@ -129,15 +129,15 @@ function completeHealth(
   };
 }
 
-function toHealth(trouble: Trouble, isPastDeadline: boolean, nowMs: number): RolloutHealth {
-  const patienceEndMs = getPatienceEndMs(trouble);
+function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): RolloutHealth {
+  const patienceEndMs = getPatienceEndMs(problem);
   const isDegraded = isPastDeadline || patienceEndMs <= nowMs;
   const isWaiting = !isDegraded && Number.isFinite(patienceEndMs);
   return {
     health: isDegraded ? Health.Degraded : Health.Progressing,
-    reason: trouble.reason,
-    message: bounded(trouble.message),
-    recheckAtMs: isWaiting ? patienceEndMs : trouble.untilMs,
+    reason: problem.reason,
+    message: bounded(problem.message),
+    recheckAtMs: isWaiting ? patienceEndMs : problem.untilMs,
   };
 }
 
@@ -216,18 +216,18 @@ function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: nu
 }
 
 /** This failure leaves observedGeneration as it was. If the generation was observed, the condition is outdated. */
-function creationFailure(deployment: Deployment): Trouble | null {
+function creationFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'Progressing');
   const failed = failure?.status === 'False' && failure.reason === 'ReplicaSetCreateError';
   return failed && !isObserved(deployment) ? troubleOf(failure) : null;
 }
 
-function replicaFailure(deployment: Deployment): Trouble | null {
+function replicaFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'ReplicaFailure');
   return failure?.status === 'True' ? troubleOf(failure) : null;
 }
 
-function troubleOf(failure: ObjectCondition): Trouble {
+function troubleOf(failure: ObjectCondition): PodProblem {
   const reason = failure.reason ?? 'ReplicaFailure';
   const { lastTransitionTime: since, message = reason } = failure;
   return { reason, message, stuck: true, since };
@@ -242,14 +242,14 @@ function worstPod(
   pods: readonly Pod[],
   events: readonly KubeEvent[],
   nowMs: number,
-): Trouble | null {
-  const isPatient = (trouble: Trouble) => Number(nowMs < getPatienceEndMs(trouble));
-  const troubled = pods
+): PodProblem | null {
+  const isPatient = (problem: PodProblem) => Number(nowMs < getPatienceEndMs(problem));
+  const unhealthy = pods
     .flatMap((pod) => {
-      const trouble = podTrouble(pod, events, nowMs);
-      if (trouble === null) return [];
+      const problem = findPodProblem(pod, events, nowMs);
+      if (problem === null) return [];
       return [
-        { name: nameOf(pod), trouble: { since: pod.metadata.creationTimestamp, ...trouble } },
+        { name: nameOf(pod), trouble: { since: pod.metadata.creationTimestamp, ...problem } },
       ];
     })
     // The sort is stable, so pods with the same rank stay sorted by name.
@@ -258,9 +258,9 @@ function worstPod(
         isPatient(left.trouble) - isPatient(right.trouble) ||
         rankOf(left.trouble) - rankOf(right.trouble),
     );
-  const first = troubled[0];
+  const first = unhealthy[0];
   if (first === undefined) return null;
-  const alike = troubled.filter(({ trouble }) => trouble.reason === first.trouble.reason);
+  const alike = unhealthy.filter(({ trouble }) => trouble.reason === first.trouble.reason);
   const more = alike.length === 1 ? '' : ` (and ${alike.length - 1} more)`;
   const ends = alike.flatMap(({ trouble }) => trouble.untilMs ?? []);
   return {
@@ -275,7 +275,7 @@ function missingPods(
   deployment: Deployment,
   newest: NewestPods,
   events: readonly KubeEvent[],
-): Trouble | null {
+): PodProblem | null {
   if (newest.pods.length >= countsOf(deployment).desired) return null;
   const warning =
     (newest.replicaSet === null ? null : newestWarning(newest.replicaSet, events)) ??

@@ -1,6 +1,6 @@
 /** The problem of a pod, and which one is reported if there are several. */
 
-export type Trouble = {
+export type PodProblem = {
   /** The name that Kubernetes uses, if it has one. */
   readonly reason: string;
   readonly message: string;
@@ -34,7 +34,7 @@ const patienceSeconds: Readonly<Record<string, number>> = {
 };
 
 /** When the grace period ends. Never, for a problem that may go away by itself. */
-export function getPatienceEndMs({ stuck, reason, since, runningSinceMs }: Trouble): number {
+export function getPatienceEndMs({ stuck, reason, since, runningSinceMs }: PodProblem): number {
   if (!stuck) return Number.POSITIVE_INFINITY;
   const endMs = (Date.parse(since ?? '') || 0) + (patienceSeconds[reason] ?? 0) * 1_000;
   return runningSinceMs !== undefined && runningSinceMs < endMs ? Number.POSITIVE_INFINITY : endMs;
@@ -64,11 +64,11 @@ const order = [
 ] as const;
 
 /** The problem with the lowest rank is reported. */
-export function rankOf(trouble: Trouble): number {
-  const known = (order as readonly string[]).indexOf(trouble.reason);
+export function rankOf(problem: PodProblem): number {
+  const known = (order as readonly string[]).indexOf(problem.reason);
   const position = known >= 0 ? known : order.length;
-  if (trouble.stuck) return position;
+  if (problem.stuck) return position;
   // These only say that a container isn't ready yet, so they come last.
-  const last = ['NotReady', 'Starting'].indexOf(trouble.reason) + 1;
+  const last = ['NotReady', 'Starting'].indexOf(problem.reason) + 1;
   return order.length + 1 + position + last;
 }

@@ -3,12 +3,12 @@ import { namespaceDeletedReason } from '@windlass/base';
 import { progressReasons } from '@windlass/deployment-model';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, scopeValues } from '@windlass/postgres/sql';
-import type { TroubleLimits } from './status.ts';
+import type { ProblemThresholds } from './status.ts';
 
-export async function findTroubled(
+export async function listCandidates(
   { prisma }: Postgres,
   scope: Scope,
-  { waitingMs, failureMs, namespaceDeletedMs }: TroubleLimits,
+  { waitingMs, failureMs, namespaceDeletedMs }: ProblemThresholds,
   limit: number,
 ) {
   const values = [...scopeValues(scope), waitingMs, failureMs, limit, namespaceDeletedMs];

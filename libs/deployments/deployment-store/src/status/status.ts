@@ -6,9 +6,9 @@ import type { DeploymentRecord, ListedRevision, RequestRecord } from '../request
 export type StatusStore = {
   readonly countDeployments: (scope: Scope) => Promise<DeploymentCounts>;
   /** The identifiers with a problem: the worst and newest ones first. */
-  readonly findTroubled: (
+  readonly listCandidates: (
     scope: Scope,
-    limits: TroubleLimits,
+    limits: ProblemThresholds,
     limit: number,
   ) => Promise<{ readonly identifiers: readonly string[]; readonly total: number }>;
   /** Leaves out identifiers that are free, or outside the scope. */
@@ -33,7 +33,7 @@ export type DeploymentCounts = {
   readonly unreadSince: Date | null;
 };
 
-export type TroubleLimits = {
+export type ProblemThresholds = {
   /** A change that isn't applied after this time is a problem. So is a deletion. */
   readonly waitingMs: number;
   /** A failed change is a problem for this time, unless another change follows. */

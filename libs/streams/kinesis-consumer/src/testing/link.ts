@@ -32,7 +32,7 @@ export class Link {
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
-    this.trouble = calmTrouble(parts.latencyMsMax);
+    this.trouble = noFaults(parts.latencyMsMax);
   }
 
   get process(): VirtualProcess {
@@ -40,7 +40,7 @@ export class Link {
   }
 
   heal(): void {
-    Object.assign(this.trouble, calmTrouble(this.#parts.latencyMsMax));
+    Object.assign(this.trouble, noFaults(this.#parts.latencyMsMax));
   }
 
   /** After an error, it is unknown whether the call was done, or will be. */
@@ -73,6 +73,6 @@ export class Link {
   }
 }
 
-function calmTrouble(latencyMsMax: number): Trouble {
+function noFaults(latencyMsMax: number): Trouble {
   return { latencyMsMax, isCut: false, lossRatio: 0, silenceRatio: 0, lateRatio: 0 };
 }

@@ -14,7 +14,7 @@ import {
   type DynamodbFailure,
   type DynamodbRow,
   deniedReason,
-  type Trouble,
+  type ErrorClass,
   troubleOf,
 } from './failures.ts';
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
@@ -24,7 +24,7 @@ export type CallOptions = {
   readonly signal?: AbortSignal;
 };
 
-type AttemptOutcome = 'done' | Trouble['kind'] | 'deadline';
+type AttemptOutcome = 'done' | ErrorClass['kind'] | 'deadline';
 
 /** The report of one call, for metrics. */
 export type CallReport = {
@@ -166,18 +166,18 @@ async function sendWithRetries<Output>(
       attempts.push('deadline');
       return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
-    const trouble = troubleOf(cause);
-    attempts.push(trouble.kind);
-    if (!isWorthATry(trouble)) {
-      return { tries: attempts, result: answerOf(trouble, cause, mayHaveHappened) };
+    const classified = troubleOf(cause);
+    attempts.push(classified.kind);
+    if (!isWorthATry(classified)) {
+      return { tries: attempts, result: answerOf(classified, cause, mayHaveHappened) };
     }
-    mayHaveHappened ||= trouble.kind === 'unavailable';
+    mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
       await pause(fullJitterMs(attempts.length, policy, random), ending);
       if (!ending.aborted) continue;
     }
     // `throttled` promises that nothing was done.
-    const throttled = trouble.kind === 'throttled' && !mayHaveHappened;
+    const throttled = classified.kind === 'throttled' && !mayHaveHappened;
     const result: CallOutcome<Output> = throttled
       ? { kind: 'throttled' }
       : { kind: 'failed', outcome: 'unavailable', cause };
@@ -185,29 +185,32 @@ async function sendWithRetries<Output>(
   }
 }
 
-type TransientError = Extract<Trouble, { kind: 'throttled' | 'clock-corrected' | 'unavailable' }>;
+type TransientError = Extract<
+  ErrorClass,
+  { kind: 'throttled' | 'clock-corrected' | 'unavailable' }
+>;
 
-function isWorthATry(trouble: Trouble): trouble is TransientError {
-  return ['throttled', 'clock-corrected', 'unavailable'].includes(trouble.kind);
+function isWorthATry(classified: ErrorClass): classified is TransientError {
+  return ['throttled', 'clock-corrected', 'unavailable'].includes(classified.kind);
 }
 
 function answerOf(
-  trouble: Exclude<Trouble, TransientError>,
+  classified: Exclude<ErrorClass, TransientError>,
   cause: unknown,
   mayHaveHappened: boolean,
 ): Exclude<CallOutcome<never>, { kind: 'done' }> {
-  switch (trouble.kind) {
+  switch (classified.kind) {
     case 'condition-failed':
-      return { kind: 'condition-failed', item: trouble.item, mayHaveHappened };
+      return { kind: 'condition-failed', item: classified.item, mayHaveHappened };
     case 'table-missing':
     case 'table-busy':
-      return { kind: trouble.kind };
+      return { kind: classified.kind };
     case 'access-denied':
       return { kind: 'access-denied', reason: deniedReason(cause) };
     case 'refused':
       return { kind: 'failed', outcome: 'refused', cause };
     default:
-      return unreachable(trouble);
+      return unreachable(classified);
   }
 }
 

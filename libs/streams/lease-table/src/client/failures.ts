@@ -13,7 +13,7 @@ export type DynamodbFailure =
 
 export type DynamodbRow = Readonly<Record<string, AttributeValue>>;
 
-export type Trouble =
+export type ErrorClass =
   /** `item` is the row before the write, if DynamoDB returns it. */
   | { readonly kind: 'condition-failed'; readonly item: DynamodbRow | null }
   | { readonly kind: 'throttled' }
@@ -60,7 +60,7 @@ const unavailableNames: ReadonlySet<string> = new Set([
   'TransactionConflictException',
 ]);
 
-export function troubleOf(error: unknown): Trouble {
+export function troubleOf(error: unknown): ErrorClass {
   if (!(error instanceof Error)) return { kind: 'refused' };
   if (error instanceof ConditionalCheckFailedException) {
     return { kind: 'condition-failed', item: error.Item ?? null };

@@ -129,7 +129,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       );
       if (created.kind !== 'conflict' || created.row === null) return coordinatorWritten(created);
       if (decodeCoordinator(created.row).ok) return coordinatorWritten(created);
-      const update = mendingUpdate(created.row, set);
+      const update = repairUpdate(created.row, set);
       return coordinatorWritten(
         await updateRow(dynamodb, 'mend-coordinator', coordinator, update, options),
       );
@@ -176,7 +176,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
  * Replaces a damaged row. The condition is that it is still damaged in the same way, so only one of
  * many workers replaces it.
  */
-function mendingUpdate(broken: DynamodbRow, set: DynamodbRow): RowUpdate {
+function repairUpdate(broken: DynamodbRow, set: DynamodbRow): RowUpdate {
   const createdAt = broken['created_at'];
   return {
     set: createdAt?.S === undefined ? set : { ...set, created_at: createdAt },
