@@ -39,11 +39,11 @@ describe('permissions', () => {
         render(chart, { set: chart === 'reconciler' ? [] : ['rbac.databases=true'] }),
       ),
     );
-    const wanted = rightsOf(parts.flat());
-    expect(rightsOf(await render('single-pod'))).toEqual(wanted);
-    expect(rightsOf(plain)).toEqual(wanted);
+    const expected = rightsOf(parts.flat());
+    expect(rightsOf(await render('single-pod'))).toEqual(expected);
+    expect(rightsOf(plain)).toEqual(expected);
     // For the teams, also if rbac.namespaces limits the rest.
-    expect(wanted).toContain('* list namespaces ');
+    expect(expected).toContain('* list namespaces ');
   });
 
   it('of the API only allow it to read if dry runs are off', async () => {

@@ -217,10 +217,10 @@ describe('a release', { timeout: 300_000 }, () => {
 
   it('creates, shows, changes and deletes a deployment, also as a dry run', async () => {
     const service = { ports: [{ port: 80 }] };
-    const wanted = { identifier: 'web', image: 'nginx:1.27', replicas: 1, service };
-    const dryRun = await call('POST', '/deployments/requests/create?dryRun=server', wanted);
+    const desired = { identifier: 'web', image: 'nginx:1.27', replicas: 1, service };
+    const dryRun = await call('POST', '/deployments/requests/create?dryRun=server', desired);
     expect(dryRun).toMatchObject({ status: 200, body: { valid: true, problems: [] } });
-    const made = await call('POST', '/deployments/requests/create', wanted);
+    const made = await call('POST', '/deployments/requests/create', desired);
     expect(made.status).toBe(202);
     await untilSuccess(made.body['id']);
     await eventually(

@@ -82,11 +82,11 @@ describe('make clean works', () => {
     [{ CLUSTER: 'minikube', NAMESPACE: 'x' }, 'deploy.sh clean minikube x'],
     [{ CLUSTER: 'local', NAMESPACE: 'x' }, 'On this machine, stack default\nstack.sh clean  x'],
     [{ CLUSTER: 'prod' }, 'CLUSTER=prod: must be current, kind, minikube or local'],
-  ])('where %o says, also in .env', async (variables: Variables, wanted) => {
-    expect(await make('clean', variables)).toBe(wanted);
+  ])('where %o says, also in .env', async (variables: Variables, expected) => {
+    expect(await make('clean', variables)).toBe(expected);
     const lines = Object.entries(variables).map(([name, value]) => `${name}="${value}" # mine\n`);
     writeFileSync(join(checkout, '.env'), lines.join(''));
-    expect(await make('clean')).toBe(wanted);
+    expect(await make('clean')).toBe(expected);
     expect(await make('clean', { CLUSTER: 'local', NAMESPACE: '' })).toBe(here);
   });
 
@@ -107,11 +107,11 @@ describe('make clean works', () => {
   });
 
   it.each(['fb env', 'fb_env', '../fb'])('with STACK=%s of .env as it is', async (stack) => {
-    const wanted = `On this machine, stack ${stack}\nstack.sh clean`;
-    expect(await make('clean', { STACK: stack })).toBe(wanted);
+    const expected = `On this machine, stack ${stack}\nstack.sh clean`;
+    expect(await make('clean', { STACK: stack })).toBe(expected);
     for (const value of [stack, `"${stack}"`, `${stack} # mine`]) {
       writeFileSync(join(checkout, '.env'), `STACK=${value}\n`);
-      expect(await make('clean')).toBe(wanted);
+      expect(await make('clean')).toBe(expected);
     }
   });
 
@@ -142,8 +142,8 @@ describe('after make deploy', () => {
     ['test-workers', 'stack.sh deployed-test-workers shared dep-manager'],
     ['stop', '`make stop` only works on this machine: add CLUSTER=local'],
     ['run-worker', '`make run-worker` only works on this machine: add CLUSTER=local'],
-  ])('make %s names the cluster first', async (command, wanted) => {
-    expect(await make(command)).toBe(`In the namespace dep-manager of shared\n${wanted}`);
+  ])('make %s names the cluster first', async (command, expected) => {
+    expect(await make(command)).toBe(`In the namespace dep-manager of shared\n${expected}`);
   });
 
   it('make run starts Windlass on this machine, unless CLUSTER says something else', async () => {

@@ -210,12 +210,12 @@ describe('two single pods', { timeout: 240_000 }, () => {
     onTestFinished(async () => {
       for (const name of [changed, lost]) await kube.delete(namespaces, keyOf(name));
     });
-    const expectNamespaces = (user: string, wanted: readonly string[]) =>
+    const expectNamespaces = (user: string, expected: readonly string[]) =>
       eventually(
         async () => {
           const { body } = await call('GET', '/me', undefined, user);
           const names: string[] = body.namespaces.map(({ name }: { name: string }) => name);
-          expect(names.filter((name) => name.startsWith(`${prefix}-`))).toEqual(wanted);
+          expect(names.filter((name) => name.startsWith(`${prefix}-`))).toEqual(expected);
         },
         { deadlineMs: 10_000 },
       );
@@ -292,8 +292,8 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect((await put({ version: '16' })).status).toBe(202);
     const compared = { replicas: 3, cpu: '1', memory: '2Gi', storage: '20Gi' };
     const others = { config: { max_connections: '200' }, backupSchedule: '0 3 * * *' };
-    const wanted = { ...compared, ...others, version: '17' };
-    const { body } = await put(wanted);
+    const expected = { ...compared, ...others, version: '17' };
+    const { body } = await put(expected);
     const statuses = body.operations.map(({ status }: { status: string }) => status);
     expect(statuses).toEqual(Array.from({ length: 6 }, () => 'done'));
     const driver = driverFor('postgres', 'kubedb');
@@ -303,7 +303,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect(JSON.stringify(resource)).toMatch(/max_connections\W+200/);
     const backups = await kube.get(kubeStashKinds.configurations, key);
     expect(JSON.stringify(backups)).toContain(others.backupSchedule);
-    expect(await put(wanted)).toMatchObject({ status: 200, body: { operations: [] } });
+    expect(await put(expected)).toMatchObject({ status: 200, body: { operations: [] } });
   });
 
   it('show the time of the last backup', async () => {

@@ -40,8 +40,9 @@ function missingIn(query: string, lines: readonly string[]): readonly string[] {
     used.push(...samples);
     if (samples.length === 0) missing.push(name);
     for (const { 0: text, groups: { label = '', operator } = {} } of matchers.matchAll(matcher)) {
-      const wanted = operator === '=' && !rareMatchers.includes(text) ? text : `${label}=`;
-      if (!targetLabels.includes(label) && !has(samples, wanted)) missing.push(`${name}{${text}}`);
+      const expected = operator === '=' && !rareMatchers.includes(text) ? text : `${label}=`;
+      if (!targetLabels.includes(label) && !has(samples, expected))
+        missing.push(`${name}{${text}}`);
     }
   }
   const labels = [...query.matchAll(labelList)].flatMap((match) =>

@@ -20,10 +20,10 @@ type LockedPackages = ReadonlyMap<string, { readonly [name: string]: Json }>;
 
 /** `npm ci` rejects a lock file that doesn't match the package.json files of the projects. */
 export function lockFindings(
-  wanted: LockedPackages,
+  locked: LockedPackages,
   readManifest: (folder: string) => Json,
 ): readonly Finding[] {
-  const projects = [...wanted].filter(([folder]) => !folder.includes('node_modules/'));
+  const projects = [...locked].filter(([folder]) => !folder.includes('node_modules/'));
   return projects.flatMap(([folder, entry]) => {
     const manifest = readManifest(folder);
     const same =

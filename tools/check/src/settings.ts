@@ -96,14 +96,14 @@ function schemaFindings(
   const path = `${chart}/values.schema.json`;
   const file = join(root, path);
   const schema = existsSync(file) ? parseJson(readFileSync(file, 'utf8')) : null;
-  const wanted = placeSchema(schema, definition);
-  if (wanted === null) {
+  const expected = placeSchema(schema, definition);
+  if (expected === null) {
     return [{ path, line: null, message: 'needs the properties settings, secrets and files' }];
   }
   // Ignores differences in formatting.
-  if (isDeepStrictEqual(schema, wanted)) return [];
+  if (isDeepStrictEqual(schema, expected)) return [];
   if (write) {
-    writeFileSync(file, `${JSON.stringify(wanted, null, 2)}\n`);
+    writeFileSync(file, `${JSON.stringify(expected, null, 2)}\n`);
     return [];
   }
   const message = "doesn't match config.ts; run `npm run check settings -- --write`";

@@ -61,9 +61,9 @@ function textEntries(value: Json | undefined): ReadonlyMap<string, string> {
 
 /** Supports npm's patterns as far as they are used here: `*` matches one folder. */
 function matchesPattern(pattern: string, folder: string): boolean {
-  const [wanted, parts] = [pattern.split('/'), folder.split('/')];
+  const [segments, parts] = [pattern.split('/'), folder.split('/')];
   return (
-    wanted.length === parts.length &&
-    wanted.every((part, index) => part === '*' || part === parts[index])
+    segments.length === parts.length &&
+    segments.every((part, index) => part === '*' || part === parts[index])
   );
 }

@@ -152,10 +152,10 @@ async function checkGo(build: Build): Promise<void> {
   } catch (cause) {
     if (cause instanceof BuildError || build.signal?.aborted) throw cause;
     const goMod = readFileSync(join(build.moduleDir, 'go.mod'), 'utf8');
-    const wanted = /^go (\S+)$/m.exec(goMod)?.[1] ?? '';
+    const goVersion = /^go (\S+)$/m.exec(goMod)?.[1] ?? '';
     throw new BuildError(
       [
-        `Go ${wanted} or later is needed to build the servers of the local stack, but "go" can't`,
+        `Go ${goVersion} or later is needed to build the servers of the local stack, but "go" can't`,
         `be run (${String(cause).split('\n')[0]}).`,
         'Install Go, or put the servers on the PATH and set WINDLASS_INFRA=path; see',
         'tools/infra/README.md.',

@@ -277,10 +277,10 @@ function tableRows(markdown: string): string[] {
 describe('docs/setup.md', () => {
   it('has an up-to-date table of settings', () => {
     const text = readFileSync(join(repositoryDir, 'docs', 'setup.md'), 'utf8');
-    const wanted = tableRows(settingsTable(stackSettings));
+    const expected = tableRows(settingsTable(stackSettings));
     const rows = tableRows(text);
-    const begin = rows.indexOf(wanted[0] ?? '');
-    expect(rows.slice(begin, begin + wanted.length)).toEqual(wanted);
+    const begin = rows.indexOf(expected[0] ?? '');
+    expect(rows.slice(begin, begin + expected.length)).toEqual(expected);
   });
 });
 

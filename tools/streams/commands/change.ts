@@ -14,11 +14,11 @@ import { print, seconds } from './print.ts';
 /** Null leaves a number unchanged. Returns exit code 0 when the fleet has the expected maximum. */
 export async function change(
   fleet: Fleet,
-  wanted: { readonly shards: number | null; readonly workers: number | null },
+  desired: { readonly shards: number | null; readonly workers: number | null },
 ): Promise<number> {
   const [shardsBefore, workersBefore] = await Promise.all([shardsNow(fleet), workersNow(fleet)]);
-  const shards = wanted.shards ?? shardsBefore;
-  const workers = wanted.workers ?? workersBefore;
+  const shards = desired.shards ?? shardsBefore;
+  const workers = desired.workers ?? workersBefore;
   const expected = maxLeasesPerWorker(shards, workers);
   await showMetadata(fleet, 'before:');
   print(

@@ -27,10 +27,10 @@ export const scenarios = [
  */
 export function targetOf(
   { isStandIn, replicasAtFirst, shardsAtFirst }: StreamsSettings,
-  wanted: { readonly shards: number } | { readonly workers: number },
+  desired: { readonly shards: number } | { readonly workers: number },
 ): { readonly shards: number | null; readonly workers: number } {
-  if ('shards' in wanted) return { shards: wanted.shards, workers: replicasAtFirst };
-  return { shards: isStandIn ? shardsAtFirst : null, workers: wanted.workers };
+  if ('shards' in desired) return { shards: desired.shards, workers: replicasAtFirst };
+  return { shards: isStandIn ? shardsAtFirst : null, workers: desired.workers };
 }
 
 export async function scaleShards({ settings, stream }: Fleet, count: number): Promise<void> {

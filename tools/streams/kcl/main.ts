@@ -26,8 +26,8 @@ async function main(names: readonly string[]): Promise<number> {
     process.stdout.write(`usage: main.ts [scenario …]\n${known.join('\n')}\n`);
     return names.includes('--help') ? exitCodes.ok : exitCodes.usage;
   }
-  const wanted = names.filter(isScenarioName);
-  const chosen = wanted.length > 0 ? wanted : Object.keys(scenarios).filter(isScenarioName);
+  const requested = names.filter(isScenarioName);
+  const chosen = requested.length > 0 ? requested : Object.keys(scenarios).filter(isScenarioName);
   const logs = join(tmpdir(), 'windlass-kcl', String(process.pid));
   mkdirSync(logs, { recursive: true });
   print(`logs and KCL's records: ${logs}`);

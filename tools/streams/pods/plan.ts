@@ -42,8 +42,8 @@ export function planProcesses(view: PodsView, nowMs: number): readonly ProcessAc
   const actions: ProcessAction[] = [];
   for (const { isEnding, pod: name, uid } of view.processes) {
     const pod = pods.get(name);
-    const isWanted = pod?.uid === uid && !pod.isDeleting && !view.held.has(name);
-    if (!isEnding && !isWanted) {
+    const isDesired = pod?.uid === uid && !pod.isDeleting && !view.held.has(name);
+    if (!isEnding && !isDesired) {
       actions.push({ kind: 'end', pod: name, graceMs: pod?.graceMs ?? graceDefaultMs });
     }
   }

@@ -113,8 +113,8 @@ async function runLane(
   // Records in flight have been counted, so they must be stored even if the signal aborts.
   const neverAborts = new AbortController().signal;
   for (let turn = 0; run.left > 0 && !signal.aborted; ) {
-    const wanted = Math.min(batchMax, run.left);
-    const granted = run.gate.take(wanted, systemTiming.clock.monotonicMs(), aggregateCount);
+    const requested = Math.min(batchMax, run.left);
+    const granted = run.gate.take(requested, systemTiming.clock.monotonicMs(), aggregateCount);
     if (granted === 0) {
       await systemTiming.sleep(gatePollMs, signal);
       continue;

@@ -11,17 +11,17 @@ export class RateGate {
   }
 
   /**
-   * Returns how many records may be made now, from 0 to `wanted`, and counts them as made. It waits
+   * Returns how many records may be made now, from 0 to `requested`, and counts them as made. It waits
    * for a whole `unit`, so that aggregated records are full.
    */
-  take(wanted: number, nowMs: number, unit = 1): number {
-    if (this.#ratePerSecond === null) return wanted;
+  take(requested: number, nowMs: number, unit = 1): number {
+    if (this.#ratePerSecond === null) return requested;
     const earned = (Math.max(0, nowMs - this.#atMs) * this.#ratePerSecond) / 1_000;
     // After a stall of more than a second, the rest isn't made up for, so there is no burst.
     this.#level = Math.min(Math.max(unit, this.#ratePerSecond), this.#level + earned);
     this.#atMs = nowMs;
-    const whole = Math.min(unit, wanted);
-    const taken = Math.min(wanted, Math.floor(this.#level / whole) * whole);
+    const whole = Math.min(unit, requested);
+    const taken = Math.min(requested, Math.floor(this.#level / whole) * whole);
     this.#level -= taken;
     return taken;
   }

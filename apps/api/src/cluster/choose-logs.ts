@@ -45,7 +45,7 @@ export function chooseLogs(
     .slice(0, choice.allPods === true ? allPodsMax : 1);
 }
 
-function toTarget(pod: Pod, container: string, wantsPrevious: boolean): LogTarget {
+function toTarget(pod: Pod, container: string, previousRequested: boolean): LogTarget {
   const { name = '' } = pod.metadata;
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   const status = [...initContainerStatuses, ...containerStatuses].find(
@@ -53,7 +53,7 @@ function toTarget(pod: Pod, container: string, wantsPrevious: boolean): LogTarge
   );
   const { running, terminated, waiting } = status?.state ?? {};
   // Until the restart, the run that has just crashed is the current one. The kubelet has already deleted the one before.
-  const previous = wantsPrevious && terminated === undefined;
+  const previous = previousRequested && terminated === undefined;
   const target = { pod: name, container, previous, absence: null };
   if (terminated !== undefined || status?.lastState?.terminated !== undefined) return target;
   const subject = `Container ${container} in pod ${name}`;

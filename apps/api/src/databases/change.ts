@@ -56,9 +56,9 @@ export async function acceptOperation(
 }
 
 export function ifVersionOf(request: FastifyRequest): number | null {
-  const wanted = parseIfMatch(request.headers['if-match']);
-  if (wanted.kind === 'any') return null;
-  const [version, ...others] = wanted.kind === 'versions' ? wanted.versions : [];
+  const desired = parseIfMatch(request.headers['if-match']);
+  if (desired.kind === 'any') return null;
+  const [version, ...others] = desired.kind === 'versions' ? desired.versions : [];
   if (version !== undefined && others.length === 0) return version;
   throw new WindlassError('validation-failed', 'If-Match must be a single ETag.', {
     fields: [{ field: 'header.if-match', message: 'must be * or one quoted tag such as "7"' }],

@@ -104,7 +104,7 @@ export async function callOf(
     scope,
     actor: actorOf(request.caller),
     key: idempotencyKeyOf(request.headers),
-    ifVersion: await wantedVersion(deps, request, scope, target),
+    ifVersion: await desiredVersion(deps, request, scope, target),
     quota: deps.quota,
     openRevisionsMax: deps.openRevisionsMax,
     traceparent: currentTraceparent(),
@@ -172,14 +172,14 @@ export async function dryRunOutcome(
  * The version that If-Match requires; null: any. If it lists several, this is the one that the
  * request has now. If the request changes before the update, that version no longer matches.
  */
-async function wantedVersion(
+async function desiredVersion(
   deps: Pick<DeploymentDependencies, 'requests'>,
   request: FastifyRequest,
   scope: Scope,
   target: ChangeInput['target'],
 ): Promise<number | null> {
-  const wanted = parseIfMatch(request.headers['if-match']);
-  switch (wanted.kind) {
+  const desired = parseIfMatch(request.headers['if-match']);
+  switch (desired.kind) {
     case 'any':
       return null;
     case 'malformed':
@@ -187,16 +187,16 @@ async function wantedVersion(
         fields: [{ field: 'header.if-match', message: 'must be * or quoted tags such as "7"' }],
       });
     case 'versions': {
-      const [only] = wanted.versions;
+      const [only] = desired.versions;
       if (only === undefined) return noVersion;
-      if (wanted.versions.length === 1) return only;
+      if (desired.versions.length === 1) return only;
       const current = await findRequest(deps.requests, scope, target);
-      return current !== null && wanted.versions.includes(current.version)
+      return current !== null && desired.versions.includes(current.version)
         ? current.version
         : noVersion;
     }
     default:
-      return wanted satisfies never;
+      return desired satisfies never;
   }
 }
 

@@ -74,8 +74,8 @@ function withOutsideEdits(health: Finding, status: DeploymentStatus, age: Age): 
   if (deployment === null || health.severity !== 'none') return health;
   const { replicas, revision, outsideChanges } = deployment;
   // Kubernetes doesn't record who has scaled to 0.
-  const wanted = revisions.find((each) => each.revision === revision)?.spec.replicas ?? replicas;
-  const scaled = `scaled from ${wanted} to ${replicas}, outside of Windlass`;
+  const desired = revisions.find((each) => each.revision === revision)?.spec.replicas ?? replicas;
+  const scaled = `scaled from ${desired} to ${replicas}, outside of Windlass`;
   const images = outsideChanges
     .filter(({ fields }) => fields.some((field) => field.endsWith('].image')))
     .map(({ manager, at }) => ({ manager, time: new Date(at ?? 0) }))
@@ -84,7 +84,7 @@ function withOutsideEdits(health: Finding, status: DeploymentStatus, age: Age): 
     .map(
       ({ manager, time }) => `${manager} changed an image ${age(time)} ago, outside of Windlass`,
     );
-  const edits = wanted === replicas ? images : [scaled, ...images];
+  const edits = desired === replicas ? images : [scaled, ...images];
   return { ...health, causes: [...edits, ...(health.causes ?? [])] };
 }
 

@@ -103,8 +103,8 @@ export async function dryRunCreate(
 }
 
 /** 0 means no limit. */
-function isOver(max: number, wanted: number): boolean {
-  return max > 0 && wanted > max;
+function isOver(max: number, requested: number): boolean {
+  return max > 0 && requested > max;
 }
 
 /** Converts an error into the problems of a dry run. */

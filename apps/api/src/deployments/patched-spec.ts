@@ -42,10 +42,10 @@ export function patchedSpec(
 
 function immutableProblems(
   field: string,
-  wanted: unknown,
+  requested: unknown,
   present: string,
 ): readonly FieldProblem[] {
-  return wanted === undefined || wanted === present ? [] : [immutableProblem(field, present)];
+  return requested === undefined || requested === present ? [] : [immutableProblem(field, present)];
 }
 
 export function immutableProblem(field: string, present: string): FieldProblem {

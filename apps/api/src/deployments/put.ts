@@ -38,9 +38,9 @@ export async function putDeployment(
     spec,
     namespace,
     readOwners: (transaction) => deps.readDatabaseOwners(secretNames(spec), transaction),
-    admit: (current, wanted, owners) =>
+    admit: (current, desired, owners) =>
       checkNamespace(current.namespace) ??
-      admitChange(deps, request.caller, current, wanted, owners),
+      admitChange(deps, request.caller, current, desired, owners),
   };
   const put = { update, creation: { ...body, identifier } };
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));

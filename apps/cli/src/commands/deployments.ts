@@ -121,10 +121,10 @@ async function rejectLostEdits(
   if (!edited.some((field) => field.startsWith(list))) return;
   const params = { path: { id }, query: { dryRun: 'server' } } as const;
   const dryRun = await bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { params, body }));
-  const wanted = moved.map((name) => `${list}[name=${name}].image`);
+  const expected = moved.map((name) => `${list}[name=${name}].image`);
   const lost = ('diff' in dryRun ? dryRun.diff : [])
     .map(({ path }) => path)
-    .filter((path) => path.startsWith(list) && !wanted.includes(path));
+    .filter((path) => path.startsWith(list) && !expected.includes(path));
   if (lost.length === 0) return;
   const text = `A new image for the init containers of ${identifier} would undo edits with kubectl.`;
   const advice = 'Put the edits that you need and the new image into its file, and apply that.';

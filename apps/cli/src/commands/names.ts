@@ -18,14 +18,14 @@ export function splitName(text: string): { readonly kind: string | null; readonl
 /** The API uses these paths for lists, such as /databases/engines. */
 const reservedNames = { deployment: 'requests', database: 'engines', stream: null };
 
-export function nameOf(wanted: Owner['kind'] | 'stream', text: string): string {
+export function nameOf(expectedKind: Owner['kind'] | 'stream', text: string): string {
   const { kind, name } = splitName(text);
-  if (name === reservedNames[wanted]) {
-    throw new Failure('usage', `No ${wanted} can have the name "${name}".`);
+  if (name === reservedNames[expectedKind]) {
+    throw new Failure('usage', `No ${expectedKind} can have the name "${name}".`);
   }
-  if (kind === null || kind === wanted) return name;
+  if (kind === null || kind === expectedKind) return name;
   const notes = kind === 'database' ? ['For databases, see `windlass db --help`.'] : [];
-  throw new Failure('usage', `This command needs a ${wanted}, not a ${kind}.`, { notes });
+  throw new Failure('usage', `This command needs a ${expectedKind}, not a ${kind}.`, { notes });
 }
 
 /**

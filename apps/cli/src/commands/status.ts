@@ -28,10 +28,10 @@ export async function status(session: Session, options: { readonly watch?: true 
 export async function why({ api, out, place }: Session, text: string): Promise<void> {
   // The other kinds that `status -o name` prints.
   const { kind, name } = splitName(text.replace(/^(?:dead-letters|locks|windlass)\//, ''));
-  const read = async (wanted: string | null, key: string) => {
+  const read = async (expectedKind: string | null, key: string) => {
     const params = { ...patience, path: { name: key } };
     const all = await bodyOf(api.GET('/api/v1/why/{name}', { params }));
-    return { ...all, items: all.items.filter((item) => item.kind === (wanted ?? item.kind)) };
+    return { ...all, items: all.items.filter((item) => item.kind === (expectedKind ?? item.kind)) };
   };
   let all = await orError(read(kind, name));
   // The key of a lock can look like a kind and a name, such as db/migration.

@@ -34,8 +34,8 @@ function documentOf(value: unknown, place: string): Document {
   const [[kind, name] = [], ...rest] = isObject(value) ? Object.entries(value) : [];
   if (kind !== 'deployment' && kind !== 'database') {
     const found = kind === undefined ? '' : `, not "${kind}"`;
-    const wanted = '"deployment: NAME" or "database: NAME"';
-    throw new Failure('usage', `${place}: the first field must be ${wanted}${found}.`);
+    const expected = '"deployment: NAME" or "database: NAME"';
+    throw new Failure('usage', `${place}: the first field must be ${expected}${found}.`);
   }
   if (typeof name !== 'string' || name === '') {
     throw new Failure('usage', `${place}: ${kind} must be a name, as a string.`);

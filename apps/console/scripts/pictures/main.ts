@@ -99,12 +99,12 @@ async function photograph(browser: Browser, name: string, scene: Scene): Promise
   return defects;
 }
 
-const wanted = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes);
+const selected = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes);
 const browser = await chromium.launch({
   executablePath: required(findChromium(), 'Chromium on the PATH, or in CHROMIUM'),
 });
 try {
-  for (const name of wanted) {
+  for (const name of selected) {
     const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
     for (const defect of await photograph(browser, name, scene)) {
       console.error(defect);

@@ -19,14 +19,14 @@ type LogProps = Subject & { readonly allPods: boolean; readonly previous: boolea
 
 export function Logs(subject: Subject) {
   const filters = useFilters('allPods', 'previous');
-  const [wantsFollow, setWantsFollow] = useState(false);
+  const [isFollowChecked, setFollowChecked] = useState(false);
   const [round, setRound] = useState(0);
   const log = {
     ...subject,
     allPods: filters.allPods === 'true',
     previous: filters.previous === 'true',
   };
-  const follows = wantsFollow && !log.previous;
+  const follows = isFollowChecked && !log.previous;
   return (
     <>
       <Filters>
@@ -38,7 +38,7 @@ export function Logs(subject: Subject) {
           mr="sm"
           checked={follows}
           disabled={log.previous}
-          onChange={({ target }) => setWantsFollow(target.checked)}
+          onChange={({ target }) => setFollowChecked(target.checked)}
         />
         <Button onClick={() => setRound(round + 1)}>Read again</Button>
       </Filters>

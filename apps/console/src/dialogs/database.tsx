@@ -89,8 +89,8 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   );
 }
 
-function changesOf(spec: Readonly<Record<string, unknown>>, wanted: object): FieldChange[] {
-  return Object.entries(wanted).map(([field, value]) => ({
+function changesOf(spec: Readonly<Record<string, unknown>>, desired: object): FieldChange[] {
+  return Object.entries(desired).map(([field, value]) => ({
     field,
     before: field in spec ? textOf(spec[field]) : null,
     after: textOf(value),
@@ -103,15 +103,15 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
   const seen = useSeenDatabase(name);
   const view = seen.data;
   const [typed, setTyped] = useState<{ readonly [Each in SizeField]?: string }>({});
-  const wanted = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
-  const changes = changesOf(view?.planned ?? {}, wanted);
+  const desired = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
+  const changes = changesOf(view?.planned ?? {}, desired);
   const problemOf = (field: SizeField) =>
     view && typed[field] ? sizeProblem(view, field, typed[field]) : null;
   const isValid = fields.every((field) => problemOf(field) === null);
   const differs = changes.some(({ field, before, after }) => !isSameValue(field, before, after));
   const isComplete = fields.length === 0 || (isValid && differs);
   const start = async (shown: DatabaseView, requestId: string) => {
-    const values = action === 'scale' ? { replicas: Number(typed.replicas) } : wanted;
+    const values = action === 'scale' ? { replicas: Number(typed.replicas) } : desired;
     await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
       send: (etag) =>

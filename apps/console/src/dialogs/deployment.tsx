@@ -66,19 +66,19 @@ export function DeploymentDialog(change: Change) {
   );
   const [typed, setTyped] = useState('');
   const [settled] = useDebouncedValue(typed, TYPING_PAUSE_MS);
-  const wanted = { ...change, replicas: Number(settled) };
+  const desired = { ...change, replicas: Number(settled) };
   const isComplete = action !== 'scale' || (typed === settled && /^\d+$/.test(settled));
   const etag = seen.data?.etag;
   // After the version was read: if anything changes in between, If-Match fails.
-  const dryRun = useOnce(['dry-run', wanted, etag, isComplete], async (signal) => {
+  const dryRun = useOnce(['dry-run', desired, etag, isComplete], async (signal) => {
     if (etag === undefined || !isComplete) return null;
-    const result = await send(api, wanted, { query: { dryRun: 'server' } }, signal);
+    const result = await send(api, desired, { query: { dryRun: 'server' } }, signal);
     assert('valid' in result, 'the API returns a dry run');
     return result;
   });
   const apply = async (version: string, requestId: string) => {
     const header = { 'If-Match': version, 'X-Request-ID': requestId };
-    const result = await send(api, wanted, { header });
+    const result = await send(api, desired, { header });
     assert('revision' in result, 'the API returns a request');
     return `${name}: ${action} accepted as revision ${result.revision}.`;
   };

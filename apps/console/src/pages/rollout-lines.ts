@@ -1,6 +1,6 @@
 import type { Schemas } from '@windlass/api-client';
 
-type Wanted = Pick<Schemas['Deployment'], 'revision' | 'replicas'>;
+type Desired = Pick<Schemas['Deployment'], 'revision' | 'replicas'>;
 type Pod = Pick<Schemas['Pod'], 'revision' | 'ready' | 'deletedAt'>;
 
 export type RolloutLine = {
@@ -12,25 +12,25 @@ export type RolloutLine = {
 };
 
 /** A line for the current revision, and for each other one that has pods. Newest first. */
-export function rolloutLines(wanted: Wanted, pods: readonly Pod[]): RolloutLine[] {
+export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
   const living = pods.filter(({ deletedAt }) => deletedAt === null);
-  const revisions = new Set([wanted.revision, ...living.map(({ revision }) => revision)]);
+  const revisions = new Set([desired.revision, ...living.map(({ revision }) => revision)]);
   return [...revisions]
     .toSorted((a, b) => (b ?? 0) - (a ?? 0))
     .map((revision) => {
       const own = living.filter((pod) => pod.revision === revision);
       const ready = own.filter((pod) => pod.ready).length;
-      const isCurrent = revision === wanted.revision;
+      const isCurrent = revision === desired.revision;
       return {
         name: revision === null ? 'not from Windlass' : `rev ${revision}`,
         isCurrent,
-        text: isCurrent ? currentText(ready, own.length, wanted) : olderText(ready, own.length),
-        share: ready / Math.max(1, wanted.replicas),
+        text: isCurrent ? currentText(ready, own.length, desired) : olderText(ready, own.length),
+        share: ready / Math.max(1, desired.replicas),
       };
     });
 }
 
-function currentText(ready: number, count: number, { replicas }: Wanted): string {
+function currentText(ready: number, count: number, { replicas }: Desired): string {
   const text = count === 0 ? 'no pods' : `${ready} of ${count} ready`;
   return count === replicas ? text : `${text}, ${replicas} wanted`;
 }

@@ -78,9 +78,9 @@ function problemOf(
 ): string | null {
   if (response === undefined) return "REGION_PEERS isn't set on its nodes";
   if (response.id !== region) return `its REGION_ID is ${response.id}`;
-  const wanted = [own.id, ...own.peers].toSorted().join(', ');
+  const expected = [own.id, ...own.peers].toSorted().join(', ');
   const listed = [response.id, ...response.peers].toSorted().join(', ');
-  return wanted === listed
+  return expected === listed
     ? null
-    : `it lists the regions ${listed}, but this region lists ${wanted}`;
+    : `it lists the regions ${listed}, but this region lists ${expected}`;
 }

@@ -274,9 +274,9 @@ async function removeMember(
   context: CallContext,
 ): Promise<RemoveMemberResponse> {
   const before = await readConfiguration(calls, context);
-  const wanted = integer('id', request.id);
+  const requestedId = integer('id', request.id);
   const member = before.members.find(({ id, name }) =>
-    wanted === 0 ? name === request.name : id === wanted,
+    requestedId === 0 ? name === request.name : id === requestedId,
   );
   if (member === undefined) throw new LockFailure(LockCode.NotFound, 'id, name: no such member');
   const configuration = await change(calls, { kind: 'remove-member', id: member.id }, context);

@@ -71,7 +71,7 @@ import {
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
 import type { TokenAges } from './token-ages.ts';
-import { UnwantedGrants } from './unwanted-grants.ts';
+import { OrphanedGrants } from './unwanted-grants.ts';
 
 /** The reason of an operator is written to the audit log. */
 const reasonBytesMax = 1_024;
@@ -95,7 +95,7 @@ export class UnaryLockCalls {
   readonly #clientOf: ClientOf;
   readonly #history: EventHistory;
   readonly #quota: SessionQuota;
-  readonly #unwanted: UnwantedGrants;
+  readonly #orphanedGrants: OrphanedGrants;
 
   constructor({ ages, calls, checks, clientOf, history, quota }: UnaryLockCallsParts) {
     this.#ages = ages;
@@ -104,7 +104,7 @@ export class UnaryLockCalls {
     this.#clientOf = clientOf;
     this.#history = history;
     this.#quota = quota;
-    this.#unwanted = new UnwantedGrants(calls);
+    this.#orphanedGrants = new OrphanedGrants(calls);
   }
 
   async openSession(
@@ -314,7 +314,9 @@ export class UnaryLockCalls {
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
     const request = { kind: 'operation', sessionId, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
-    return resultOf(await (isAcquire ? this.#unwanted : this.#calls).submit(request, context));
+    return resultOf(
+      await (isAcquire ? this.#orphanedGrants : this.#calls).submit(request, context),
+    );
   }
 
   #checkRead(key: string, scope: number): void {

@@ -17,7 +17,7 @@ type AcquireCall = {
   readonly operation: Operation;
 };
 
-export class UnwantedGrants {
+export class OrphanedGrants {
   readonly #calls: LockCalls;
   /** The newest call for each acquire that has no answer yet, by session and sequence. */
   readonly #newest = new Map<string, AcquireCall>();

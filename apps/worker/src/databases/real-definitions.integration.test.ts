@@ -99,8 +99,8 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
       ...kubeDbDrivers.flatMap(({ resource, requests }) => [resource, requests.kind]),
       ...Object.values(kubeStashKinds),
     ];
-    const wanted = new Set(kinds.map(({ group, plural }) => `${group}_${plural}.yaml`));
-    for (const file of readdirSync(folder).filter((name) => wanted.has(name))) {
+    const fileNames = new Set(kinds.map(({ group, plural }) => `${group}_${plural}.yaml`));
+    for (const file of readdirSync(folder).filter((name) => fileNames.has(name))) {
       const definition: KubeInput = parse(readFileSync(join(folder, file), 'utf8'));
       await kube.create(definitions, definition, { fieldManager: 'test' });
     }

@@ -182,13 +182,13 @@ describe('a cluster that was created again or restored from a backup', () => {
 /** Sends wake-ups as the watcher would, until the row matches. */
 async function rowWhen(
   name: string,
-  isWanted: (row: DeploymentRecord) => boolean,
+  predicate: (row: DeploymentRecord) => boolean,
 ): Promise<DeploymentRecord> {
   return eventually(
     async () => {
       await fixture.wakeSync(name);
       const row = await rowOf(name);
-      if (row === null || !isWanted(row)) {
+      if (row === null || !predicate(row)) {
         throw new Error(`${name} is ${row?.health}: ${row?.healthReason} ${row?.healthMessage}`);
       }
       return row;

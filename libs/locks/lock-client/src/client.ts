@@ -9,11 +9,11 @@ import { LockSession } from './lock-session.ts';
 import {
   type AcquireOptions,
   acquireRequest,
+  exclusiveSpec,
   type LockClientOptions,
+  type LockSpec,
   type PermitOptions,
   type WaitOptions,
-  type Wanted,
-  wantedExclusive,
 } from './options.ts';
 import {
   closeSession,
@@ -155,15 +155,15 @@ export function assembleClient(
     preferred: () => session.address,
   };
 
-  async function acquire(key: string, wanted: Wanted, wait: WaitOptions): Promise<HeldLock> {
-    const nested = functions.nested(key, wanted, wait.waitMs === 0);
+  async function acquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<HeldLock> {
+    const nested = functions.nested(key, spec, wait.waitMs === 0);
     const nowMs = surroundings.nowMs();
     return session.acquire(acquireRequest(key, nested, wait, callDeadlineMs, nowMs));
   }
 
-  async function tryAcquire(key: string, wanted: Wanted, wait: WaitOptions): Promise<Lock | null> {
+  async function tryAcquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<Lock | null> {
     try {
-      return await acquire(key, wanted, { ...wait, waitMs: 0 });
+      return await acquire(key, spec, { ...wait, waitMs: 0 });
     } catch (error) {
       if (error instanceof LockError && error.code === 'Held') return null;
       throw error;
@@ -193,8 +193,8 @@ export function assembleClient(
       tryAcquire: (wait = {}) => tryAcquire(key, permitsOf(limit, wait), wait),
     }),
     elect: (election, wait = {}) =>
-      campaign({ value: options.clientName || 'leader', ...wait }, (wanted) =>
-        acquire(election, wantedExclusive, wanted),
+      campaign({ value: options.clientName || 'leader', ...wait }, (spec) =>
+        acquire(election, exclusiveSpec, spec),
       ),
     observe: (election, { signal } = {}) => observeLeader(calls, election, signal),
     get: (key) => readLock(calls, key),
@@ -210,7 +210,7 @@ export function assembleClient(
 /** Also allows the prefix `dns:///`. */
 const addressPattern = /^(?:dns:\/\/\/)?[^\s,/]+:\d{1,5}$/;
 
-function wantedOf({ mode, reentrant }: AcquireOptions): Wanted {
+function wantedOf({ mode, reentrant }: AcquireOptions): LockSpec {
   requireOneOf('mode', mode, ['exclusive', 'shared']);
   return {
     mode: mode === 'shared' ? LockMode.Shared : LockMode.Exclusive,
@@ -225,6 +225,6 @@ function requireOneOf(name: string, value: string | undefined, allowed: readonly
   throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, is ${value}`);
 }
 
-function permitsOf(limit: number, { permits = 1 }: PermitOptions): Wanted {
+function permitsOf(limit: number, { permits = 1 }: PermitOptions): LockSpec {
   return { mode: LockMode.Semaphore, permits, limit, isReentrant: false };
 }

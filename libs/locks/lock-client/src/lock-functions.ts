@@ -8,7 +8,7 @@ import { raceDeadline } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
 import type { HeldLock } from './held-lock.ts';
 import { LockError } from './lock-error.ts';
-import type { Wanted } from './options.ts';
+import type { LockSpec } from './options.ts';
 import { functionStopMs } from './session/limits.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -41,15 +41,15 @@ export class LockFunctions {
    * What to request for a key. Readers join the lock of the function that they are part of.
    * @throws LockError if the function would wait for itself
    */
-  nested(key: string, wanted: Wanted, isTry: boolean): Wanted {
+  nested(key: string, spec: LockSpec, isTry: boolean): LockSpec {
     const outer = this.#aroundHere().find((lock) => lock.key === key && lock.isHeld);
-    if (outer === undefined || wanted.isReentrant || wanted.mode === LockMode.Semaphore) {
-      return wanted;
+    if (outer === undefined || spec.isReentrant || spec.mode === LockMode.Semaphore) {
+      return spec;
     }
-    if (outer.mode === LockMode.Shared && wanted.mode === LockMode.Shared) {
-      return { ...wanted, isReentrant: true };
+    if (outer.mode === LockMode.Shared && spec.mode === LockMode.Shared) {
+      return { ...spec, isReentrant: true };
     }
-    if (isTry) return wanted;
+    if (isTry) return spec;
     if (outer.mode === LockMode.Exclusive) {
       const hint = 'use that lock, or pass reentrant: true';
       throw new LockError('Held', `${key}: the withLock() around this call holds it; ${hint}`);

@@ -64,14 +64,14 @@ export type PermitOptions = WaitOptions & {
   readonly permits?: number;
 };
 
-export type Wanted = {
+export type LockSpec = {
   readonly mode: LockMode;
   readonly permits: number;
   readonly limit: number;
   readonly isReentrant: boolean;
 };
 
-export const wantedExclusive: Wanted = {
+export const exclusiveSpec: LockSpec = {
   mode: LockMode.Exclusive,
   permits: 0,
   limit: 0,
@@ -81,14 +81,14 @@ export const wantedExclusive: Wanted = {
 /** @throws LockError Invalid, with the name of the field */
 export function acquireRequest(
   key: string,
-  wanted: Wanted,
+  spec: LockSpec,
   options: WaitOptions,
   callDeadlineMs: number,
   nowMs: number,
 ): AcquireRequest {
   const { onQueued = null, signal = null, waitMs = waitMsDefault } = options;
   if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, is ${waitMs}`);
-  const { isReentrant, limit, mode, permits } = wanted;
+  const { isReentrant, limit, mode, permits } = spec;
   const metadata = bytesOf(options.metadata);
   const problem = validateOperation(
     acquire({ sequence: 1, key, mode, permits, limit, metadata }),

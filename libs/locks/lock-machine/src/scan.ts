@@ -56,7 +56,7 @@ export class LockScan {
     while (left > 0 && this.#next < keys.length) {
       const lock = this.#state.locks.get(required(keys[this.#next], 'the key'));
       this.#next += 1;
-      left -= lock !== undefined && this.#isWanted(lock) ? this.#show(lock) : 1;
+      left -= lock !== undefined && this.#matches(lock) ? this.#show(lock) : 1;
     }
     return this.#next === keys.length ? this.#views : null;
   }
@@ -81,7 +81,7 @@ export class LockScan {
     for (const lock of locks.part(this.#part)) {
       const { key } = lock;
       seen += 1;
-      if (this.#isWanted(lock) && key > this.#afterKey && key.startsWith(this.#prefix)) {
+      if (this.#matches(lock) && key > this.#afterKey && key.startsWith(this.#prefix)) {
         this.#offer(key);
       }
     }
@@ -89,7 +89,7 @@ export class LockScan {
     return seen;
   }
 
-  #isWanted(lock: Lock): boolean {
+  #matches(lock: Lock): boolean {
     return !this.#isWaitedOnly || headOf(lock) !== null;
   }
 

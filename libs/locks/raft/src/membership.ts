@@ -53,8 +53,8 @@ function appendConfiguration(node: NodeState, configuration: Configuration): voi
   appendOwn(node, EntryKind.Configuration, encodeConfiguration(configuration));
   node.configurations.adopt(node.log.lastIndex, configuration);
   const { leaderTicks, log, settings } = node;
-  const wanted = memberIds(configuration).filter((id) => id !== node.id);
-  node.peers = wanted.map(
+  const peerIds = memberIds(configuration).filter((id) => id !== node.id);
+  node.peers = peerIds.map(
     (id) => node.peer(id) ?? new Progress(id, log.lastIndex, leaderTicks, settings),
   );
   if (!isVoter(configuration, node.transferee)) node.transferee = 0;

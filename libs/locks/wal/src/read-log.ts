@@ -228,8 +228,8 @@ class LogReader {
   async #load(file: SegmentFile): Promise<void> {
     const handle = await this.#files.open(`${this.#folder}/${file.name}`, 'read');
     try {
-      const wanted = this.#scratch.subarray(0, Math.min(file.fileBytes, this.#scratch.length));
-      this.#bytes = wanted.subarray(0, await handle.read(wanted, 0));
+      const chunk = this.#scratch.subarray(0, Math.min(file.fileBytes, this.#scratch.length));
+      this.#bytes = chunk.subarray(0, await handle.read(chunk, 0));
     } finally {
       await handle.close();
     }

@@ -80,8 +80,8 @@ function readConfigFile(
   readTextFile: ReadTextFile,
 ): FileSettings {
   const path = environment[configFileVariable] ?? '';
-  const isWanted = Object.values(settings).some(({ env }) => env === configFileVariable);
-  if (path === '' || !isWanted) return nothing;
+  const isSupported = Object.values(settings).some(({ env }) => env === configFileVariable);
+  if (path === '' || !isSupported) return nothing;
   const content = readTextFile(path);
   if (content.ok) return readSettingsFile(settings, path, content.value);
   return { ...nothing, problems: [{ env: configFileVariable, message: content.error }] };

@@ -109,12 +109,13 @@ ${list.select}
   return { text, values };
 }
 
-/** Where the rows of a scope can be, if only those in the `wanted` namespaces count. Null: anywhere. */
-function placesOf({ userId, teams }: Scope, wanted: readonly string[] | undefined) {
-  if (userId === null) return wanted === undefined ? null : { ownRows: false, namespaces: wanted };
+/** Where the rows of a scope can be, if only those in the `requested` namespaces count. Null: anywhere. */
+function placesOf({ userId, teams }: Scope, requested: readonly string[] | undefined) {
+  if (userId === null)
+    return requested === undefined ? null : { ownRows: false, namespaces: requested };
   const { own = [], all = [] } = teams ?? {};
   return {
-    ownRows: wanted?.some((namespace) => !all.includes(namespace)) ?? true,
-    namespaces: own.filter((namespace) => wanted?.includes(namespace) ?? true),
+    ownRows: requested?.some((namespace) => !all.includes(namespace)) ?? true,
+    namespaces: own.filter((namespace) => requested?.includes(namespace) ?? true),
   };
 }

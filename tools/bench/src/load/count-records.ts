@@ -19,7 +19,7 @@ const { values } = parseArgs({
   },
 });
 
-const wanted = Number(values.records);
+const expected = Number(values.records);
 let counted = 0;
 let firstMs = 0;
 let lastMs = 0;
@@ -31,7 +31,7 @@ const counter: ShardProcessor = {
     if (counted === 0) firstMs = performance.now();
     counted += records.length;
     lastMs = performance.now();
-    if (counted >= wanted) haveAll();
+    if (counted >= expected) haveAll();
     return Promise.resolve();
   },
   ended: () => Promise.resolve(),

@@ -34,7 +34,7 @@ const listDeadlineMs = 30_000;
 
 const kinesis = connectKinesis();
 const nats = await connect({ servers: values.nats, name: 'plain-loop' });
-const wanted = Number(values.records);
+const expected = Number(values.records);
 let stored = 0;
 
 const directory = streamDirectory(kinesis, { streamName: values.stream });
@@ -53,7 +53,7 @@ async function readShard(shardId: string): Promise<void> {
   const at = { StreamName: values.stream, ShardId: shardId } as const;
   const first = new GetShardIteratorCommand({ ...at, ShardIteratorType: 'TRIM_HORIZON' });
   let iterator = (await kinesis.client.send(first)).ShardIterator;
-  while (iterator !== undefined && stored < wanted) {
+  while (iterator !== undefined && stored < expected) {
     const command = new GetRecordsCommand({ ShardIterator: iterator, Limit: recordsPerCallMax });
     const { NextShardIterator, Records = [] } = await kinesis.client.send(command);
     iterator = NextShardIterator;

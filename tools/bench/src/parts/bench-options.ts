@@ -41,12 +41,12 @@ export function readBenchOptions<Part extends string, Name extends string>(
       problems.push(`--${name}=${written}: must be whole numbers from ${min} to ${max}`);
     }
   }
-  const wanted = given('parts')?.split(',') ?? [...allParts];
-  for (const each of wanted) {
+  const requested = given('parts')?.split(',') ?? [...allParts];
+  for (const each of requested) {
     if (!allParts.some((part) => part === each)) {
       problems.push(`--parts: ${each} is not one of ${allParts.join(', ')}`);
     }
   }
   if (problems.length > 0) return fail(problems);
-  return ok({ parts: allParts.filter((part) => wanted.includes(part)), numbers });
+  return ok({ parts: allParts.filter((part) => requested.includes(part)), numbers });
 }

@@ -71,20 +71,24 @@ export function takes(side: LockSideName, load: LockLoad): boolean {
 export function selectLocks(argv: readonly string[]): Result<LockSelection, readonly string[]> {
   const options = { loads: { type: 'string' }, sides: { type: 'string' } } as const;
   const { values } = parseArgs({ args: [...argv], options });
-  const wantedLoads = values.loads?.split(',') ?? lockLoads.map(nameOf);
-  const wantedSides = values.sides?.split(',') ?? [...lockSides];
+  const requestedLoads = values.loads?.split(',') ?? lockLoads.map(nameOf);
+  const requestedSides = values.sides?.split(',') ?? [...lockSides];
   const problems = [
-    ...wantedLoads
-      .filter((wanted) => !lockLoads.some((load) => isCalled(load, wanted)))
-      .map((wanted) => `--loads: ${wanted} is not one of ${lockLoads.map(nameOf).join(', ')}`),
-    ...wantedSides
-      .filter((wanted) => !lockSides.some((side) => side === wanted))
-      .map((wanted) => `--sides: ${wanted} is not one of ${lockSides.join(', ')}`),
+    ...requestedLoads
+      .filter((requested) => !lockLoads.some((load) => isCalled(load, requested)))
+      .map(
+        (requested) => `--loads: ${requested} is not one of ${lockLoads.map(nameOf).join(', ')}`,
+      ),
+    ...requestedSides
+      .filter((requested) => !lockSides.some((side) => side === requested))
+      .map((requested) => `--sides: ${requested} is not one of ${lockSides.join(', ')}`),
   ];
   if (problems.length > 0) return { ok: false, error: problems };
-  const chosen = lockLoads.filter((load) => wantedLoads.some((wanted) => isCalled(load, wanted)));
+  const chosen = lockLoads.filter((load) =>
+    requestedLoads.some((requested) => isCalled(load, requested)),
+  );
   const selection = lockSides
-    .filter((side) => wantedSides.includes(side))
+    .filter((side) => requestedSides.includes(side))
     .map((side) => ({ side, loads: chosen.filter((load) => takes(side, load)) }))
     .filter(({ loads }) => loads.length > 0);
   if (selection.every(({ side }) => side === 'etcd')) {
@@ -93,6 +97,6 @@ export function selectLocks(argv: readonly string[]): Result<LockSelection, read
   return { ok: true, value: selection };
 }
 
-function isCalled(load: LockLoad, wanted: string): boolean {
-  return wanted === nameOf(load) || wanted === nameOf(load).slice(load.mode.length + 1);
+function isCalled(load: LockLoad, requested: string): boolean {
+  return requested === nameOf(load) || requested === nameOf(load).slice(load.mode.length + 1);
 }

@@ -44,8 +44,8 @@ export function planSchedule(
       atMs += gapMs.min;
       continue;
     }
-    const wantedMs = random.integer(fault.holdMs.min, fault.holdMs.max);
-    const holdMs = Math.min(wantedMs, durationMs - atMs);
+    const plannedMs = random.integer(fault.holdMs.min, fault.holdMs.max);
+    const holdMs = Math.min(plannedMs, durationMs - atMs);
     schedule.push({ number: schedule.length + 1, atMs, holdMs, fault });
     if (fault.isOutage) outageFreeAtMs = atMs + holdMs + outagePauseMs;
     if (fault.component !== null) freeAtMs.set(fault.component, atMs + holdMs);

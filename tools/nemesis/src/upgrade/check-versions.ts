@@ -25,9 +25,9 @@ export function checkVersions(
   const violations: Violation[] = [];
   const wrong = (subject: string, detail: string, fields: Violation['fields']) =>
     violations.push({ rule: 'wrong-version', subject, detail, fields });
-  const wanted = versions[step.schema].migrations;
-  if (observed.migrations.join() !== wanted.join()) {
-    const fields = { wanted, applied: observed.migrations };
+  const expected = versions[step.schema].migrations;
+  if (observed.migrations.join() !== expected.join()) {
+    const fields = { wanted: expected, applied: observed.migrations };
     wrong('tables', `they don't have the ${step.schema} migrations`, fields);
   }
   for (const [name, files] of observed.modules) {

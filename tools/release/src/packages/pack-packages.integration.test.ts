@@ -75,8 +75,8 @@ describe.each(names)('@windlass/%s', (name) => {
 
   it('contains no logger, and no path of this machine', () => {
     const files = readdirSync(join(folderOf(name), 'dist')).map((file) => `dist/${file}`);
-    const unwanted = (text: string) => /\bpino\b/.test(text) || text.includes(`${root}/`);
-    expect(['package.json', ...files].filter((file) => unwanted(read(name, file)))).toEqual([]);
+    const isForbidden = (text: string) => /\bpino\b/.test(text) || text.includes(`${root}/`);
+    expect(['package.json', ...files].filter((file) => isForbidden(read(name, file)))).toEqual([]);
   });
 
   it('has our licence', () => {

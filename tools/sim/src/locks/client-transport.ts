@@ -70,7 +70,7 @@ export class ClientTransport implements Transport {
   /** Nodes forward a call to the leader, once. This is simulated by a second call. */
   call(address: string, path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { connections, endpoint } = this.#parts;
-    const wanted = requestOf(path, request);
+    const decoded = requestOf(path, request);
     return new Promise((resolve, reject) => {
       const settle = (response: CallResponse | null) => {
         this.#host.run(() => {
@@ -84,9 +84,9 @@ export class ClientTransport implements Transport {
       const forward = (response: CallResponse) => {
         const leader = response.kind === 'refused' ? placeOf(response.leaderAddress) : 0;
         if (leader === 0) settle(response);
-        else id = connections.call(endpoint, leader, wanted, settle, broken);
+        else id = connections.call(endpoint, leader, decoded, settle, broken);
       };
-      let id = connections.call(endpoint, this.#resolve(address), wanted, forward, broken);
+      let id = connections.call(endpoint, this.#resolve(address), decoded, forward, broken);
       this.#host.after(timeoutMs, () => {
         connections.cancel(id);
         broken();

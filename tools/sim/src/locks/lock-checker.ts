@@ -26,7 +26,7 @@ export type Belief = {
 export class LockChecker {
   readonly #cluster: LockCluster;
   readonly #beliefs: () => readonly Belief[];
-  readonly #wantedMode: (session: number, key: string) => LockMode | null;
+  readonly #requestedMode: (session: number, key: string) => LockMode | null;
   readonly #now: () => number;
   /** Tokens of locks that an operator has released, and when. Their clients may not know it yet. */
   readonly #revoked = new Map<number, number>();
@@ -49,12 +49,12 @@ export class LockChecker {
     cluster: LockCluster,
     beliefs: () => readonly Belief[],
     /** The mode in which a session waits for a lock. Null if its client is gone. */
-    wantedMode: (session: number, key: string) => LockMode | null,
+    requestedMode: (session: number, key: string) => LockMode | null,
     now: () => number,
   ) {
     this.#cluster = cluster;
     this.#beliefs = beliefs;
-    this.#wantedMode = wantedMode;
+    this.#requestedMode = requestedMode;
     this.#now = now;
   }
 
@@ -144,7 +144,7 @@ export class LockChecker {
     );
     this.#lastToken = token;
     // The machine may already have applied later entries, so the mode comes from the client.
-    const mode = this.#wantedMode(sessionId, key);
+    const mode = this.#requestedMode(sessionId, key);
     for (const belief of this.#beliefs()) {
       if (belief.key !== key || belief.session === sessionId) continue;
       if (this.#revoked.has(belief.token)) continue;

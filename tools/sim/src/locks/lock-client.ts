@@ -112,8 +112,8 @@ export class LockClient {
   }
 
   /** The mode in which this client waits for the lock. Null if it doesn't wait in this session. */
-  wantedMode(session: number, key: string): LockMode | null {
-    return this.#process.transport.log.wantedMode(session, key);
+  requestedMode(session: number, key: string): LockMode | null {
+    return this.#process.transport.log.requestedMode(session, key);
   }
 
   /** Closes the session. */

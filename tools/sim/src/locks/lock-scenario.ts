@@ -72,7 +72,7 @@ export class LockRun {
       this.#cluster,
       () => this.#clients.flatMap((client) => client.beliefs),
       (session, key) =>
-        this.#clients.map((client) => client.wantedMode(session, key)).find(isKnown) ?? null,
+        this.#clients.map((client) => client.requestedMode(session, key)).find(isKnown) ?? null,
       () => world.scheduler.nowMs,
     );
     this.#connections = new Connections(world, this.#cluster.at);

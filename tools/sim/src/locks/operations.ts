@@ -137,9 +137,9 @@ export class Operations {
         `${JSON.stringify(members)}: voters ${voters.join(' ')}, learners ${learners.join(' ')}; nodes ${ids.join(' ')}`,
     );
     const programs = this.#cluster.present.map(({ program }) => program);
-    const wanted = Math.min(...programs);
+    const expected = Math.min(...programs);
     mustHold(
-      version === wanted && (wanted === newProgram || !this.#mustBeNew()),
+      version === expected && (expected === newProgram || !this.#mustBeNew()),
       '11: a version is enabled when all members support it',
       () => `the version is ${version}, with programs ${programs.join(' ')}`,
     );

@@ -115,7 +115,7 @@ export class PlainClient {
     });
   }
 
-  wantedMode(session: number, key: string): LockMode | null {
+  requestedMode(session: number, key: string): LockMode | null {
     if (session !== this.#sessionId) return null;
     return this.#tasks.find((task) => task.key === key)?.pending?.operation.mode ?? null;
   }

@@ -48,7 +48,7 @@ export class SessionLog {
   }
 
   /** The mode in which the session waits for a lock. If there are several, not the exclusive one. */
-  wantedMode(session: number, key: string): LockMode | null {
+  requestedMode(session: number, key: string): LockMode | null {
     const modes = [...this.#calls.values()]
       .filter(({ isCompleted, operation }) => !isCompleted && operation.key === key)
       .filter(({ operation }) => operation.kind === OperationKind.Acquire)

@@ -113,7 +113,7 @@ function readFrom(path: string, from: number): { text: string; offset: number } 
   }
 }
 
-function prefixer(names: readonly string[], wanted: boolean): (name: string) => string {
+function prefixer(names: readonly string[], isEnabled: boolean): (name: string) => string {
   const width = Math.max(0, ...names.map((name) => name.length));
-  return (name) => (wanted ? `${name.padEnd(width)} | ` : '');
+  return (name) => (isEnabled ? `${name.padEnd(width)} | ` : '');
 }

@@ -55,9 +55,9 @@ export async function runApp(
     const split = app !== 'app';
     await bringUp(folder, { ...settings, split }, 'infrastructure');
     wakeSupervisor(folder);
-    const isWanted = (name: string) =>
+    const isNeeded = (name: string) =>
       appOfComponent(name) === null && (needsCluster(app) || !needsCluster(name));
-    const state = await waitForStart(folder, settings, isWanted);
+    const state = await waitForStart(folder, settings, isNeeded);
     await untilHandedOver(folder, app);
     const environment = foregroundEnvironment(folder, state, app);
     return await runInForeground({ folder, app, place: app, environment });

@@ -197,9 +197,9 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   };
   for (const app of ['app', 'worker', 'watcher', 'lockmgr'] as const) {
     const count = running.filter((each) => each === app).length;
-    const wanted = wantedOf[app];
-    if (wanted === null || count === wanted) continue;
-    warn(`${app}s: ${count} run, not ${wanted}; ${restart} with the same settings changes this`);
+    const requested = wantedOf[app];
+    if (requested === null || count === requested) continue;
+    warn(`${app}s: ${count} run, not ${requested}; ${restart} with the same settings changes this`);
   }
 }
 

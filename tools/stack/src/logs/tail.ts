@@ -17,12 +17,12 @@ export function tailOfFile(path: string, linesMax: number): string[] {
   }
   try {
     const { size } = fstatSync(file);
-    const wanted = Math.min(size, linesMax * lineBytesGuess);
-    const buffer = Buffer.alloc(wanted);
-    const read = readSync(file, buffer, 0, wanted, size - wanted);
+    const byteCount = Math.min(size, linesMax * lineBytesGuess);
+    const buffer = Buffer.alloc(byteCount);
+    const read = readSync(file, buffer, 0, byteCount, size - byteCount);
     const lines = buffer.toString('utf8', 0, read).split('\n');
     // The first line may be incomplete.
-    if (wanted < size) lines.shift();
+    if (byteCount < size) lines.shift();
     if (lines.at(-1) === '') lines.pop();
     return lines.slice(-linesMax);
   } finally {

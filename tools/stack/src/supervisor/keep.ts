@@ -41,7 +41,7 @@ export async function keep(component: Component, context: KeepContext): Promise<
   let starts = 0;
 
   while (!isStopping()) {
-    await untilWanted(component, context);
+    await waitUntilStartable(component, context);
     if (isStopping()) break;
 
     const end = await runOnce(component, context, starts);
@@ -74,7 +74,7 @@ export async function keep(component: Component, context: KeepContext): Promise<
 }
 
 /** Waits until everything it needs is ready and it has no hold. */
-async function untilWanted(component: Component, context: KeepContext): Promise<void> {
+async function waitUntilStartable(component: Component, context: KeepContext): Promise<void> {
   const { changes, isStopping, missing, holdOf, update } = context;
   let shown = '';
   await changes.until(() => {

@@ -80,7 +80,8 @@ function start(components: Component[], holdOf: (name: string) => Hold | null = 
       waiting.add(check);
       check();
     });
-  const state = (name: string, wanted: ComponentState) => until(() => of(name)?.state === wanted);
+  const state = (name: string, expected: ComponentState) =>
+    until(() => of(name)?.state === expected);
   return { supervision, notes, trail, of, until, state };
 }
 

@@ -9,17 +9,17 @@ import {
   planDatabase,
 } from './plan-database.ts';
 
-const wanted: DatabaseSpec = { ...usualSpec, version: '17.2', replicas: 3 };
+const desired: DatabaseSpec = { ...usualSpec, version: '17.2', replicas: 3 };
 
 describe('planDatabase', () => {
   it('ignores quantities that are only written differently', () => {
-    expect(planDatabase(wanted, { ...wanted, cpu: '0.5', memory: '1024Mi' }, {}, [])).toEqual([]);
+    expect(planDatabase(desired, { ...desired, cpu: '0.5', memory: '1024Mi' }, {}, [])).toEqual([]);
   });
 
   it('does not take versions for numbers', () => {
     const plan = planDatabase(
-      { ...wanted, version: '17.10' },
-      { ...wanted, version: '17.1' },
+      { ...desired, version: '17.10' },
+      { ...desired, version: '17.1' },
       {},
       [],
     );
@@ -27,7 +27,12 @@ describe('planDatabase', () => {
   });
 
   it('fixes edited fields in a fixed order, and related ones with one operation', () => {
-    const plan = planDatabase(wanted, { ...wanted, replicas: 1, cpu: '2', memory: '4Gi' }, {}, []);
+    const plan = planDatabase(
+      desired,
+      { ...desired, replicas: 1, cpu: '2', memory: '4Gi' },
+      {},
+      [],
+    );
     expect(plan.map(({ field, action }) => `${field} ${action}`)).toEqual([
       'memory fix',
       'cpu fix',
@@ -38,21 +43,21 @@ describe('planDatabase', () => {
 
   it('follows the policy', () => {
     const policy = { replicas: 'report', cpu: 'ignore' } as const;
-    const plan = planDatabase(wanted, { ...wanted, replicas: 1, cpu: '2' }, policy, []);
+    const plan = planDatabase(desired, { ...desired, replicas: 1, cpu: '2' }, policy, []);
     expect(plan.map(({ action }) => action)).toEqual(['ignore', 'report']);
     expect(nextFix(plan)).toBeNull();
   });
 
   it('resumes a database that was halted by hand', () => {
-    const plan = planDatabase(wanted, { ...wanted, halted: true }, {}, []);
+    const plan = planDatabase(desired, { ...desired, halted: true }, {}, []);
     expect(nextFix(plan)).toEqual({ type: 'resume', change: { halted: false } });
   });
 
   it('reports storage that is larger than wanted, and grows storage that is too small', () => {
-    const grown = planDatabase(wanted, { ...wanted, storage: '900Ti' }, {}, []);
+    const grown = planDatabase(desired, { ...desired, storage: '900Ti' }, {}, []);
     expect(grown).toMatchObject([{ field: 'storage', action: 'report' }]);
     expect([adoptedChange(grown), nextFix(grown)]).toEqual([null, null]);
-    const small = planDatabase(wanted, { ...wanted, storage: '5Gi' }, {}, []);
+    const small = planDatabase(desired, { ...desired, storage: '5Gi' }, {}, []);
     expect(nextFix(small)).toEqual({ type: 'grow', change: { storage: '10Gi' } });
   });
 
@@ -62,7 +67,7 @@ describe('planDatabase', () => {
     ['registry:5000/postgresql:17.2', '18-standard', 'report'],
     ['18-standard', 'registry:5000/postgresql:18.7', 'fix'],
   ])('never undoes an edit with a downgrade: %s, edited to %s', (version, edited, action) => {
-    const plan = planDatabase({ ...wanted, version }, { ...wanted, version: edited }, {}, []);
+    const plan = planDatabase({ ...desired, version }, { ...desired, version: edited }, {}, []);
     expect(plan).toMatchObject([{ field: 'version', action }]);
   });
 
@@ -72,10 +77,10 @@ describe('planDatabase', () => {
       isOurs,
       change: { replicas },
     });
-    const found = { ...wanted, replicas: 5 };
-    const adopted = planDatabase(wanted, found, {}, [scaling(3, true), scaling(5, false)]);
+    const found = { ...desired, replicas: 5 };
+    const adopted = planDatabase(desired, found, {}, [scaling(3, true), scaling(5, false)]);
     expect(adopted).toMatchObject([{ action: 'adopt', reason: 'autoscaler-5 changed it' }]);
-    const edited = planDatabase(wanted, found, {}, [scaling(5, false), scaling(3, true)]);
+    const edited = planDatabase(desired, found, {}, [scaling(5, false), scaling(3, true)]);
     expect(edited).toMatchObject([{ action: 'fix' }]);
   });
 });
@@ -86,7 +91,7 @@ describe('a plan that was applied', () => {
     const pick = <Value>(...values: readonly Value[]): Value =>
       values[Math.floor(random.next() * values.length)] as Value;
     const anySpec = (): DatabaseSpec => ({
-      ...wanted,
+      ...desired,
       version: pick('16.4', '17.2', '18.1'),
       replicas: pick(1, 2, 3),
       cpu: pick('500m', '0.5', '2'),

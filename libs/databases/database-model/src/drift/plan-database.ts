@@ -48,22 +48,22 @@ export type Difference = {
 
 /** @param requests successful requests for this database, oldest first */
 export function planDatabase(
-  wanted: DatabaseSpec,
+  desired: DatabaseSpec,
   found: Pick<DatabaseSpec, ComparedField>,
   policy: DriftPolicy,
   requests: readonly FinishedRequest[],
 ): readonly Difference[] {
   return comparedFields
-    .filter((field) => !isSameValue(field, wanted[field], found[field]))
+    .filter((field) => !isSameValue(field, desired[field], found[field]))
     .map((field) => {
-      const { action, reason } = judge(field, wanted, found, policy, requests);
-      return { field, wanted: wanted[field], found: found[field], action, reason };
+      const { action, reason } = judge(field, desired, found, policy, requests);
+      return { field, wanted: desired[field], found: found[field], action, reason };
     });
 }
 
 function judge(
   field: ComparedField,
-  wanted: DatabaseSpec,
+  desired: DatabaseSpec,
   found: Pick<DatabaseSpec, ComparedField>,
   policy: DriftPolicy,
   requests: readonly FinishedRequest[],
@@ -72,9 +72,9 @@ function judge(
   if (last?.isOurs === false && isSameValue(field, last.change[field], found[field])) {
     return { action: 'adopt', reason: `${last.name} changed it` };
   }
-  if (wanted[field] === null) return { action: 'adopt', reason: 'the cluster chose it' };
+  if (desired[field] === null) return { action: 'adopt', reason: 'the cluster chose it' };
   const action = policy[field] ?? DriftAction.Fix;
-  const problem = wayBackProblem(field, wanted, found);
+  const problem = wayBackProblem(field, desired, found);
   if (problem !== null) {
     const reason = `the resource was edited, and ${problem}`;
     return { action: action === DriftAction.Fix ? DriftAction.Report : action, reason };
@@ -85,14 +85,15 @@ function judge(
 /** Why an edit can't be undone; null if it can. */
 function wayBackProblem(
   field: ComparedField,
-  wanted: DatabaseSpec,
+  desired: DatabaseSpec,
   found: Pick<DatabaseSpec, ComparedField>,
 ): string | null {
-  if (field === 'storage' && isLarger(found.storage, wanted.storage)) return "volumes can't shrink";
-  if (field !== 'version' || wanted.version === null || found.version === null) return null;
+  if (field === 'storage' && isLarger(found.storage, desired.storage))
+    return "volumes can't shrink";
+  if (field !== 'version' || desired.version === null || found.version === null) return null;
   // Of a variant such as `percona-8.0.40`, all numbers in the name are compared.
   const from = parseVersion(found.version) ?? found.version;
-  return isOlder(parseVersion(wanted.version) ?? wanted.version, from)
+  return isOlder(parseVersion(desired.version) ?? desired.version, from)
     ? "databases can't be downgraded"
     : null;
 }

@@ -190,26 +190,26 @@ function make(
   { type, change, spec, acceptedAt, now }: ChangeInput,
   resource: ClusterObject,
 ): Change {
-  const wanted = { ...spec, ...change };
+  const desired = { ...spec, ...change };
   switch (type) {
     case OperationType.Scale:
-      return patch('/spec/instances', wanted.replicas);
+      return patch('/spec/instances', desired.replicas);
     case OperationType.Resize:
-      return patch('/spec/resources', resources(wanted));
+      return patch('/spec/resources', resources(desired));
     case OperationType.Grow:
-      return patch('/spec/storage/size', wanted.storage);
+      return patch('/spec/storage/size', desired.storage);
     case OperationType.Update:
-      return { kind: 'patch', operations: imageOperations(resource, wanted.version) };
+      return { kind: 'patch', operations: imageOperations(resource, desired.version) };
     case OperationType.Reconfigure:
       return patch('/spec/postgresql/parameters', {
-        ...wanted.config,
+        ...desired.config,
         [markerName]: `${acceptedAt.toISOString()}/${now.toISOString()}`,
       });
     case OperationType.Restart:
       return annotate(resource, restartName, acceptedAt.toISOString());
     case OperationType.Halt:
     case OperationType.Resume:
-      return annotate(resource, hibernationName, hibernation(wanted));
+      return annotate(resource, hibernationName, hibernation(desired));
     case OperationType.RotateCredentials:
       return { kind: 'delete-secret' };
     default:
@@ -225,10 +225,10 @@ function imageOperations(
   { spec }: ClusterObject,
   version: string | null,
 ): readonly PatchOperation[] {
-  const wanted = image(version);
+  const desired = image(version);
   return ['imageName', 'imageCatalogRef'].flatMap((name): readonly PatchOperation[] => {
     const path = `/spec/${name}`;
-    if (name in wanted) return [{ op: 'add', path, value: wanted[name] }];
+    if (name in desired) return [{ op: 'add', path, value: desired[name] }];
     return field(spec, name) === undefined ? [] : [{ op: 'remove', path }];
   });
 }
@@ -288,12 +288,12 @@ function isWritten(input: ChangeInput, { resource, wasSubmitted, secret }: LiveS
     case OperationType.Reconfigure: {
       // The controller adds its own parameters, so only compare those of the spec.
       const found = field(resource.spec, 'postgresql', 'parameters');
-      const wanted = change.config ?? {};
+      const desired = change.config ?? {};
       // It also adds a removed one again, and its default may be the old value.
       const removed = findMarker(input, resource) === null ? spec.config : {};
-      return Object.keys({ ...removed, ...wanted }).every((name) =>
-        name in wanted
-          ? field(found, name) === wanted[name]
+      return Object.keys({ ...removed, ...desired }).every((name) =>
+        name in desired
+          ? field(found, name) === desired[name]
           : field(found, name) !== spec.config[name],
       );
     }

@@ -28,7 +28,7 @@ export type Driver = {
   readonly ownParameters: readonly string[];
 
   /** Why a database can't have this number of replicas, as the end of a sentence; null if it can. */
-  readonly replicasProblem: (wanted: number, current: number) => string | null;
+  readonly replicasProblem: (desired: number, current: number) => string | null;
   readonly toResource: (identity: DatabaseIdentity, spec: DatabaseSpec) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;
   /** The versions that new databases may have. */

@@ -75,7 +75,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
         ? []
         : [{ op: 'add', path: '/spec/deletionPolicy', value: keepingPolicy }],
     ownParameters: engine.ownParameters,
-    replicasProblem: (wanted, current) => replicasProblem(engine, wanted, current),
+    replicasProblem: (desired, current) => replicasProblem(engine, desired, current),
     toResource: (identity, spec) => ({
       apiVersion: `${resource.group}/${resource.version}`,
       kind,
@@ -126,12 +126,13 @@ function objectKind(group: string, version: string, kind: string, plural: string
   return { group, version, kind, plural: plural.toLowerCase(), namespaced: true };
 }
 
-function replicasProblem({ group }: KubeDbEngine, wanted: number, current: number): string | null {
-  if (group === null) return wanted === 1 ? null : 'must be 1 for this engine';
+function replicasProblem({ group }: KubeDbEngine, desired: number, current: number): string | null {
+  if (group === null) return desired === 1 ? null : 'must be 1 for this engine';
   const { min, max, growsFromOne } = group;
-  if (wanted !== 1 && (wanted < min || wanted > max)) return `must be 1, or from ${min} to ${max}`;
-  if (growsFromOne || (wanted === 1) === (current === 1)) return null;
-  return wanted === 1
+  if (desired !== 1 && (desired < min || desired > max))
+    return `must be 1, or from ${min} to ${max}`;
+  if (growsFromOne || (desired === 1) === (current === 1)) return null;
+  return desired === 1
     ? `must be from ${min} to ${max}: this engine can't change from a group to a single replica`
     : "must be 1: this engine can't change from a single replica to a group";
 }
@@ -274,8 +275,8 @@ function changeProgress(
   // If somebody halts a database during its creation, it still counts as created. The edit is drift.
   const { halted } = isCreation(type) ? found : { ...spec, ...change };
   if (found.halted !== halted) return 'unwritten';
-  const wanted = halted ? DatabaseHealth.Halted : DatabaseHealth.Healthy;
-  return health === wanted ? 'reached' : 'written';
+  const desired = halted ? DatabaseHealth.Halted : DatabaseHealth.Healthy;
+  return health === desired ? 'reached' : 'written';
 }
 
 function toRequest(
@@ -318,27 +319,27 @@ function requestBody(
   engine: KubeDbEngine,
   { type, change, spec, resource }: RequestInput,
 ): Readonly<Record<string, unknown>> {
-  const wanted = { ...spec, ...change };
+  const desired = { ...spec, ...change };
   switch (type) {
     case OperationType.Scale:
       return {
         type: 'HorizontalScaling',
-        horizontalScaling: engine.group?.toScaling(wanted.replicas, resource),
+        horizontalScaling: engine.group?.toScaling(desired.replicas, resource),
       };
     case OperationType.Resize:
       return {
         type: 'VerticalScaling',
         apply: 'Always',
-        verticalScaling: { [engine.container]: { resources: resources(wanted) } },
+        verticalScaling: { [engine.container]: { resources: resources(desired) } },
       };
     case OperationType.Grow:
       return {
         type: 'VolumeExpansion',
         apply: 'Always',
-        volumeExpansion: { mode: 'Online', [engine.container]: wanted.storage },
+        volumeExpansion: { mode: 'Online', [engine.container]: desired.storage },
       };
     case OperationType.Update:
-      return { type: 'UpdateVersion', updateVersion: { targetVersion: wanted.version } };
+      return { type: 'UpdateVersion', updateVersion: { targetVersion: desired.version } };
     case OperationType.Restart:
       return { type: 'Restart', apply: 'Always', restart: {} };
     case OperationType.Reconfigure:
@@ -347,9 +348,9 @@ function requestBody(
         configuration: {
           // Otherwise, KubeDB adds the new parameters to the old ones.
           removeCustomConfig: true,
-          ...(Object.keys(wanted.config).length === 0
+          ...(Object.keys(desired.config).length === 0
             ? {}
-            : { applyConfig: configuration(engine, wanted.config) }),
+            : { applyConfig: configuration(engine, desired.config) }),
         },
       };
     case OperationType.RotateCredentials:

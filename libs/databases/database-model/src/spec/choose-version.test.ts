@@ -50,7 +50,7 @@ describe('the version of a restored backup', () => {
     ['15.8', '16.4', "must not be older than 16.4: databases can't be downgraded"],
     ['16.4', undefined, "must not be older than 17.2: databases can't be downgraded"],
     ['timescaledb-16.4', '16.4', 'must have the same distribution as 17.2'],
-  ])('can be %s if it was made from %s: %s', (wanted, oldest, problem) => {
-    expect(versionProblem([...offers, variant], wanted, '17.2', oldest)).toBe(problem);
+  ])('can be %s if it was made from %s: %s', (desired, oldest, problem) => {
+    expect(versionProblem([...offers, variant], desired, '17.2', oldest)).toBe(problem);
   });
 });

@@ -81,19 +81,19 @@ export function isOlder(version: string, other: string): boolean {
  */
 export function versionProblem(
   offers: readonly Offer[] | null,
-  wanted: string,
+  requested: string,
   current: string | null,
   oldest = current,
 ): string | null {
   const find = (version: string | null) => offers?.find(({ name }) => name === version);
-  const offer = find(wanted);
+  const offer = find(requested);
   if (offers !== null && offer === undefined) {
     const names = offers.toSorted(compareOffers).map(({ name }) => name);
     return `must be a version that the cluster offers: ${names.join(', ') || 'none'}`;
   }
   // The catalogue drops old versions, which databases may still have.
   const least = oldest === null ? null : numberOf(offers ?? [], oldest);
-  const number = numberOf(offers ?? [], wanted);
+  const number = numberOf(offers ?? [], requested);
   if (least !== null && number !== null && isOlder(number, least)) {
     return `must not be older than ${oldest}: databases can't be downgraded`;
   }

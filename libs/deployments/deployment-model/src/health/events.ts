@@ -7,14 +7,14 @@ export type Warning = { readonly reason: string; readonly message: string };
 export function newestWarning(
   about: KubeObject,
   events: readonly KubeEvent[],
-  wanted: (reason: string) => boolean = () => true,
+  isMatch: (reason: string) => boolean = () => true,
 ): Warning | null {
   const uid = about.metadata.uid;
   if (uid === undefined) return null;
   const newest = findNewestEvent(
     events,
     ({ type, reason = '', involvedObject }) =>
-      type === 'Warning' && involvedObject?.uid === uid && wanted(reason),
+      type === 'Warning' && involvedObject?.uid === uid && isMatch(reason),
   );
   if (newest?.reason === undefined) return null;
   return { reason: newest.reason, message: newest.message ?? newest.reason };
@@ -22,10 +22,10 @@ export function newestWarning(
 
 export function findNewestEvent(
   events: readonly KubeEvent[],
-  wanted: (event: KubeEvent) => boolean,
+  isMatch: (event: KubeEvent) => boolean,
 ): KubeEvent | null {
   const newestFirst = events
-    .filter(wanted)
+    .filter(isMatch)
     .toSorted(
       (left, right) =>
         seenAtMs(right) - seenAtMs(left) ||

@@ -23,10 +23,10 @@ const rollingBack = (rollbackTo: number | null, identifier = 'rollback') =>
   changing(identifier, {
     operation: 'ROLLBACK',
     rollbackTo,
-    plan: (_current, wanted) =>
-      wanted === null
+    plan: (_current, desired) =>
+      desired === null
         ? { ok: false, error: 'none' }
-        : { ok: true, value: { spec: wanted, patch: wanted } },
+        : { ok: true, value: { spec: desired, patch: desired } },
   });
 
 const running = ({ image }: { readonly image: string }) => ({

@@ -34,10 +34,10 @@ function reads({ filter_subject, filter_subjects }: Reader['config'], subject: s
 
 /** `*` matches one token, `>` all remaining ones. */
 function matches(filter: string, subject: string): boolean {
-  const [wanted, tokens] = [filter.split('.'), subject.split('.')];
-  const rest = wanted.indexOf('>');
-  if (rest === -1 ? wanted.length !== tokens.length : tokens.length <= rest) return false;
-  const fixed = rest === -1 ? wanted : wanted.slice(0, rest);
+  const [pattern, tokens] = [filter.split('.'), subject.split('.')];
+  const rest = pattern.indexOf('>');
+  if (rest === -1 ? pattern.length !== tokens.length : tokens.length <= rest) return false;
+  const fixed = rest === -1 ? pattern : pattern.slice(0, rest);
   return fixed.every((token, at) => token === '*' || token === tokens[at]);
 }
 

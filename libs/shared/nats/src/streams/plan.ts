@@ -70,11 +70,11 @@ export function planStream(definition: StreamDefinition, current: StreamConfig):
   if (definition.atomicBatches === true && !takesBatches(current)) {
     Object.assign(changes, atomicBatches);
   }
-  for (const { field, wanted, unlimited } of bounds(definition)) {
+  for (const { field, desired, unlimited } of bounds(definition)) {
     const present = current[field];
-    const isEnough = present === unlimited || (wanted !== unlimited && present >= wanted);
-    if (!isEnough) changes[field] = wanted;
-    else if (present !== wanted) kept.push(field);
+    const isEnough = present === unlimited || (desired !== unlimited && present >= desired);
+    if (!isEnough) changes[field] = desired;
+    else if (present !== desired) kept.push(field);
   }
   const names = Object.keys(changes).sort();
   if (names.length === 0) return { kind: 'unchanged', kept: kept.sort() };
@@ -89,19 +89,19 @@ type Bound = {
     | 'max_msg_size'
     | 'max_msgs'
     | 'num_replicas';
-  readonly wanted: number;
+  readonly desired: number;
   /** The value that means "no limit". Null if there is none. */
   readonly unlimited: number | null;
 };
 
 function bounds(definition: StreamDefinition): readonly Bound[] {
   return [
-    { field: 'max_age', wanted: nanos(definition.maxAgeMs), unlimited: 0 },
-    { field: 'max_bytes', wanted: definition.maxBytes, unlimited: -1 },
-    { field: 'max_msg_size', wanted: definition.maxMessageBytes, unlimited: -1 },
-    { field: 'max_msgs', wanted: -1, unlimited: -1 },
-    { field: 'duplicate_window', wanted: nanos(definition.duplicateWindowMs), unlimited: null },
-    { field: 'num_replicas', wanted: definition.replicas, unlimited: null },
+    { field: 'max_age', desired: nanos(definition.maxAgeMs), unlimited: 0 },
+    { field: 'max_bytes', desired: definition.maxBytes, unlimited: -1 },
+    { field: 'max_msg_size', desired: definition.maxMessageBytes, unlimited: -1 },
+    { field: 'max_msgs', desired: -1, unlimited: -1 },
+    { field: 'duplicate_window', desired: nanos(definition.duplicateWindowMs), unlimited: null },
+    { field: 'num_replicas', desired: definition.replicas, unlimited: null },
   ];
 }
 
@@ -113,8 +113,8 @@ function conflicts(definition: StreamDefinition, current: StreamConfig): readonl
     ['max_msgs_per_subject', current.max_msgs_per_subject, definition.messagesPerSubjectMax ?? -1],
   ];
   return pairs
-    .filter(([, present, wanted]) => present !== wanted)
-    .map(([field, present, wanted]) => `${field} is ${String(present)}, not ${String(wanted)}`);
+    .filter(([, present, desired]) => present !== desired)
+    .map(([field, present, desired]) => `${field} is ${String(present)}, not ${String(desired)}`);
 }
 
 function retentionOf(definition: StreamDefinition): RetentionPolicy {

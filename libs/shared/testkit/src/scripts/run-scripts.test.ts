@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Directive } from './parse.ts';
-import { runScript, runScripts, wantsUpdate } from './run-scripts.ts';
+import { runScript, runScripts, shouldUpdate } from './run-scripts.ts';
 
 function calculator() {
   let total = 0;
@@ -51,12 +51,12 @@ describe('runScript', () => {
   });
 });
 
-describe('wantsUpdate', () => {
+describe('shouldUpdate', () => {
   it('is refused in CI', () => {
-    expect(wantsUpdate({})).toBe(false);
-    expect(wantsUpdate({ UPDATE: '1' })).toBe(true);
-    expect(wantsUpdate({ UPDATE: '0', CI: 'true' })).toBe(false);
-    expect(() => wantsUpdate({ UPDATE: '1', CI: 'true' })).toThrow(/CI must not/);
+    expect(shouldUpdate({})).toBe(false);
+    expect(shouldUpdate({ UPDATE: '1' })).toBe(true);
+    expect(shouldUpdate({ UPDATE: '0', CI: 'true' })).toBe(false);
+    expect(() => shouldUpdate({ UPDATE: '1', CI: 'true' })).toThrow(/CI must not/);
   });
 
   it('needs scripts', async () => {

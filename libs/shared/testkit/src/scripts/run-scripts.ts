@@ -29,7 +29,7 @@ export async function runScripts(
   makeHandler: () => Handler,
 ): Promise<void> {
   const folder = typeof directory === 'string' ? directory : fileURLToPath(directory);
-  const update = wantsUpdate(process.env);
+  const update = shouldUpdate(process.env);
   const names = readdirSync(folder).sort();
   if (names.length === 0) throw new Error(`${folder} has no scripts`);
   // Loaded only when needed: callers that only start servers don't need a test runner.
@@ -45,7 +45,7 @@ export async function runScripts(
 }
 
 /** @throws Error if scripts must not be rewritten */
-export function wantsUpdate(env: NodeJS.ProcessEnv): boolean {
+export function shouldUpdate(env: NodeJS.ProcessEnv): boolean {
   if (env['UPDATE'] === undefined || env['UPDATE'] === '' || env['UPDATE'] === '0') return false;
   if (env['CI'] !== undefined && env['CI'] !== '' && env['CI'] !== 'false') {
     throw new Error('UPDATE is set, but CI must not rewrite expected output');

@@ -105,10 +105,10 @@ function entryOf(line: string): Readonly<Record<string, unknown>> {
 }
 
 function sumOf(metrics: string, name: string, labels: Labels): number {
-  const wanted = Object.entries(labels).map(([label, value]) => `${label}="${value}"`);
+  const matchers = Object.entries(labels).map(([label, value]) => `${label}="${value}"`);
   return metrics
     .split('\n')
     .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`))
-    .filter((line) => wanted.every((label) => line.includes(label)))
+    .filter((line) => matchers.every((label) => line.includes(label)))
     .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' ') + 1)), 0);
 }

@@ -57,14 +57,14 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
     }, patience);
   const count = async () => (await state())?.messages ?? 0;
   const all = async () => {
-    const wanted = await count();
+    const total = await count();
     const stored: StoredRecord[] = [];
-    if (wanted === 0) return stored;
+    if (total === 0) return stored;
     for await (const message of streamMessages(connection, stream)) {
       stored.push(storedRecordOf(message));
-      if (stored.length >= wanted) break;
+      if (stored.length >= total) break;
     }
-    assert(stored.length >= wanted, `read only ${stored.length} of ${wanted} records`);
+    assert(stored.length >= total, `read only ${stored.length} of ${total} records`);
     return stored;
   };
   return {

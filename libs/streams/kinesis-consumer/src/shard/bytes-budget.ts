@@ -58,11 +58,11 @@ export class BytesBudget {
    * @returns the reserved size, for give(); 0 if the signal aborted first
    */
   take(bytes: number, signal: AbortSignal): Promise<number> {
-    const wanted = Math.min(bytes, this.#bytesMax);
+    const requested = Math.min(bytes, this.#bytesMax);
     if (signal.aborted) return Promise.resolve(0);
-    if (this.#waiting.size === 0 && this.#fits(wanted)) {
-      this.#bytesHeld += wanted;
-      return Promise.resolve(wanted);
+    if (this.#waiting.size === 0 && this.#fits(requested)) {
+      this.#bytesHeld += requested;
+      return Promise.resolve(requested);
     }
     if (this.#waiting.size === 0) this.#movedMs = this.#clock.monotonicMs();
     return new Promise((resolve) => {
@@ -71,7 +71,7 @@ export class BytesBudget {
         this.#waiting.delete(waiter);
         resolve(taken);
       };
-      const waiter = { bytes: wanted, enter: () => end(wanted) };
+      const waiter = { bytes: requested, enter: () => end(requested) };
       const leave = () => {
         end(0);
         this.#admit();
@@ -83,10 +83,10 @@ export class BytesBudget {
 
   /** Corrects a reservation when the actual size is known. */
   adjust(taken: number, bytes: number): number {
-    const wanted = Math.min(bytes, this.#bytesMax);
-    this.#bytesHeld += wanted - taken;
-    if (wanted < taken) this.#admit();
-    return wanted;
+    const requested = Math.min(bytes, this.#bytesMax);
+    this.#bytesHeld += requested - taken;
+    if (requested < taken) this.#admit();
+    return requested;
   }
 
   give(taken: number): void {

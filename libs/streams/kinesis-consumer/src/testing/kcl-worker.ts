@@ -238,9 +238,9 @@ export class KclWorkerModel {
       leases.length / Math.max(1, new Set([...counts.keys(), this.name]).size),
     );
     const own = counts.get(this.name) ?? 0;
-    const wanted = share - own;
-    for (const lease of free.slice(0, Math.max(0, wanted))) this.#seize(lease);
-    if (wanted <= 0 || free.length > 0) return;
+    const needed = share - own;
+    for (const lease of free.slice(0, Math.max(0, needed))) this.#seize(lease);
+    if (needed <= 0 || free.length > 0) return;
     const [most] = [...counts].toSorted(([, left], [, right]) => right - left);
     if (most === undefined || most[1] <= share) return;
     const theirs = leases.filter((lease) => currentOwner(lease) === most[0]);

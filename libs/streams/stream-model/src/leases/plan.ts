@@ -89,10 +89,10 @@ function standingOf(view: PlanView, policy: PlanPolicy): Standing {
   const inEffect = members.filter(({ worker }) => !worker.isSurplus);
   const capacity = inEffect.length * policy.leasesPerWorkerMax;
   // If there are too many leases for all workers, `coverage` spreads them evenly, and `strict` leaves some unread.
-  const wanted = view.leases.length;
+  const assignable = view.leases.length;
   const quotas = quotasForAble(
     inEffect.map((member) => ({ ...member, isAble: member.worker.isAble })),
-    policy.mode === 'strict' ? Math.min(wanted, capacity) : wanted,
+    policy.mode === 'strict' ? Math.min(assignable, capacity) : assignable,
     policy.leasesPerWorkerMax,
   );
   const slots = members.map(({ worker, held: count }) => ({

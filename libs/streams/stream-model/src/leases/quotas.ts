@@ -20,9 +20,9 @@ export function quotasForAble(
   if (able.length === 0 || able.length === members.length) return shares;
   const shareOfAble = able.reduce((sum, { workerId }) => sum + (shares.get(workerId) ?? 0), 0);
   const room = Math.max(shareOfAble, able.length * leasesPerWorkerMax);
-  const wanted = Math.min(leaseCount, room);
+  const assignable = Math.min(leaseCount, room);
   const others = members.filter(({ isAble }) => !isAble);
-  return new Map([...quotasFor(able, wanted), ...quotasFor(others, leaseCount - wanted)]);
+  return new Map([...quotasFor(able, assignable), ...quotasFor(others, leaseCount - assignable)]);
 }
 
 /**

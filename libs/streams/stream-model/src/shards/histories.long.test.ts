@@ -45,8 +45,8 @@ function history(kind: InitialPosition['kind'], seed: number) {
   };
   const early = random.integer(0, 20);
   for (let index = 0; index < early; index += 1) (random.chance(0.6) ? put : reshard)();
-  const firstWanted = firstOf(kind, records, random.integer(0, records.length));
-  const table = testTable(stream, positionOf(kind, firstWanted));
+  const firstExpected = firstOf(kind, records, random.integer(0, records.length));
+  const table = testTable(stream, positionOf(kind, firstExpected));
   table.sync();
   const readSome = () => {
     const leases = table.runnableNow();
@@ -66,8 +66,8 @@ function history(kind: InitialPosition['kind'], seed: number) {
   const actions = [put, put, put, readSome, readSome, reshard, table.sync, table.clean, trimSome];
   for (let index = 0; index < actionsPerHistory; index += 1) random.pick(actions)();
   drain();
-  const wanted = records.filter(({ sequence }) => sequence >= firstWanted);
-  return { wanted, seen };
+  const expected = records.filter(({ sequence }) => sequence >= firstExpected);
+  return { wanted: expected, seen };
 
   function drain(): void {
     for (let turn = 0; turn < 1_000; turn += 1) {
@@ -84,12 +84,12 @@ function history(kind: InitialPosition['kind'], seed: number) {
   }
 }
 
-function isEachOnce(wanted: readonly StreamRecord[], seen: readonly StreamRecord[]): boolean {
+function isEachOnce(expected: readonly StreamRecord[], seen: readonly StreamRecord[]): boolean {
   const sequences = new Set(seen.map(sequenceOf));
   return (
-    seen.length === wanted.length &&
-    sequences.size === wanted.length &&
-    wanted.every(({ sequence }) => sequences.has(sequence))
+    seen.length === expected.length &&
+    sequences.size === expected.length &&
+    expected.every(({ sequence }) => sequences.has(sequence))
   );
 }
 

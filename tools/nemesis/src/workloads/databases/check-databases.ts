@@ -63,7 +63,7 @@ function checkPresent(
     const detail = `the row says ${row.health}, the cluster ${resource.health}`;
     findings.push({ rule: 'health', detail });
   }
-  for (const [field, value] of Object.entries(wantedBy(operations))) {
+  for (const [field, value] of Object.entries(computeDesiredSpec(operations))) {
     const kept: unknown = Reflect.get(row.spec, field);
     if (isSameValue(field, value, kept)) continue;
     const [is, was] = [kept, value].map((each) => JSON.stringify(each));
@@ -83,7 +83,7 @@ const comparedFields: readonly ComparedField[] = [
 ];
 
 /** Combines all successful changes since the creation. */
-function wantedBy(operations: readonly OperationRow[]): SpecChange {
+function computeDesiredSpec(operations: readonly OperationRow[]): SpecChange {
   const created = operations.findLastIndex(({ type }) => type === 'create');
   return operations
     .slice(created + 1)

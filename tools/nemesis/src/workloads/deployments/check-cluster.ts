@@ -58,8 +58,8 @@ function checkDeployment(
     const detail = `deleted by revision ${lastGood.revision}, but it exists with revision ${object.revision}`;
     return violation('not-gone', detail);
   }
-  const wanted = possible.map(({ revision }) => revision).join(' or ');
-  return violation('older', `the cluster shows revision ${object.revision}, not ${wanted}`);
+  const expected = possible.map(({ revision }) => revision).join(' or ');
+  return violation('older', `the cluster shows revision ${object.revision}, not ${expected}`);
 }
 
 /** GET /deployments of all users must match the cluster. */

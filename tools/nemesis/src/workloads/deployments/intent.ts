@@ -62,15 +62,15 @@ function marks(random: Random): Intent['env'] {
 }
 
 /** What differs, or null. */
-export function difference(wanted: Intent, seen: Intent): string | null {
+export function difference(desired: Intent, seen: Intent): string | null {
   const names = ['image', 'replicas', 'env', 'paused'] as const;
   const differing = names.filter(
-    (name) => JSON.stringify(wanted[name]) !== JSON.stringify(seen[name]),
+    (name) => JSON.stringify(desired[name]) !== JSON.stringify(seen[name]),
   );
   if (differing.length === 0) return null;
   return differing
     .map((name) => {
-      const pair = [wanted[name], seen[name]].map((value) => JSON.stringify(value));
+      const pair = [desired[name], seen[name]].map((value) => JSON.stringify(value));
       return `${name} is ${required(pair[1], 'seen')}, not ${required(pair[0], 'wanted')}`;
     })
     .join('; ');

@@ -15,10 +15,10 @@ const drawReplicas = (random: Random) => random.integer(1, replicasMax);
 
 export const actions: Readonly<Record<string, Action>> = {
   create: async (hands, subject, random) => {
-    const wanted = { image: drawImage(random), replicas: drawReplicas(random) };
-    const body = { identifier: subject.name, ...wanted };
+    const desired = { image: drawImage(random), replicas: drawReplicas(random) };
+    const body = { identifier: subject.name, ...desired };
     const problem = await sendAndWait(hands, subject, 'POST', '/deployments/requests/create', body);
-    Object.assign(subject, wanted);
+    Object.assign(subject, desired);
     return problem;
   },
   'API image': async (hands, subject, random) => {
