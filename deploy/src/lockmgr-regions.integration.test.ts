@@ -171,7 +171,7 @@ it('are upgraded while clients hold and use locks', async () => {
     await eventually(() => isReady(node), patiently);
     await users.goOn();
   }
-  await users.end();
+  await users.stop();
   expect(await held.release()).toEqual({ lost: false });
   await client.close();
 });

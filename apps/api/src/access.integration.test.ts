@@ -11,7 +11,7 @@ import {
 } from './testing/access-fixture.ts';
 import { openSse } from './testing/sse-client.ts';
 import { startTestApi, type TestApi } from './testing/test-api.ts';
-import { endOldest } from './testing/worker-stand-in.ts';
+import { finishOldestRevision } from './testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
@@ -185,7 +185,7 @@ describe('the dead letters', () => {
     const user = 'undertaker';
     const requestOf = async (identifier: string) => {
       const made = await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
-      await endOldest(api, identifier, { kind: 'failure', deadLetter: true });
+      await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
       return made.body;
     };
     const made = await requestOf('dead-one');
@@ -265,7 +265,7 @@ describe('the dead letters', () => {
     const path = '/api/v1/dead-letters';
     for (const identifier of ['outdated', 'spared', 'chosen']) {
       await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
-      await endOldest(api, identifier, { kind: 'failure', deadLetter: true });
+      await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
     }
     await api.call(user, 'POST', `${deployments}/outdated/restart`);
     const list = async (query: string) =>

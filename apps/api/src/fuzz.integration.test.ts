@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type OpenapiDocument, openapiDocument } from './generate-openapi.ts';
 import { bodyBytes, mutated, oddText } from './testing/fuzz-values.ts';
 import { startTestApi, type TestApi } from './testing/test-api.ts';
-import { endOldest, showDeployment } from './testing/worker-stand-in.ts';
+import { finishOldestRevision, showDeployment } from './testing/worker-stand-in.ts';
 
 /** Requests per operation and seed. */
 const callsMax = 30;
@@ -58,7 +58,7 @@ async function makeKnown(seed: number): Promise<Known> {
     requests.push(made.body.id, made.body.requestId);
     await showDeployment(api, made.body);
   }
-  await endOldest(api, `fuzz-${seed}-0`, { kind: 'failure', deadLetter: true });
+  await finishOldestRevision(api, `fuzz-${seed}-0`, { kind: 'failure', deadLetter: true });
   const letters = await api.call('fuzzer', 'GET', '/api/v1/dead-letters');
   return { requests, deployments: identifiers, letters: [letters.body.items[0].id] };
 }

@@ -5,7 +5,7 @@ export const INTERRUPTED = 130;
  * After Ctrl+C, a shell only stops its script if the signal has ended the command. So this replaces
  * the exit code 130 with the signal.
  */
-export function endWithSigint(): void {
+export function exitWithSigint(): void {
   process.once('exit', (code) => {
     if (code === INTERRUPTED) process.removeAllListeners('SIGINT').kill(process.pid, 'SIGINT');
   });

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The command `windlass`: connects the program to this process. Read next: program/program.ts. */
 import { readFileSync } from 'node:fs';
-import { endWithSigint, INTERRUPTED } from './interrupt.ts';
+import { exitWithSigint, INTERRUPTED } from './interrupt.ts';
 
 // Without a listener, Node.js opens its debugger, which every user of the machine can reach.
 process.on('SIGUSR1', () => undefined);
@@ -41,7 +41,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
   prompt: stdin.isTTY && stderr.isTTY ? prompt : null,
   onInterrupt: (text) => {
     const end = () => {
-      endWithSigint();
+      exitWithSigint();
       stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED));
     };
     process.once('SIGINT', end);

@@ -40,11 +40,11 @@ async function expectMembersAt(expected: readonly string[]): Promise<void> {
 it('has no failed operation while its nodes get other ports, one by one', async () => {
   const next = await freePorts(3);
   const users = useLocks({ addresses: [...cluster().addresses, ...addresses(next)] });
-  cleanUp(users.end);
+  cleanUp(users.stop);
   await users.goOn();
   ports = next;
   await restartedAll(cluster(), users.goOn);
-  await expect(users.end()).resolves.toBeUndefined();
+  await expect(users.stop()).resolves.toBeUndefined();
   await expectMembersAt(addresses(next));
 });
 

@@ -83,7 +83,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   await requireCertificateName(settings);
   await regions?.listen(serverTls(settings));
   // A handover comes first, because it needs the connections of the other regions.
-  for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.end());
+  for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.shutDown());
   for (const group of groups) lifetime.onStop('hand-over', () => group.runner?.handOver());
 
   health.readiness('member', () => {

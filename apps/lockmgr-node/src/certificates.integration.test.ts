@@ -129,7 +129,7 @@ describe('mutual TLS', () => {
     const own = await second.issue('app');
     const { addresses } = cluster();
     const users = useLocks({ addresses, tls: { ca: both, ...own } });
-    cleanUp(users.end);
+    cleanUp(users.stop);
     await users.goOn();
     const renewed = await second.issue('lockmgr', ['127.0.0.1']);
     await reloaded(() => renewNodes(renewed));
@@ -154,6 +154,6 @@ describe('mutual TLS', () => {
     expect(opened.sessionId).not.toBe(0n);
     await third.resume();
     await users.goOn();
-    await users.end();
+    await users.stop();
   });
 });

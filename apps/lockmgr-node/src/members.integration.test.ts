@@ -67,10 +67,10 @@ describe('a running cluster', () => {
 
   it('has no failed operation of the library during a rolling restart', async () => {
     const users = useLocks({ addresses: cluster().addresses });
-    cleanUp(users.end);
+    cleanUp(users.stop);
     await users.goOn();
     await restartedAll(cluster(), users.goOn);
-    await expect(users.end()).resolves.toBeUndefined();
+    await expect(users.stop()).resolves.toBeUndefined();
   });
 });
 

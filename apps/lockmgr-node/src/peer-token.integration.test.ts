@@ -115,7 +115,7 @@ describe('a cluster with PEER_TOKEN', () => {
     timeout: 3 * testTimeoutMs,
   }, async () => {
     const users = useLocks({ addresses: cluster().addresses });
-    cleanUp(users.end);
+    cleanUp(users.stop);
     await users.goOn();
     const rejected = [];
     for (const next of [`${older},${newer}`, `${newer},${older}`, newer]) {
@@ -123,7 +123,7 @@ describe('a cluster with PEER_TOKEN', () => {
       await restartedAll(cluster(), users.goOn);
       rejected.push(await Promise.all(cluster().nodes.map(refusalsOf)));
     }
-    await users.end();
+    await users.stop();
     expect(rejected.flat()).toEqual(Array.from({ length: 9 }, () => 0));
     for (const { address } of cluster().nodes) {
       expect(await codeOf(address, 'Probe', older)).toBe(status.UNAUTHENTICATED);

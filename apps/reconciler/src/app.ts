@@ -61,12 +61,12 @@ export function startReconciler(deps: ReconcilerDeps): void {
       leads.set(1);
       try {
         while (!term.signal.aborted) {
-          const end = seconds.startTimer();
+          const stopTimer = seconds.startTimer();
           const { 'held-back': notRepaired, ...found } = await reconcileAll(
             { store, readCluster, log, settings, signal: term.signal },
             term.id,
           );
-          end();
+          stopTimer();
           heldBack.set(notRepaired);
           for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
           await recordBackups({ store, kube, log, signal: term.signal }, term.id);
@@ -78,7 +78,7 @@ export function startReconciler(deps: ReconcilerDeps): void {
         // Otherwise, the last counts of a former leader would keep their alerts firing.
         differences.reset();
         heldBack.set(0);
-        await term.end();
+        await term.resign();
         log.info('leadership_ended', { instance_id: instanceId, term: term.id });
       }
     },

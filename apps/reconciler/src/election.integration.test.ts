@@ -51,23 +51,23 @@ it.each(['PostgreSQL', 'the lock manager'])(
       const second = await Promise.race([others, sleep(3_000)]);
       if (second === undefined && !term?.signal.aborted) return { first: term, waiting: others };
       over.abort();
-      for (const each of [term, await others]) await each?.end();
+      for (const each of [term, await others]) await each?.resign();
       throw new Error('the leader was replaced');
     });
 
-    await first?.end();
+    await first?.resign();
     const second = await waiting;
     expect(await store.leader()).toMatchObject({ instanceId: 'pod-b', term: second?.id });
     expect(Number(second?.id)).toBeGreaterThan(Number(first?.id));
-    await second?.end();
+    await second?.resign();
     expect(await store.leader()).toMatchObject({ instanceId: null });
 
     const isDown = () => Promise.reject(new Error('PostgreSQL is away'));
     const deposed = await stand('pod-c', { ...store, resign: isDown }).win(signal);
     await store.depose();
     await eventually(() => expect(deposed?.signal.aborted).toBe(true));
-    await expect(deposed?.end()).rejects.toThrow('PostgreSQL is away');
-    await (await stand('pod-d').win(signal))?.end();
+    await expect(deposed?.resign()).rejects.toThrow('PostgreSQL is away');
+    await (await stand('pod-d').win(signal))?.resign();
 
     const stopping = new AbortController();
     stopping.abort();

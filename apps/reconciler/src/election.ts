@@ -14,7 +14,7 @@ type Term = {
   /** Aborts when the term is over, or may be over. */
   readonly signal: AbortSignal;
   /** Resigns, so that the next leader can start at once. */
-  readonly end: () => Promise<void>;
+  readonly resign: () => Promise<void>;
 };
 
 export type Election = {
@@ -70,9 +70,9 @@ function byLockManager(deps: ElectionDeps): Election {
         // An open client would keep the lock, and no process could become the leader.
         return {
           ...term,
-          end: async () => {
+          resign: async () => {
             try {
-              await term.end();
+              await term.resign();
             } finally {
               await locks.close();
             }
@@ -94,16 +94,16 @@ function startTerm(
   sentMs: number,
   signal: AbortSignal,
 ): Term {
-  const ending = new AbortController();
-  const renewing = keepLease(store, id, sentMs, ending.signal).catch((error: unknown) => {
+  const resigning = new AbortController();
+  const renewing = keepLease(store, id, sentMs, resigning.signal).catch((error: unknown) => {
     log.warn('leadership_lost', { term: id, error });
-    ending.abort(error);
+    resigning.abort(error);
   });
   return {
     id,
-    signal: AbortSignal.any([signal, ending.signal]),
-    end: async () => {
-      ending.abort();
+    signal: AbortSignal.any([signal, resigning.signal]),
+    resign: async () => {
+      resigning.abort();
       await renewing;
       await store.resign(id);
     },

@@ -47,8 +47,8 @@ export function createBulkhead(options: BulkheadOptions): Bulkhead {
 
   function findSlowGroups(): ReadonlySet<string | null> {
     for (const remembered of [slowObjects, slowNamespaces]) {
-      for (const [key, endedMs] of remembered) {
-        if (monotonicMs() - endedMs < rememberMs) break;
+      for (const [key, finishedMs] of remembered) {
+        if (monotonicMs() - finishedMs < rememberMs) break;
         remembered.delete(key);
       }
     }

@@ -68,9 +68,9 @@ async function listen(address: string, options: InstanceOptions): Promise<Instan
   return {
     address,
     close: async () => {
-      const ends = [closed(status), closed(postgres)];
+      const closing = [closed(status), closed(postgres)];
       for (const socket of sockets) socket.destroy();
-      await Promise.all(ends);
+      await Promise.all(closing);
     },
   };
 }

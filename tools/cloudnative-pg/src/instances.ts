@@ -82,7 +82,7 @@ async function reconcile(
   const live = items.filter(
     ({ metadata, spec }) => metadata.deletionTimestamp === undefined && spec?.nodeName,
   );
-  await closeEnded(running, `${namespace}/${name}`, live);
+  await closeStale(running, `${namespace}/${name}`, live);
   if (cluster === null) return databases.remove(namespace, name);
   if (live.length === 0) return databases.stop(namespace, name);
   await databases.provide(cluster);
@@ -95,7 +95,7 @@ async function reconcile(
 }
 
 /** Stops the instances whose pods are gone or terminating. */
-async function closeEnded(
+async function closeStale(
   running: AllRunning,
   cluster: string,
   live: readonly Pod[],

@@ -46,10 +46,10 @@ await bootApp(name, settings, async (context) => {
   const { signal } = scope;
   const operator = await startCloudNativePg({ kube, kubeconfigPath, log, folder, signal });
   scope.onStop('operator', operator.stop);
-  const untilEnded = async () => {
+  const watchExit = async () => {
     const { code } = await operator.exited;
     if (!signal.aborted) scope.fail(new Error(`the operator ended with code ${code}`));
   };
-  void untilEnded();
+  void watchExit();
   started();
 });

@@ -39,8 +39,8 @@ export type CloudNativePg = {
 export async function startCloudNativePg(options: CloudNativePgOptions): Promise<CloudNativePg> {
   const { kube, kubeconfigPath, log, folder } = options;
   mkdirSync(folder, { recursive: true });
-  const ending = new AbortController();
-  const signal = AbortSignal.any([options.signal, ending.signal]);
+  const stopping = new AbortController();
+  const signal = AbortSignal.any([options.signal, stopping.signal]);
   await ensureParts(['cnpg'], { output: process.stderr, signal });
   const build = infraDir('cnpg');
   const manager = locateServers().path('manager');
@@ -62,7 +62,7 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
   return {
     exited: operator.process.exited,
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await Promise.all(parts);
       await servers.close();
       try {

@@ -212,8 +212,8 @@ async function runGoOnce(
   const code = await exitCodeOf(child);
   build.signal?.throwIfAborted();
   if (code === 0) return stdout;
-  const ending = code === null ? 'was ended by a signal' : `ended with code ${code}`;
-  throw new BuildError(`go ${args[0]} ${ending}:\n${lastLines.join('\n')}`);
+  const outcome = code === null ? 'was ended by a signal' : `ended with code ${code}`;
+  throw new BuildError(`go ${args[0]} ${outcome}:\n${lastLines.join('\n')}`);
 }
 
 /** Programs that the user runs in the meantime have priority over the compiler. */

@@ -52,13 +52,13 @@ export async function install(file: string, { env, signal }: BuildContext): Prom
     await promisify(execFile)('micromamba', args, options);
   } catch (error) {
     signal?.throwIfAborted();
-    const endedBy = error instanceof Error && 'signal' in error ? error.signal : null;
+    const exitSignal = error instanceof Error && 'signal' in error ? error.signal : null;
     // Ctrl+C reaches micromamba too. That isn't a failure to remember.
-    if (endedBy === 'SIGINT') throw new BuildError('micromamba was interrupted');
+    if (exitSignal === 'SIGINT') throw new BuildError('micromamba was interrupted');
     rmSync(prefix, { recursive: true, force: true });
     mkdirSync(prefix);
     const log = getFailureLog(file, env);
-    const cause = endedBy === 'SIGKILL' ? `Killed; the limit is ${deadlineMs / 1_000} s. ` : '';
+    const cause = exitSignal === 'SIGKILL' ? `Killed; the limit is ${deadlineMs / 1_000} s. ` : '';
     writeFileSync(log, `${cause}${String(error)}\n`);
     return `micromamba failed, so Windlass continues without it until you delete ${log}, which has the error`;
   }

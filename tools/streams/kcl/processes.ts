@@ -14,7 +14,7 @@ import { buildJava } from './build.ts';
 /** Long, because a start once took two minutes on a busy machine. */
 const startDeadlineMs = 300_000;
 /** A KCL worker waits up to 60 s for its processors. */
-const endDeadlineMs = 90_000;
+const stopDeadlineMs = 90_000;
 
 type Line = 'kcl' | 'windlass';
 
@@ -59,7 +59,7 @@ function startJava(name: string, folder: string, args: readonly string[]): Promi
     logFile: join(folder, `${name}.log`),
     pidFile: join(folder, `${name}.pid`),
     stopSignal: 'SIGTERM',
-    stopDeadlineMs: endDeadlineMs,
+    stopDeadlineMs: stopDeadlineMs,
   });
 }
 

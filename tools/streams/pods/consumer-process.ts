@@ -17,7 +17,7 @@ export type ConsumerProcess = {
   readonly pid: number;
   readonly port: number;
   readonly startedAtMs: number;
-  isEnding: boolean;
+  isStopping: boolean;
   isReady: boolean;
   /** Resolves with the reason when the process has ended. */
   readonly exited: Promise<string>;
@@ -57,11 +57,11 @@ export async function startConsumer(options: StartOptions): Promise<ConsumerProc
     port,
     pid: child.pid ?? 0,
     startedAtMs: Date.now(),
-    isEnding: false,
+    isStopping: false,
     isReady: false,
     exited,
     end: (graceMs) => {
-      started.isEnding = true;
+      started.isStopping = true;
       started.isReady = false;
       child.kill('SIGTERM');
       const timer = setTimeout(() => child.kill('SIGKILL'), graceMs);

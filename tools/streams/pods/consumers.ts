@@ -76,7 +76,7 @@ export class Consumers {
     if (this.#isStopping) return;
     const { isHeld } = this.#options;
     const names = [...this.#pods.keys()];
-    const starting = [...this.#starting].map((pod) => ({ pod, uid: '', isEnding: true }));
+    const starting = [...this.#starting].map((pod) => ({ pod, uid: '', isStopping: true }));
     const actions = planProcesses(
       {
         pods: [...this.#pods.values()],
@@ -95,7 +95,7 @@ export class Consumers {
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     const running = [...this.#processes.values()];
-    for (const { isEnding, pod } of running) if (!isEnding) this.#end(pod, graceMs);
+    for (const { isStopping, pod } of running) if (!isStopping) this.#end(pod, graceMs);
     await Promise.all(running.map(({ exited }) => exited));
     rmSync(this.#options.consumersFile, { force: true });
   }
@@ -114,7 +114,7 @@ export class Consumers {
     const how = await started.exited;
     this.#processes.delete(pod);
     note(`${pod}: ended, ${how}`);
-    if (!started.isEnding) this.#failed(uid);
+    if (!started.isStopping) this.#failed(uid);
     this.#write();
     this.reconcile();
   }
@@ -137,7 +137,7 @@ export class Consumers {
   async #probe(running: ConsumerProcess): Promise<void> {
     while (this.#processes.get(running.pod) === running) {
       const isReady = await isConsumerReady(running);
-      if (running.isEnding || this.#processes.get(running.pod) !== running) break;
+      if (running.isStopping || this.#processes.get(running.pod) !== running) break;
       if (isReady !== running.isReady) {
         running.isReady = isReady;
         this.#options.note(`${running.pod}: ${isReady ? 'ready' : 'not ready'}`);

@@ -38,7 +38,7 @@ const { namespace, statefulSetName } = settings;
 const consumersFile = required(settings.consumersFile, 'CONSUMERS_FILE');
 const holds = required(process.env['HOLDS_FOLDER'], 'HOLDS_FOLDER');
 const log = createLog({ app: 'streams', level: LogLevel.Info, format: 'json' });
-const ending = new AbortController();
+const stopping = new AbortController();
 mkdirSync(dirname(consumersFile), { recursive: true });
 
 const kube = await connectKube({
@@ -86,7 +86,7 @@ const watch = listAndWatch({
   resource: pods,
   namespace,
   labelSelector: selectorOf(podLabels(settings)),
-  signal: ending.signal,
+  signal: stopping.signal,
   onEvent: ({ name, object, type, uid }) => {
     if (type === 'deleted' || object === null) {
       consumers.podGone({ name, uid });
@@ -101,7 +101,7 @@ const watch = listAndWatch({
     });
   },
 });
-while (!ending.signal.aborted) {
+while (!stopping.signal.aborted) {
   consumers.reconcile();
   problem = await whyUnready();
   await new Promise((resolve) => setTimeout(resolve, problem === null ? pollMs : pollMs / 5));
@@ -110,7 +110,7 @@ while (!ending.signal.aborted) {
 async function makeStream(): Promise<void> {
   const connection = connectKinesis();
   const directory = streamDirectory(connection, { streamName: settings.streamName });
-  const wait = { deadlineMs: setupDeadlineMs, signal: ending.signal };
+  const wait = { deadlineMs: setupDeadlineMs, signal: stopping.signal };
   const there = await directory.whenActive(wait);
   const made = there.ok
     ? there
@@ -122,7 +122,7 @@ async function makeStream(): Promise<void> {
 
 /** If the StatefulSet exists, its number of replicas stays unchanged. */
 async function makeStatefulSet(client: KubeClient): Promise<void> {
-  const call = { signal: ending.signal };
+  const call = { signal: stopping.signal };
   await client.apply(namespaces, namespaceObject(settings), { fieldManager, ...call });
   const found = await findObject(client, statefulSets, {
     namespace,
@@ -136,7 +136,7 @@ async function makeStatefulSet(client: KubeClient): Promise<void> {
 
 async function whyUnready(): Promise<string | null> {
   try {
-    const key = { namespace, name: statefulSetName, signal: ending.signal };
+    const key = { namespace, name: statefulSetName, signal: stopping.signal };
     const found = await findObject(kube, statefulSets, key);
     if (found === null) return `StatefulSet ${namespace}/${statefulSetName} doesn't exist`;
     return consumers.problem(found.spec?.replicas ?? 1);
@@ -146,7 +146,7 @@ async function whyUnready(): Promise<string | null> {
 }
 
 async function end(): Promise<void> {
-  ending.abort();
+  stopping.abort();
   server.close();
   await consumers.stop(graceMs);
   await watch.stopped;

@@ -24,22 +24,22 @@ describe('planProcesses', () => {
   });
 
   it('leaves what runs as it is', () => {
-    const processes = [{ pod: 'c-0', uid: 'a', isEnding: false }];
+    const processes = [{ pod: 'c-0', uid: 'a', isStopping: false }];
     expect(planProcesses(view({ pods: [pod('c-0', 'a')], processes }), 0)).toEqual([]);
   });
 
   it('ends the process of a pod that is deleted, once, with the grace of the pod', () => {
     const pods = [pod('c-0', 'a', true)];
-    const running = [{ pod: 'c-0', uid: 'a', isEnding: false }];
+    const running = [{ pod: 'c-0', uid: 'a', isStopping: false }];
     expect(planProcesses(view({ pods, processes: running }), 0)).toEqual([
       { kind: 'end', pod: 'c-0', graceMs: 5_000 },
     ]);
-    const ending = [{ pod: 'c-0', uid: 'a', isEnding: true }];
+    const ending = [{ pod: 'c-0', uid: 'a', isStopping: true }];
     expect(planProcesses(view({ pods, processes: ending }), 0)).toEqual([]);
   });
 
   it('ends the process of a pod that is gone', () => {
-    const processes = [{ pod: 'c-4', uid: 'e', isEnding: false }];
+    const processes = [{ pod: 'c-4', uid: 'e', isStopping: false }];
     expect(planProcesses(view({ processes }), 0)).toEqual([
       { kind: 'end', pod: 'c-4', graceMs: 30_000 },
     ]);
@@ -48,9 +48,9 @@ describe('planProcesses', () => {
   it('restarts the process of a pod that came back when the earlier one has ended', () => {
     const pods = [pod('c-0', 'new')];
     const former = { pod: 'c-0', uid: 'old' };
-    const running = view({ pods, processes: [{ ...former, isEnding: false }] });
+    const running = view({ pods, processes: [{ ...former, isStopping: false }] });
     expect(planProcesses(running, 0)).toEqual([{ kind: 'end', pod: 'c-0', graceMs: 5_000 }]);
-    const ending = view({ pods, processes: [{ ...former, isEnding: true }] });
+    const ending = view({ pods, processes: [{ ...former, isStopping: true }] });
     expect(planProcesses(ending, 0)).toEqual([]);
     expect(planProcesses(view({ pods }), 0)).toEqual([{ kind: 'start', pod: 'c-0', uid: 'new' }]);
   });
@@ -68,7 +68,7 @@ describe('planProcesses', () => {
     const held = new Set(['c-0']);
     const pods = [pod('c-0', 'a')];
     expect(planProcesses(view({ pods, held }), 0)).toEqual([]);
-    const processes = [{ pod: 'c-0', uid: 'a', isEnding: false }];
+    const processes = [{ pod: 'c-0', uid: 'a', isStopping: false }];
     expect(planProcesses(view({ pods, held, processes }), 0)).toMatchObject([{ kind: 'end' }]);
   });
 });

@@ -13,7 +13,7 @@ type ProcessSeen = {
   readonly pod: string;
   /** UID of the pod that it was started for. */
   readonly uid: string;
-  readonly isEnding: boolean;
+  readonly isStopping: boolean;
 };
 
 export type PodsView = {
@@ -40,10 +40,10 @@ export function planProcesses(view: PodsView, nowMs: number): readonly ProcessAc
   const pods = new Map(view.pods.map((pod) => [pod.name, pod]));
   const processes = new Map(view.processes.map((each) => [each.pod, each]));
   const actions: ProcessAction[] = [];
-  for (const { isEnding, pod: name, uid } of view.processes) {
+  for (const { isStopping, pod: name, uid } of view.processes) {
     const pod = pods.get(name);
     const isDesired = pod?.uid === uid && !pod.isDeleting && !view.held.has(name);
-    if (!isEnding && !isDesired) {
+    if (!isStopping && !isDesired) {
       actions.push({ kind: 'end', pod: name, graceMs: pod?.graceMs ?? graceDefaultMs });
     }
   }

@@ -48,14 +48,14 @@ async function run(stream: Stream, options: Options, signal: AbortSignal): Promi
       : await createStream(stream, options.create, wait);
   if (!ready.ok) return failed(`stream ${options.stream}`, ready.error.message);
   print(`run ${runId}: ${options.stream}, ${ready.value.openShardCount} shards`);
-  const ending = AbortSignal.any([
+  const stopping = AbortSignal.any([
     signal,
     ...(options.seconds === null ? [] : [AbortSignal.timeout(options.seconds * 1_000)]),
   ]);
   const written = new AbortController();
-  const until = AbortSignal.any([ending, written.signal]);
+  const until = AbortSignal.any([stopping, written.signal]);
   const changing = reshard(stream, options.reshards, until);
-  const produced = await produce(stream.connection, produceOptions(options), ending, progress());
+  const produced = await produce(stream.connection, produceOptions(options), stopping, progress());
   written.abort();
   const changesDone = await changing;
   if (!produced.ok) return failed('writing', produced.error.message);

@@ -13,7 +13,7 @@ import type { DatabaseDependencies } from './dependencies.ts';
 import { refusalOf } from './refusals.ts';
 import { databaseTag, presentDatabase } from './schemas/database.ts';
 import { presentOperation } from './schemas/operation.ts';
-import type { EndedQuery } from './schemas/parameters.ts';
+import type { OperationWaitQuery } from './schemas/parameters.ts';
 import { nullInOutage, waitForOperation, waitForOperations } from './wait-for-operation.ts';
 
 export const databasesPath = '/api/v1/databases';
@@ -34,7 +34,7 @@ export async function sendAccepted(
   }: {
     readonly outcome: CreateDatabaseOutcome | OperationOutcome;
     readonly name: string;
-    readonly query: EndedQuery;
+    readonly query: OperationWaitQuery;
   },
 ): Promise<FastifyReply> {
   if (!('operation' in outcome)) throw refusalOf(outcome, name);
@@ -63,7 +63,7 @@ export async function sendPut(
   request: FastifyRequest,
   reply: FastifyReply,
   { kind, database, earlier, added }: AcceptedPut,
-  query: EndedQuery,
+  query: OperationWaitQuery,
 ): Promise<FastifyReply> {
   if (kind === 'accepted') deps.onCommitted(database.name);
   const before = [...earlier, ...added];

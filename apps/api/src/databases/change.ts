@@ -9,7 +9,7 @@ import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { sendAccepted } from './answer.ts';
 import type { DatabaseDependencies } from './dependencies.ts';
-import type { EndedQuery } from './schemas/parameters.ts';
+import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export function acceptance(
   deps: DatabaseDependencies,
@@ -40,7 +40,7 @@ export async function acceptOperation(
     plan,
   }: {
     readonly target: string;
-    readonly query: EndedQuery;
+    readonly query: OperationWaitQuery;
     readonly body: unknown;
     readonly plan: OperationInput['plan'];
   },

@@ -27,13 +27,13 @@ import { acceptance } from './change.ts';
 import type { DatabaseDependencies } from './dependencies.ts';
 import { requireSource } from './find.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
-import type { EndedQuery } from './schemas/parameters.ts';
+import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export async function createDatabase(
   deps: DatabaseDependencies,
   request: FastifyRequest,
   reply: FastifyReply,
-  query: EndedQuery,
+  query: OperationWaitQuery,
   body: CreateDatabaseBody,
 ): Promise<FastifyReply> {
   const { creation } = await prepareCreation(deps, request, body);

@@ -1,5 +1,5 @@
 /** PUT of databases, without a cluster. The plans themselves are tested in database-model. */
-import type { EndStatus } from '@windlass/database-model';
+import type { FinalStatus } from '@windlass/database-model';
 import { createDatabaseStore, type DatabaseStatus } from '@windlass/database-store';
 import { connectPostgres, type Postgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
@@ -33,7 +33,7 @@ function databaseOf(name: string) {
       api.call(name, 'PUT', `${url}${query}`, { body: { engine: 'postgres', ...body }, headers }),
     remove: (query = '') => api.call(name, 'DELETE', `${url}${query}`),
     /** Ends the oldest operation, as the worker would, and returns its type. */
-    end: async (status: EndStatus = 'done', after: DatabaseStatus = 'present') => {
+    end: async (status: FinalStatus = 'done', after: DatabaseStatus = 'present') => {
       const store = createDatabaseStore(postgres);
       const leased = await store.leaseDatabase((await get()).body.resourceName, 60_000);
       if (leased.kind !== 'leased') throw new Error(leased.kind);

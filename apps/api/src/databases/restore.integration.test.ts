@@ -3,7 +3,7 @@ import { kubeStashKinds } from '@windlass/database-model';
 import { type TestKubernetes, testKubernetes } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldestOperation } from '../testing/worker-stand-in.ts';
+import { finishOldestOperation } from '../testing/worker-stand-in.ts';
 
 const path = '/api/v1/databases';
 const options = { fieldManager: 'test' };
@@ -41,11 +41,11 @@ it('allows the version that the database had at the time of the backup', async (
   const engine = { engine: 'postgres' };
   const body = { ...engine, name: 'orders', version: '16.4' };
   const { resourceName } = (await api.call('alice', 'POST', path, { body })).body.database;
-  await endOldestOperation(api, resourceName);
+  await finishOldestOperation(api, resourceName);
   const update = { type: 'update', version: '17.2' };
   const updated = await api.call('alice', 'POST', `${path}/orders/operations`, { body: update });
   expect(updated.status).toBe(202);
-  await endOldestOperation(api, resourceName);
+  await finishOldestOperation(api, resourceName);
   await addBackup(resourceName, 'before', '2020-01-01T00:00:00Z');
   await addBackup(resourceName, 'after', '2100-01-01T00:00:00Z');
   const restore = (backup: string) =>

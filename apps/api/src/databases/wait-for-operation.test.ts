@@ -9,12 +9,12 @@ import { waitForOperation } from './wait-for-operation.ts';
 it('survives a failover of PostgreSQL: an accepted operation never gets a 503', async () => {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
   const accepted = { id: '1', database: 'orders', endedAt: null } as DatabaseOperation;
-  const ended = { ...accepted, endedAt: new Date(0) };
+  const finished = { ...accepted, endedAt: new Date(0) };
   let reads = 0;
   const getOperation = async () => {
     reads += 1;
     if (reads === 1) throw new WindlassError('unavailable', 'a failover');
-    return ended;
+    return finished;
   };
   const { signal } = new AbortController();
   const waits = createWaitPlaces({
@@ -29,5 +29,7 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
   const request = { caller: testCaller('alice'), signal } as FastifyRequest;
   const query = { wait: 'ended', timeoutSeconds: 20 } as const;
   const reserve = () => waits.reserve('alice');
-  expect(await waitForOperation({ getOperation }, request, accepted, query, reserve)).toBe(ended);
+  expect(await waitForOperation({ getOperation }, request, accepted, query, reserve)).toBe(
+    finished,
+  );
 });

@@ -5,7 +5,7 @@ import type { FastifyRequest } from 'fastify';
 import { getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../http/refusals.ts';
 import type { WaitPlace } from '../http/wait-places.ts';
-import type { EndedQuery } from './schemas/parameters.ts';
+import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 /**
  * Waits until the operation has ended or the timeout is over, and returns its current state.
@@ -15,7 +15,7 @@ export async function waitForOperation(
   databases: Pick<DatabaseStore, 'getOperation'>,
   request: FastifyRequest,
   operation: DatabaseOperation,
-  query: EndedQuery,
+  query: OperationWaitQuery,
   reserve: () => WaitPlace | null,
 ): Promise<DatabaseOperation> {
   const [current] = await waitForOperations(databases, request, [operation], query, reserve);
@@ -27,7 +27,7 @@ export async function waitForOperations(
   databases: Pick<DatabaseStore, 'getOperation'>,
   { caller, signal }: FastifyRequest,
   operations: readonly DatabaseOperation[],
-  { wait, timeoutSeconds = 0 }: EndedQuery,
+  { wait, timeoutSeconds = 0 }: OperationWaitQuery,
   reserve: () => WaitPlace | null,
 ): Promise<readonly DatabaseOperation[]> {
   const first = operations.find(({ endedAt }) => endedAt === null);

@@ -3,7 +3,7 @@ import { createApiClient } from '@windlass/api-client';
 import { deployments, services } from '@windlass/kube';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, endOldestOperation } from '../testing/worker-stand-in.ts';
+import { finishOldestOperation, finishOldestRevision } from '../testing/worker-stand-in.ts';
 
 let api: TestApi;
 
@@ -52,26 +52,26 @@ function unadopt(user: string, identifier: string) {
 it("in a shared namespace, an admin's adoption doesn't go to a user who holds the identifier", async () => {
   await deploy('bait');
   const { id } = (await put('eve', 'bait')).body;
-  await endOldest(api, 'bait', { kind: 'failure' });
+  await finishOldestRevision(api, 'bait', { kind: 'failure' });
   expect(await adopt('root', 'bait/adopt')).toMatchObject({
     status: 409,
     body: { code: 'identifier-taken', request: id },
   });
   await unadopt('root', 'bait');
-  await endOldest(api, 'bait');
+  await finishOldestRevision(api, 'bait');
   expect((await adopt('root', 'bait/adopt')).body).toMatchObject({ userId: 'root' });
 });
 
 it('names the request that holds the name of a Deployment, and the remedy', async () => {
   await deploy('bill');
   const { id } = (await put('eve', 'bill')).body;
-  await endOldest(api, 'bill', { kind: 'failure' });
+  await finishOldestRevision(api, 'bill', { kind: 'failure' });
   const rejected = await adoptAs('bill-prod', 'bill');
   expect(rejected.status).toBe(409);
   expect(rejected.body).toMatchObject({ code: 'conflict', request: id });
   expect(rejected.body.detail).toContain('windlass unadopt bill');
   await unadopt('root', 'bill');
-  await endOldest(api, 'bill');
+  await finishOldestRevision(api, 'bill');
   expect((await adoptAs('bill-prod', 'bill')).status).toBe(202);
 });
 
@@ -107,7 +107,7 @@ it.each([
     const { uid = '' } = (await deploy(name)).metadata;
     const service = { ports: [{ port: 80 }] };
     const { id } = (await put('root', name, { service })).body;
-    await endOldest(api, name, { kind });
+    await finishOldestRevision(api, name, { kind });
     if (exists) {
       const metadata = {
         name,
@@ -175,7 +175,7 @@ it('the TypeScript client has teams, adoption and PUT, as in its README', async 
   expect((await client.me()).teams).toEqual(['shop']);
 
   const { request } = await client.adoptDeployment('cart', { namespace });
-  await endOldest(api, 'cart');
+  await finishOldestRevision(api, 'cart');
   const { spec, waited } = await client.waitForRequest(request.id);
   expect(waited.outcome).toBe('applied');
   expect((await client.putDeployment('cart', { ...spec, namespace })).changed).toBe(false);
@@ -184,7 +184,7 @@ it('the TypeScript client has teams, adoption and PUT, as in its README', async 
   const body = { namespace, engine: 'postgres' } as const;
   const { database, operations } = await client.putDatabase('orders', body);
   const id = operations[0]?.id ?? '';
-  await endOldestOperation(api, database.resourceName);
+  await finishOldestOperation(api, database.resourceName);
   expect(await client.waitForOperation(id)).toMatchObject({ type: 'create', status: 'done' });
   const listed = await client.list('/api/v1/databases', { query: { team: 'shop' } }).next();
   expect(listed.value).toMatchObject({ name: 'orders', userId: 'cy' });

@@ -52,8 +52,8 @@ export async function respondWithRequest(
       timeoutSeconds,
       signal: request.signal,
     };
-    const ended = await waitForRollout(deps.requests, place, wait);
-    return await sendRequest(reply, status, ended.record, ended.waited);
+    const finished = await waitForRollout(deps.requests, place, wait);
+    return await sendRequest(reply, status, finished.record, finished.waited);
   } finally {
     place.release();
   }

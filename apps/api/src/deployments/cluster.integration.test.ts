@@ -8,8 +8,8 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
-  endOldest,
-  endOldestOperation,
+  finishOldestOperation,
+  finishOldestRevision,
   hideDeployment,
   showDeployment,
 } from '../testing/worker-stand-in.ts';
@@ -44,7 +44,7 @@ async function running(identifier: string, more: object = {}) {
   const identity = { identifier, namespace, revision, ...owner };
   const manifest = toDeployment(record.spec, identity);
   await api.kube().create(deployments, { ...manifest }, { fieldManager });
-  await endOldest(api, identifier);
+  await finishOldestRevision(api, identifier);
   await showDeployment(api, made.body);
   return made.body;
 }
@@ -150,7 +150,7 @@ describe('?dryRun=server', () => {
     await api.call('alice', 'PATCH', `${requests}/${request.id}`, {
       body: { image: 'nginx:1.28' },
     });
-    await endOldest(api, 'rolling');
+    await finishOldestRevision(api, 'rolling');
     const response = await api.call(
       'alice',
       'POST',
@@ -174,9 +174,9 @@ describe('?dryRun=server', () => {
     const former = await api.call('mallory', 'POST', create, {
       body: { identifier: 'private', image: 'nginx:1' },
     });
-    await endOldest(api, 'private');
+    await finishOldestRevision(api, 'private');
     await api.call('mallory', 'DELETE', `${requests}/${former.body.id}`);
-    await endOldest(api, 'private');
+    await finishOldestRevision(api, 'private');
     await running('private', { ...secret, service: { ports } });
     const creation = await api.call('mallory', 'POST', `${create}?dryRun=server`, {
       body: {
@@ -395,7 +395,7 @@ describe('what the cluster shows of a deployment', () => {
 
     const lost = await follow();
     await api.call('alice', 'DELETE', `${deploymentsPath}/followed`);
-    await endOldest(api, 'followed');
+    await finishOldestRevision(api, 'followed');
     await hideDeployment(api, api.namespace, 'followed');
     const text = await lost.text();
     expect(text.match(/^data: followed-\S+ hello$/gm)).toHaveLength(2);
@@ -407,7 +407,7 @@ describe('what the cluster shows of a deployment', () => {
 async function runningDatabase(user: string, name: string, more: object = {}): Promise<string> {
   const body = { name, engine: 'postgres', ...more };
   const made = await api.call(user, 'POST', '/api/v1/databases', { body });
-  await endOldestOperation(api, made.body.database.resourceName);
+  await finishOldestOperation(api, made.body.database.resourceName);
   return made.body.database.resourceName;
 }
 
@@ -445,7 +445,7 @@ describe('without a cluster', () => {
     const body = { identifier: 'alone', image: 'nginx:1.27' };
     const made = await own.call('alice', 'POST', create, { body });
     expect(made.status).toBe(202);
-    await endOldest(own, 'alone');
+    await finishOldestRevision(own, 'alone');
     await showDeployment(own, made.body);
     for (const part of ['pods', 'events', 'logs']) {
       const response = await own.call('alice', 'GET', `${deploymentsPath}/alone/${part}`);

@@ -2,7 +2,11 @@ import { readRunningFields } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, hideDeployment, showDeployment } from '../testing/worker-stand-in.ts';
+import {
+  finishOldestRevision,
+  hideDeployment,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
@@ -26,7 +30,7 @@ async function created(user: string, identifier: string, more: object = {}) {
 /** Creates a deployment that was applied, and that the cluster shows. */
 async function running(user: string, more: object = {}) {
   const request = await created(user, name('web'), more);
-  await endOldest(api, request.identifier);
+  await finishOldestRevision(api, request.identifier);
   await showDeployment(api, request);
   return request;
 }
@@ -118,7 +122,7 @@ describe('operations', () => {
     const body = { image: 'nginx:9', minReadySeconds: 5 };
     await api.call('alice', 'PATCH', `${requests}/${request.id}`, { body });
     for (let revision = 2; revision <= 6; revision += 1) {
-      await endOldest(api, request.identifier);
+      await finishOldestRevision(api, request.identifier);
     }
     const toWorking = await call('rollback');
     expect(toWorking.body).toMatchObject({
@@ -126,10 +130,10 @@ describe('operations', () => {
       revision: 7,
       spec: { image: 'nginx:1.27', replicas: 3, minReadySeconds: 5 },
     });
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     const toFirst = await call('rollback', { revision: 1 });
     expect(toFirst.body.spec).toEqual({ image: 'nginx:1.27', replicas: 3 });
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     // The second rollback doesn't return to the revision that the first one replaced.
     const again = await call('rollback');
     expect(again.body.spec.image).toBe('nginx:1.27');
@@ -232,7 +236,7 @@ describe('?wait', () => {
     const pendingResponse = api.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
       body: { identifier, image: 'nginx:1.27' },
     });
-    await endsSoon(identifier);
+    await finishWhenAccepted(identifier);
     const response = await pendingResponse;
     expect(response.status).toBe(202);
     expect(response.body).toMatchObject({ status: 'SUCCESS', waited: { outcome: 'applied' } });
@@ -245,7 +249,7 @@ describe('?wait', () => {
     const request = await created('alice', name('web'));
     const path = `${requests}/${request.id}?wait=rollout&timeoutSeconds=50`;
     const pendingResponse = api.call('alice', 'GET', path);
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     await showDeployment(api, request, { health: 'Progressing' });
     await showDeployment(api, request, {
       health: 'Degraded',
@@ -266,7 +270,7 @@ describe('?wait', () => {
     const request = await running('alice');
     const path = `${deployments}/${request.identifier}/scale?wait=rollout&timeoutSeconds=50`;
     const pendingResponse = api.call('alice', 'POST', path, { body: { replicas: 2 } });
-    await endsSoon(request.identifier);
+    await finishWhenAccepted(request.identifier);
     await showDeployment(api, request, { revision: 1, health: 'Healthy' });
     await showDeployment(api, request, { observedGeneration: 1, health: 'Healthy' });
     await showDeployment(api, request, { health: 'Suspended' });
@@ -277,14 +281,14 @@ describe('?wait', () => {
     const request = await running('alice');
     const path = `${requests}/${request.id}?wait=rollout&timeoutSeconds=50`;
     const pendingResponse = api.call('alice', 'DELETE', path);
-    await endsSoon(request.identifier);
+    await finishWhenAccepted(request.identifier);
     await hideDeployment(api, 'default', request.identifier);
     expect((await pendingResponse).body.waited).toEqual({ outcome: 'deleted' });
   });
 
   it('returns the failure of a request', async () => {
     const request = await created('alice', name('web'));
-    await endOldest(api, request.identifier, { kind: 'failure' });
+    await finishOldestRevision(api, request.identifier, { kind: 'failure' });
     const response = await api.call('alice', 'GET', `${requests}/${request.id}?wait=rollout`);
     expect(response.body).toMatchObject({ status: 'FAILURE', waited: { outcome: 'failed' } });
   });
@@ -316,7 +320,7 @@ describe('?wait', () => {
       const body = { identifier: 'other', image: 'nginx:1' };
       const path = `${create}?wait=applied&timeoutSeconds=1`;
       expect((await own.call('bob', 'POST', path, { body })).status).toBe(202);
-      await endOldest(own, 'one');
+      await finishOldestRevision(own, 'one');
       expect((await first).body.waited.outcome).toBe('applied');
       expect((await own.call('alice', 'GET', requests)).body.items).toHaveLength(1);
     } finally {
@@ -340,7 +344,7 @@ describe('?wait', () => {
 });
 
 /** Ends the deployment's oldest open revision as soon as it has one. */
-async function endsSoon(identifier: string): Promise<void> {
+async function finishWhenAccepted(identifier: string): Promise<void> {
   await eventually(async () => {
     const page = await api.requests.listRequests(
       { userId: null },
@@ -349,7 +353,7 @@ async function endsSoon(identifier: string): Promise<void> {
     );
     return page.items.length === 1;
   });
-  await endOldest(api, identifier);
+  await finishOldestRevision(api, identifier);
 }
 
 describe('a deployment from before a stricter policy', () => {
@@ -367,7 +371,7 @@ describe('a deployment from before a stricter policy', () => {
     const body = { identifier: name('old'), image: 'nginx:1.27', namespace: 'elsewhere', ...more };
     const response = await former.call('alice', 'POST', create, { body });
     expect(response.status).toBe(202);
-    await endOldest(api, body.identifier);
+    await finishOldestRevision(api, body.identifier);
     return response.body;
   }
 
@@ -388,7 +392,7 @@ describe('a deployment from before a stricter policy', () => {
     await showDeployment(api, request, runningWith('nginx:1.27', { env }));
     const body = { image: 'nginx:broken' };
     await api.call('alice', 'PATCH', `${requests}/${request.id}`, { body });
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     const broken = { health: 'Degraded', readyReplicas: 0 } as const;
     await showDeployment(api, request, {
       ...runningWith('nginx:broken', { env }),
@@ -417,7 +421,7 @@ describe('a deployment from before a stricter policy', () => {
     ] as const) {
       const { id, identifier } = await createdBefore({ env: [{ name: 'K', secretKeyRef }] });
       await api.call('root', 'PATCH', `${requests}/${id}`, { body: { env: null } });
-      await endOldest(api, identifier);
+      await finishOldestRevision(api, identifier);
       const path = `${deployments}/${identifier}/rollback`;
       const response = await api.call('alice', 'POST', path, { body: { revision: 1 } });
       expect(response.status).toBe(status);

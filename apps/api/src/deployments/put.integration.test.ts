@@ -4,7 +4,11 @@ import { readRunningFields } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, hideDeployment, showDeployment } from '../testing/worker-stand-in.ts';
+import {
+  finishOldestRevision,
+  hideDeployment,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 
 const deployments = '/api/v1/deployments';
 const web = { image: 'nginx:1.27', replicas: 2 };
@@ -27,14 +31,14 @@ function summarize({ status, body }: Response): string {
 async function applied(name: string, body: object = web, headers: Record<string, string> = {}) {
   const response = await put(name, body, headers);
   expect(response.status).toBe(202);
-  await endOldest(api, name);
+  await finishOldestRevision(api, name);
   await showDeployment(api, response.body);
   return response.body;
 }
 
 async function remove(name: string): Promise<void> {
   await api.call('alice', 'DELETE', `${deployments}/${name}`);
-  await endOldest(api, name);
+  await finishOldestRevision(api, name);
 }
 
 describe('PUT /deployments/:id', () => {
@@ -43,7 +47,7 @@ describe('PUT /deployments/:id', () => {
     expect(summarize(created)).toBe('202 CREATE 1');
     expect(created.body).toMatchObject({ namespace: 'default', spec: { replicas: 1 } });
     expect(summarize(await put('web', { image: web.image }))).toBe('200 CREATE 1');
-    await endOldest(api, 'web');
+    await finishOldestRevision(api, 'web');
     expect(summarize(await put('web', { image: web.image, replicas: 1 }))).toBe('200 CREATE 1');
     const updated = await put('web', newer);
     expect(summarize(updated)).toBe('202 UPDATE 2');
@@ -70,20 +74,20 @@ describe('PUT /deployments/:id', () => {
 
   it('tries again after a failed creation, update or deletion', async () => {
     await put('failing', web);
-    await endOldest(api, 'failing', { kind: 'failure' });
+    await finishOldestRevision(api, 'failing', { kind: 'failure' });
     await applied('failing');
     await put('failing', newer);
-    await endOldest(api, 'failing', { kind: 'failure' });
+    await finishOldestRevision(api, 'failing', { kind: 'failure' });
     expect((await applied('failing', newer)).revision).toBe(4);
     await api.call('alice', 'DELETE', `${deployments}/failing`);
-    await endOldest(api, 'failing', { kind: 'failure' });
+    await finishOldestRevision(api, 'failing', { kind: 'failure' });
     expect(summarize(await put('failing', newer))).toBe('202 UPDATE 6');
   });
 
   it('keeps a pause and a restart, but undoes a scale and a rollback', async () => {
     const operate = async (operation: string, body?: object) => {
       await api.call('alice', 'POST', `${deployments}/operated/${operation}`, { body });
-      await endOldest(api, 'operated');
+      await finishOldestRevision(api, 'operated');
     };
     await applied('operated');
     await applied('operated', newer);
@@ -100,7 +104,7 @@ describe('PUT /deployments/:id', () => {
     const first = await applied('reborn');
     await api.call('alice', 'DELETE', `${deployments}/reborn`);
     expect(summarize(await put('reborn', web))).toBe('409 deletion-in-progress');
-    await endOldest(api, 'reborn');
+    await finishOldestRevision(api, 'reborn');
     const second = await put('reborn', web);
     expect(summarize(second)).toBe('202 CREATE 3');
     expect(second.body.id).not.toBe(first.id);
@@ -170,7 +174,7 @@ describe('PUT /deployments/:id', () => {
   it('waits for the rollout even if it changes nothing', async () => {
     const { body } = await put('awaited', web);
     const waiting = put('awaited?wait=rollout', web);
-    await endOldest(api, 'awaited');
+    await finishOldestRevision(api, 'awaited');
     await showDeployment(api, body);
     expect(await waiting).toMatchObject({ status: 200, body: { waited: { outcome: 'healthy' } } });
   });
@@ -180,7 +184,7 @@ describe('PUT /deployments/:id', () => {
     await hideDeployment(api, 'default', 'vanished');
     expect(summarize(await put('vanished', web))).toBe('202 UPDATE 2');
     expect(summarize(await put('vanished', web))).toBe('200 UPDATE 2');
-    await endOldest(api, 'vanished');
+    await finishOldestRevision(api, 'vanished');
     expect(summarize(await put('vanished', web))).toBe('200 UPDATE 2');
   });
 
@@ -191,13 +195,13 @@ describe('PUT /deployments/:id', () => {
       const pods = { spec: { containers: [{ name: 'app', image: web.image, ...container }] } };
       return showDeployment(api, body, { running: readRunningFields(pods, '') });
     };
-    await endOldest(api, 'stripped');
+    await finishOldestRevision(api, 'stripped');
     await runs({ args: spec.args });
     await runs({});
     await runs({ command: ['sh'] });
     await runs({ command: ['sh'] });
     expect(summarize(await put('stripped', spec))).toBe('202 UPDATE 2');
-    await endOldest(api, 'stripped');
+    await finishOldestRevision(api, 'stripped');
     await runs({});
     await runs({ command: ['sh'] });
     expect(summarize(await put('stripped', spec))).toBe('200 UPDATE 2');
@@ -226,7 +230,7 @@ describe('PUT /deployments/:id', () => {
       quota: { deploymentsMax: 0, replicasMax: 0 },
       traceparent: null,
     });
-    await endOldest(api, 'adopted');
+    await finishOldestRevision(api, 'adopted');
     const fields = ['metadata.labels.app', 'spec.template.spec.containers[name=app].image'];
     const runs = (image: string) => {
       const pods = {
@@ -291,7 +295,7 @@ describe('a retry with the same request ID', () => {
     const post = () =>
       api.call('alice', 'POST', `${deployments}/requests/create`, { body, headers: id('late-1') });
     const posted = (await post()).body;
-    await endOldest(api, 'late');
+    await finishOldestRevision(api, 'late');
     await remove('late');
     const old = await applied('late', web, id('late-2'));
     await applied('late', newer, id('late-3'));
@@ -320,9 +324,9 @@ describe('a wait for a revision', () => {
   async function changed(name: string, body: object = env('new')) {
     const send = (query = '') => put(name + query, body, { 'x-request-id': name }, 'waiter');
     await put(name, env('old'), {}, 'waiter');
-    await endOldest(api, name);
+    await finishOldestRevision(api, name);
     const request = (await send()).body;
-    await endOldest(api, name);
+    await finishOldestRevision(api, name);
     await showDeployment(api, request, { health: 'Progressing' });
     return { request, wait: async () => (await send('?wait=rollout')).body.waited };
   }
@@ -334,7 +338,7 @@ describe('a wait for a revision', () => {
   ])('after a %s with %j ends as %s', async (operation, body, outcome) => {
     const { request, wait } = await changed(`then-${outcome}`);
     await post(`${request.identifier}/${operation}`, body);
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     await showDeployment(api, request);
     expect(await wait()).toMatchObject({ outcome });
   });
@@ -372,11 +376,11 @@ describe('a wait for a revision', () => {
   it('reports its failure, even if a later revision is healthy', async () => {
     const send = (query = '') => put(`failed${query}`, newer, { 'x-request-id': 'f' }, 'waiter');
     const { body } = await put('failed', web, {}, 'waiter');
-    await endOldest(api, 'failed');
+    await finishOldestRevision(api, 'failed');
     await send();
     await post('failed/restart');
-    await endOldest(api, 'failed', { kind: 'failure' });
-    await endOldest(api, 'failed');
+    await finishOldestRevision(api, 'failed', { kind: 'failure' });
+    await finishOldestRevision(api, 'failed');
     await showDeployment(api, body);
     expect((await send('?wait=rollout')).body.waited).toMatchObject({ outcome: 'failed' });
   });
@@ -384,7 +388,7 @@ describe('a wait for a revision', () => {
 
 it('shows a deployment without pods as stopped, and not as healthy', async () => {
   const { body } = await put('idle', { ...web, replicas: 0 }, {}, 'sleeper');
-  await endOldest(api, 'idle');
+  await finishOldestRevision(api, 'idle');
   await showDeployment(api, body);
   const get = async (path: string) => (await api.call('sleeper', 'GET', `/api/v1/${path}`)).body;
   expect((await get('deployments?health=Stopped')).items).toMatchObject([

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest } from '../testing/worker-stand-in.ts';
+import { finishOldestRevision } from '../testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
@@ -221,7 +221,7 @@ describe('GET /requests/:id', () => {
     const unchanged = await api.call('alice', 'GET', path, { headers });
     expect(unchanged.status).toBe(304);
     expect(unchanged.headers.get('etag')).toBe('"1"');
-    await endOldest(api, identifier);
+    await finishOldestRevision(api, identifier);
     const changed = await api.call('alice', 'GET', path, { headers });
     expect(changed.status).toBe(200);
     expect(changed.body.status).toBe('SUCCESS');
@@ -231,7 +231,7 @@ describe('GET /requests/:id', () => {
 
   it('shows why a request failed', async () => {
     const { id, identifier } = await created('alice', name('web'));
-    await endOldest(api, identifier, { kind: 'failure', code: 'foreign-object' });
+    await finishOldestRevision(api, identifier, { kind: 'failure', code: 'foreign-object' });
     const response = await api.call('alice', 'GET', `${requests}/${id}`);
     expect(response.body).toMatchObject({
       status: 'FAILURE',
@@ -247,7 +247,7 @@ describe('PATCH /requests/:id', () => {
       env: [{ name: 'A', value: '1' }],
       minReadySeconds: 3,
     });
-    await endOldest(api, before.identifier);
+    await finishOldestRevision(api, before.identifier);
     const response = await api.call('alice', 'PATCH', `${requests}/${before.id}`, {
       body: { image: 'nginx:1.28', labels: { b: null, c: '3' }, minReadySeconds: null },
       headers: { 'content-type': 'application/merge-patch+json; charset=utf-8' },
@@ -356,8 +356,8 @@ describe('DELETE /requests/:id', () => {
     expect(changed.body.code).toBe('deletion-in-progress');
     const taken = { body: { identifier, image: 'nginx:1.27' } };
     expect((await api.call('bob', 'POST', create, taken)).status).toBe(409);
-    await endOldest(api, identifier);
-    await endOldest(api, identifier);
+    await finishOldestRevision(api, identifier);
+    await finishOldestRevision(api, identifier);
     expect((await api.call('alice', 'DELETE', path)).status).toBe(200);
     const next = await api.call('bob', 'POST', create, taken);
     expect(next.status).toBe(202);
@@ -389,7 +389,7 @@ describe('GET /requests', () => {
     const user = name('filterer');
     const first = await created(user, name('web'), { namespace: 'one' });
     const second = await created(user, name('web'), { namespace: 'two' });
-    await endOldest(api, second.identifier);
+    await finishOldestRevision(api, second.identifier);
     await api.call(user, 'DELETE', `${requests}/${second.id}`);
     const idsOf = async (query: string) =>
       (await api.call(user, 'GET', `${requests}?${query}`)).body.items.map(

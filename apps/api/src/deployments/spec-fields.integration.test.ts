@@ -2,7 +2,11 @@
 import { nobody, readRunningFields, toDeployment } from '@windlass/deployment-model';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
+import {
+  finishOldestOperation,
+  finishOldestRevision,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 
 const requests = '/api/v1/deployments/requests';
 const image = 'nginx:1.27';
@@ -59,7 +63,7 @@ describe('a variable that names a database', () => {
     const body = { name, engine: 'postgres' };
     const made = await api.call('mallory', 'POST', '/api/v1/databases', { body });
     const { resourceName } = made.body.database;
-    await endOldestOperation(api, resourceName);
+    await finishOldestOperation(api, resourceName);
     const env = variablesOf(name);
     const filled = [
       { ...env[0], value: `${resourceName}.${api.namespace}.svc` },
@@ -139,11 +143,11 @@ describe('a variable that names a database', () => {
   it('still names it after a rollback to what has worked', async () => {
     const { env, filled } = await createDatabase('undone');
     const made = await create({ identifier: 'undone', env });
-    await endOldest(api, 'undone');
+    await finishOldestRevision(api, 'undone');
     const { template } = toDeployment(made.body.spec, nobody).spec;
     await showDeployment(api, made.body, { running: readRunningFields(template, '') });
     await patch(made.body.id, { env: null });
-    await endOldest(api, 'undone');
+    await finishOldestRevision(api, 'undone');
     const back = await api.call('mallory', 'POST', `${deployments}/undone/rollback`);
     expect(back.body.spec.env).toEqual(filled);
   });
@@ -187,8 +191,8 @@ it('refuses the host and path of another deployment, on each way into a spec', a
   const body = { image, service: { ports: [{ port: 80 }] }, ingress };
   const { id } = (await call('PUT', 'old-blog', body)).body;
   await patch(id, { ingress: { path: '/old' } });
-  await endOldest(api, 'old-blog');
-  await endOldest(api, 'old-blog');
+  await finishOldestRevision(api, 'old-blog');
+  await finishOldestRevision(api, 'old-blog');
   expect((await call('PUT', 'blog', body)).status).toBe(202);
 
   const problem = { field: 'ingress.host', message: expect.stringContaining('deployment blog') };
@@ -209,7 +213,7 @@ it('refuses the host and path of another deployment, on each way into a spec', a
   // The second change must not fall back to the first host, where its path is taken.
   await patch(id, { ingress: { host: 'archive.example.com' } });
   await patch(id, { ingress: { path: '/' } });
-  await endOldest(api, 'old-blog', { kind: 'failure' });
+  await finishOldestRevision(api, 'old-blog', { kind: 'failure' });
   const { url } = (await api.call('mallory', 'GET', `${requests}/${id}`)).body;
   expect(url).toBe('https://archive.example.com/');
 });

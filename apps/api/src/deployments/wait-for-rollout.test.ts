@@ -79,8 +79,12 @@ describe('a wait', () => {
   it("ends when the caller's token expires", async () => {
     const readings: RequestRecord[] = [accepted, { ...accepted, status: 'SUCCESS' }];
     const getRequest = async () => readings.shift() ?? null;
-    const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied, 0);
-    expect(ended.waited).toEqual({ outcome: 'timeout' });
+    const finished = await waitOn(
+      { getRequest, getDeployment: async () => null },
+      WaitFor.Applied,
+      0,
+    );
+    expect(finished.waited).toEqual({ outcome: 'timeout' });
   });
 
   it('survives a failover of PostgreSQL: an accepted request never gets a 503', async () => {
@@ -90,8 +94,11 @@ describe('a wait', () => {
       if (checks === 1) throw new WindlassError('unavailable', 'a failover');
       return { ...accepted, status: 'SUCCESS' };
     };
-    const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied);
-    expect(ended).toMatchObject({ record: { status: 'SUCCESS' }, waited: { outcome: 'applied' } });
+    const finished = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied);
+    expect(finished).toMatchObject({
+      record: { status: 'SUCCESS' },
+      waited: { outcome: 'applied' },
+    });
   });
 
   it('reports if another change has replaced the one that it waits for', async () => {
@@ -100,8 +107,8 @@ describe('a wait', () => {
       revision: 2,
       type: 'DELETE',
     });
-    const ended = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Rollout);
-    expect(ended.waited).toMatchObject({ outcome: 'superseded' });
+    const finished = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Rollout);
+    expect(finished.waited).toMatchObject({ outcome: 'superseded' });
   });
 
   it("doesn't report a health that was last read before an outage of the cluster", async () => {
@@ -129,7 +136,7 @@ describe('a wait', () => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
       getDeployment: async () => successor as DeploymentRecord,
     };
-    const ended = await waitOn(requests, WaitFor.Rollout);
-    expect(ended.waited).toEqual({ outcome: 'deleted' });
+    const finished = await waitOn(requests, WaitFor.Rollout);
+    expect(finished.waited).toEqual({ outcome: 'deleted' });
   });
 });

@@ -55,7 +55,7 @@ export async function waitForRollout(
   wait: RolloutWait,
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
-  const end = await place.wait({
+  const result = await place.wait({
     identifier: wait.record.identifier,
     timeoutSeconds: wait.timeoutSeconds,
     expiresAtMs: wait.caller.expiresAtMs,
@@ -75,7 +75,7 @@ export async function waitForRollout(
   });
   const { record, deployment } = progress;
   const outcome =
-    progress.outcome ?? (end === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted);
+    progress.outcome ?? (result === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted);
   if (progress.message !== undefined)
     return { record, waited: { outcome, message: progress.message } };
   if (deployment === null) return { record, waited: { outcome } };

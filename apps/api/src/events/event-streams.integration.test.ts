@@ -2,7 +2,7 @@ import { eventually, testNats, testPostgres } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openSse, type SseClient, type SseEvent } from '../testing/sse-client.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, showDeployment } from '../testing/worker-stand-in.ts';
+import { finishOldestRevision, showDeployment } from '../testing/worker-stand-in.ts';
 
 const create = '/api/v1/deployments/requests/create';
 let api: TestApi;
@@ -47,7 +47,7 @@ describe('event streams', () => {
     expect(client.headers['cache-control']).toBe('no-store');
     await created('somebody-else');
     const request = await created(user);
-    await endOldest(api, request.identifier);
+    await finishOldestRevision(api, request.identifier);
     await showDeployment(api, request);
     await eventually(() => expect(changeEvents(client)).toHaveLength(3));
     expect(changeEvents(client).map(({ event }) => event)).toEqual([
@@ -70,8 +70,8 @@ describe('event streams', () => {
     const ofRequest = await follow(user, `?request=${one.id}`);
     const ofDeployment = await follow(user, `?deployment=${two.identifier}`);
     const ofAll = await follow('root');
-    await endOldest(api, one.identifier);
-    await endOldest(api, two.identifier);
+    await finishOldestRevision(api, one.identifier);
+    await finishOldestRevision(api, two.identifier);
     // While other transactions are open, a stream may start slightly earlier and include the
     // creation.
     const onlyOf = (client: typeof ofAll, { identifier }: typeof one) =>

@@ -23,7 +23,7 @@ export type WaitPlaces = {
 
 export type WaitPlace = {
   /** Waits, then releases the place. */
-  readonly wait: (options: WaitOptions) => Promise<WaitEnd>;
+  readonly wait: (options: WaitOptions) => Promise<WaitResult>;
   /** Releases the place without waiting. Can be called more than once. */
   readonly release: () => void;
 };
@@ -42,7 +42,7 @@ type WaitOptions = {
 };
 
 /** `interrupted`: the client has disconnected, or the process stops. */
-type WaitEnd = 'done' | 'timeout' | 'interrupted';
+type WaitResult = 'done' | 'timeout' | 'interrupted';
 
 /** The part of the activity feed that waits need. An empty list: changes may have been missed. */
 type Feed = {
@@ -86,13 +86,14 @@ export function createWaitPlaces(options: {
     timeoutSeconds,
     expiresAtMs,
     signal,
-  }: WaitOptions): Promise<WaitEnd> {
+  }: WaitOptions): Promise<WaitResult> {
     const validMs = (expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
-    const endMs = monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
+    const deadlineAtMs =
+      monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
     const changes = watchChanges(feed, identifier, [signal, options.stopping]);
     try {
       while (!(await isDone())) {
-        const leftMs = endMs - monotonicMs();
+        const leftMs = deadlineAtMs - monotonicMs();
         if (changes.isAborted()) return 'interrupted';
         if (leftMs <= 0) return 'timeout';
         await changes.next(Math.min(leftMs, pollMs));

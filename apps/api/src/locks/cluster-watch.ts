@@ -29,7 +29,7 @@ export function watchCluster(
   const calls = createSharedCalls<LockCluster>(systemClock.monotonicMs);
   const histories = new Map<ScopeName, History>();
   /** The newest read that has ended, also if it has failed. */
-  const ended = new Map<ScopeName, Promise<LockCluster>>();
+  const lastReads = new Map<ScopeName, Promise<LockCluster>>();
 
   async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
     const view = clusterViewOf(scope, await nodes.statuses(scope));
@@ -41,7 +41,7 @@ export function watchCluster(
 
   function read(scope: ScopeName): Promise<LockCluster> {
     return calls.get(scope, () => {
-      const reading = fetchCluster(scope).finally(() => ended.set(scope, reading));
+      const reading = fetchCluster(scope).finally(() => lastReads.set(scope, reading));
       return reading;
     });
   }
@@ -61,9 +61,9 @@ export function watchCluster(
     void readBoth().then(() => responded.abort());
     await pause(reportWaitMs, responded.signal);
     // An earlier failure may be over by now.
-    const regional = await (ended.get('REGIONAL')?.catch(() => null) ?? null);
+    const regional = await (lastReads.get('REGIONAL')?.catch(() => null) ?? null);
     // The same nodes answer for both scopes, so one failure says enough.
-    const global = await ended.get('GLOBAL')?.catch(() => null);
+    const global = await lastReads.get('GLOBAL')?.catch(() => null);
     return reportOf(regional ?? (await read('REGIONAL')), global ?? null);
   }
 

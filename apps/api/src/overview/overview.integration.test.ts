@@ -2,7 +2,11 @@ import { Operator } from '@windlass/database-model';
 import { eventually, isPooled, queryOnce } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, endOldestOperation, showDeployment } from '../testing/worker-stand-in.ts';
+import {
+  finishOldestOperation,
+  finishOldestRevision,
+  showDeployment,
+} from '../testing/worker-stand-in.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { Overview } from './schemas.ts';
 
@@ -23,17 +27,21 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-async function deploy(name: string, image: string, ending?: Parameters<typeof endOldest>[2]) {
+async function deploy(
+  name: string,
+  image: string,
+  outcome?: Parameters<typeof finishOldestRevision>[2],
+) {
   const body = { namespace: 'shop', image };
   const response = await api.call('owner', 'PUT', `/api/v1/deployments/${name}`, { body });
-  await endOldest(api, name, ending);
+  await finishOldestRevision(api, name, outcome);
   return response.body;
 }
 
 async function failOperation(name: string): Promise<void> {
   const body = { name, namespace: 'shop', engine: 'postgres' };
   const { database } = (await api.call('owner', 'POST', '/api/v1/databases', { body })).body;
-  await endOldestOperation(api, database.resourceName);
+  await finishOldestOperation(api, database.resourceName);
   const path = `/api/v1/databases/${name}/operations`;
   await api.call('owner', 'POST', path, { body: { type: 'restart' } });
   const leased = await api.databases.leaseDatabase(database.resourceName, 60_000);

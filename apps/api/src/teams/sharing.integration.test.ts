@@ -5,7 +5,7 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openSse } from '../testing/sse-client.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { endOldest, showDeployment } from '../testing/worker-stand-in.ts';
+import { finishOldestRevision, showDeployment } from '../testing/worker-stand-in.ts';
 
 const deployments = '/api/v1/deployments';
 const requests = '/api/v1/deployments/requests';
@@ -38,8 +38,8 @@ describe('two colleagues', () => {
     const stream = await openSse(`${api.url}/api/v1/events?deployment=cart`, 'bob');
     const cart = (await deploy('alice', 'cart', 'shop-prod')).body;
     await deploy('bob', 'search', 'shop-prod');
-    await endOldest(api, 'cart', { kind: 'failure' });
-    await endOldest(api, 'search', { kind: 'failure', deadLetter: true });
+    await finishOldestRevision(api, 'cart', { kind: 'failure' });
+    await finishOldestRevision(api, 'search', { kind: 'failure', deadLetter: true });
 
     const body = { image: 'shop:mended' };
     const patched = await api.call('bob', 'PATCH', `${requests}/${cart.id}`, { body });

@@ -3,8 +3,8 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
-  endOldest,
-  endOldestOperation,
+  finishOldestOperation,
+  finishOldestRevision,
   hideDeployment,
   showDeployment,
 } from '../testing/worker-stand-in.ts';
@@ -96,8 +96,8 @@ it('hands workers what it has accepted before the label was lost', async () => {
   const request = await put('deployments/last', { image: 'nginx:1.27' });
   const { database, operations } = await put('databases/last', { engine: 'postgres' });
   await api.setTeams([shop, blog]);
-  await endOldest(api, 'last');
-  await endOldestOperation(api, database.resourceName);
+  await finishOldestRevision(api, 'last');
+  await finishOldestOperation(api, database.resourceName);
   const statusOf = async (path: string) =>
     (await api.call('root', 'GET', `/api/v1/${path}`)).body.status;
   expect(await statusOf(`deployments/requests/${request.id}`)).toBe('SUCCESS');
@@ -119,7 +119,7 @@ describe('a right that was removed', () => {
 
   it('stops the replay of a dead letter', async () => {
     await call('PUT', 'deployments/dead', site('dead'));
-    await endOldest(api, 'dead', { kind: 'failure', deadLetter: true });
+    await finishOldestRevision(api, 'dead', { kind: 'failure', deadLetter: true });
     const [{ id }] = (await call('GET', 'dead-letters')).body.items;
     await setShop({ hosts: [] });
     expect(await call('POST', `dead-letters/${id}/replay`)).toMatchObject(hostRejection);
@@ -131,7 +131,7 @@ describe('a right that was removed', () => {
 
   it.each(['failed', 'missing'])('stops each change that creates a %s deployment', async (name) => {
     const { id } = (await call('PUT', `deployments/${name}`, site(name))).body;
-    await endOldest(api, name, { kind: name === 'failed' ? 'failure' : 'success' });
+    await finishOldestRevision(api, name, { kind: name === 'failed' ? 'failure' : 'success' });
     if (name === 'missing') await hideDeployment(api, 'shop', name);
     await setShop({ hosts: [] });
     for (const [method, path, body] of [
@@ -146,7 +146,7 @@ describe('a right that was removed', () => {
 
   it('leaves a deployment its address, but gives it no other path on that host', async () => {
     const { id } = (await call('PUT', 'deployments/kept', site('kept'))).body;
-    await endOldest(api, 'kept');
+    await finishOldestRevision(api, 'kept');
     await showDeployment(api, { id });
     await setShop({ hosts: [] });
     const patch = { ingress: { path: '/login' } };
@@ -159,7 +159,7 @@ describe('a right that was removed', () => {
     await api.setTeams([shop, blog, { namespace: 'default', team: 'all', users: ['ada'] }]);
     const body = { image: 'nginx:1.27', serviceAccountName: 'deployer' };
     const { id } = (await call('PUT', 'deployments/account', body)).body;
-    await endOldest(api, 'account');
+    await finishOldestRevision(api, 'account');
     await setShop({});
     await showDeployment(api, { id });
     const rejection = { status: 422, body: { errors: [{ field: 'serviceAccountName' }] } };
@@ -201,15 +201,15 @@ describe('a right that was removed', () => {
   it("members can't free their quota by unadopting what Windlass has created", async () => {
     await call('PUT', 'deployments/miner', site('miner'));
     expect((await call('POST', 'deployments/miner/unadopt')).status).toBe(403);
-    await endOldest(api, 'miner');
+    await finishOldestRevision(api, 'miner');
     expect((await call('POST', 'deployments/miner/unadopt')).status).toBe(403);
     expect((await call('POST', 'deployments/miner/unadopt', {}, 'root')).status).toBe(202);
-    await endOldest(api, 'miner', { kind: 'failure', deadLetter: true });
+    await finishOldestRevision(api, 'miner', { kind: 'failure', deadLetter: true });
     const [{ id }] = (await call('GET', 'dead-letters')).body.items;
     expect((await call('POST', `dead-letters/${id}/replay`)).status).toBe(403);
     // A failed creation has no pods, and may hold the name of a Deployment that they want to adopt.
     await call('PUT', 'deployments/taken', site('taken'));
-    await endOldest(api, 'taken', { kind: 'failure' });
+    await finishOldestRevision(api, 'taken', { kind: 'failure' });
     expect((await call('POST', 'deployments/taken/unadopt')).status).toBe(202);
   });
 
@@ -218,9 +218,9 @@ describe('a right that was removed', () => {
     const used = async () => (await api.requests.usageOf('bob')).replicas;
     const before = await used();
     await call('PUT', 'deployments/big', { image: 'nginx:1.27', replicas: 9 }, 'bob');
-    await endOldest(api, 'big');
+    await finishOldestRevision(api, 'big');
     await scale(0);
-    await endOldest(api, 'big', { kind: 'failure', deadLetter: true });
+    await finishOldestRevision(api, 'big', { kind: 'failure', deadLetter: true });
     expect(await used()).toBe(before + 9);
   });
 });

@@ -1,7 +1,7 @@
 /** For the test of access: one resource of each kind, and a call of each route that there is. */
 import { openapiDocument } from '../generate-openapi.ts';
 import type { TestApi } from './test-api.ts';
-import { endOldest, showDeployment } from './worker-stand-in.ts';
+import { finishOldestRevision, showDeployment } from './worker-stand-in.ts';
 
 /** The names and IDs under which a resource of each kind can be asked for, by its part of the path. */
 type Names = Readonly<Record<Kind, readonly string[]>>;
@@ -70,7 +70,7 @@ export async function createResources(
     return body;
   };
   const request = await create('POST /api/v1/deployments/requests/create');
-  await endOldest(api, name, { kind: 'failure', deadLetter: true });
+  await finishOldestRevision(api, name, { kind: 'failure', deadLetter: true });
   await showDeployment(api, request);
   const [letter] = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
   const { database, operation } = await create('POST /api/v1/databases');

@@ -12,29 +12,29 @@ const claimDefaults = {
   givenUpAfterMs: 3_600_000,
 } as const;
 
-export type Ending =
+export type RevisionResult =
   | { readonly kind: 'success' }
   | { readonly kind: 'failure'; readonly code?: string; readonly deadLetter?: boolean };
 
 /** Claims the oldest open revision of a deployment and ends it. */
-export async function endOldest(
+export async function finishOldestRevision(
   stores: DeploymentStores,
   identifier: string,
-  ending: Ending = { kind: 'success' },
+  result: RevisionResult = { kind: 'success' },
 ): Promise<void> {
   const claimed = await stores.revisions.claimRevision({ identifier, ...claimDefaults });
   if (claimed.kind !== 'claimed') throw new Error(`${identifier}: the claim is ${claimed.kind}`);
   const claim = claimed.revision;
-  await stores.revisions.endRevision({
+  await stores.revisions.finishRevision({
     claim,
     outcome:
-      ending.kind === 'success'
+      result.kind === 'success'
         ? { kind: 'success' }
         : {
             kind: 'failure',
-            error: { code: ending.code ?? 'refused', message: 'it did not work' },
+            error: { code: result.code ?? 'refused', message: 'it did not work' },
             deadLetter:
-              ending.deadLetter === true
+              result.deadLetter === true
                 ? {
                     deduplicationId: `${identifier}-${claim.revision}`,
                     stream: 'TEST',
@@ -49,7 +49,7 @@ export async function endOldest(
 }
 
 /** Ends the oldest operation of a database as done. */
-export async function endOldestOperation(
+export async function finishOldestOperation(
   { databases }: { readonly databases: DatabaseStore },
   resourceName: string,
 ): Promise<void> {

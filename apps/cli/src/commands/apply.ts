@@ -134,8 +134,8 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
 
 /** A database can be unchanged and still not ready. A degraded one serves. */
 async function untilSettled(session: Session, name: string, options: WaitOptions) {
-  const endMs = performance.now() + options.timeout;
-  for (let reported = ''; performance.now() < endMs; await sleep(READY_INTERVAL_MS)) {
+  const deadlineAtMs = performance.now() + options.timeout;
+  for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
     const database = await databaseOf(session, name).catch((error: unknown) => {
       if (failureOf(error, session.advice).exitCode === ExitCode.TryAgain) return null;
       throw error;

@@ -125,8 +125,8 @@ export async function cancel(session: Session, id: string, options: WaitOptions)
   );
   if (!options.wait) return print(session, cancelling);
   const owner = { kind: 'database', name: cancelling.database } as const;
-  const end = () => api.waitForOperation(id, { deadlineMs: options.timeout });
-  const last = await waiting(session, owner, end, async () => '');
+  const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });
+  const last = await waiting(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
   if (last.status === 'cancelled') return print(session, last);
   throw new Failure('conflict', `Too late to cancel: the ${last.type} ended as ${last.status}.`);

@@ -30,11 +30,11 @@ export function timedOut(session: Session, owner: Owner, { timeout }: WaitOption
   return new Failure('timeout', text, { notes: [goesOn(session, owner)] });
 }
 
-/** Waits for `end`, and prints each new text of `progress` in the meantime. */
+/** Waits for `waitForResult`, and prints each new text of `progress` in the meantime. */
 export async function waiting<Result>(
   session: Session,
   owner: Owner,
-  end: () => Promise<Result>,
+  waitForResult: () => Promise<Result>,
   progress: (signal: AbortSignal) => Promise<string>,
 ): Promise<Result> {
   const forget = session.io.onInterrupt(`Stopped waiting. ${goesOn(session, owner)}`);
@@ -53,7 +53,7 @@ export async function waiting<Result>(
   };
   const reporting = report();
   try {
-    return await end();
+    return await waitForResult();
   } catch (error) {
     session.out.note(goesOn(session, owner));
     throw error;

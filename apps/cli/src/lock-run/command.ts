@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { formats, type Io } from '../io.ts';
 import { parseDuration, scopeOption } from '../program/define.ts';
 import type { LockRunOptions } from './config.ts';
-import { endingSignals } from './signals.ts';
+import { terminatingSignals } from './signals.ts';
 
 const ttlDefault = '30s';
 
@@ -46,8 +46,10 @@ function parseWait(text: string): number {
 
 function parseSignals(text: string): string[] {
   const names = text.split(',').map((name) => name.toUpperCase().replace(/^(?:SIG)?/, 'SIG'));
-  if (names.every((name) => endingSignals.some((signal) => signal === name))) return names;
-  throw new InvalidArgumentError(`Use some of ${endingSignals.join(',').replaceAll('SIG', '')}.`);
+  if (names.every((name) => terminatingSignals.some((signal) => signal === name))) return names;
+  throw new InvalidArgumentError(
+    `Use some of ${terminatingSignals.join(',').replaceAll('SIG', '')}.`,
+  );
 }
 
 export function addLockRun(lock: Command, stdout: Io['stdout']): void {

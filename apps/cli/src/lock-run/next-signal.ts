@@ -1,11 +1,11 @@
 /** Decides when the command's process group must stop. Pure. */
 
 /** How long before the end of the session the group gets SIGTERM. */
-export const termBeforeEndMs = 5_000;
+export const termBeforeExpiryMs = 5_000;
 /** The same for SIGKILL. Timers can be late, and a large process takes a moment to end. */
-const killBeforeEndMs = 1_000;
+const killBeforeExpiryMs = 1_000;
 /** Time between the two, also for processes that the command leaves behind. */
-const graceMs = termBeforeEndMs - killBeforeEndMs;
+const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
 export type Situation = {
   /** How long the lock is certainly held. 0: it is lost. */
@@ -19,8 +19,8 @@ export type Situation = {
 export function nextSignal(situation: Situation): 'SIGTERM' | 'SIGKILL' | null {
   const { remainingMs, hasExited, stoppingMs } = situation;
   // Also without a SIGTERM before it: if this process wakes up late, there is no time for one.
-  if (remainingMs <= killBeforeEndMs) return 'SIGKILL';
+  if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
   // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
   if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
-  return hasExited || remainingMs <= termBeforeEndMs ? 'SIGTERM' : null;
+  return hasExited || remainingMs <= termBeforeExpiryMs ? 'SIGTERM' : null;
 }

@@ -10,12 +10,12 @@ import {
   type LockErrorCode,
 } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
-import { endWithSigint } from '../interrupt.ts';
+import { exitWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
 import { printNotice } from './say.ts';
-import { endingSignals } from './signals.ts';
+import { terminatingSignals } from './signals.ts';
 import { exitCodeOfSignal, supervise } from './supervise.ts';
 
 /** A wrong address is reported after this time. It is enough for several failovers. */
@@ -70,10 +70,10 @@ async function runWithLock(
     ...(options.ignoreSignals ?? []),
     ...(isUnderNohup(config.env) ? ['SIGHUP'] : []),
   ];
-  for (const signal of endingSignals) {
+  for (const signal of terminatingSignals) {
     process.on(signal, () => {
       if (ignored.includes(signal)) return;
-      if (signal === 'SIGINT') endWithSigint();
+      if (signal === 'SIGINT') exitWithSigint();
       interruptCode ??= exitCodeOfSignal(signal);
       interrupt.abort();
     });

@@ -2,7 +2,7 @@
  * Signals that would end this process, and leave the command without supervision. Not those that
  * mean a crash, such as SIGSEGV. Node.js can't handle real-time signals.
  */
-export const endingSignals = [
+export const terminatingSignals = [
   'SIGHUP',
   'SIGINT',
   'SIGQUIT',

@@ -6,12 +6,12 @@ import { systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { type Lock, LockError } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
-import { nextSignal, termBeforeEndMs } from './next-signal.ts';
+import { nextSignal, termBeforeExpiryMs } from './next-signal.ts';
 import { ProcessGroup } from './process-group.ts';
 import { printNotice } from './say.ts';
-import { endingSignals } from './signals.ts';
+import { terminatingSignals } from './signals.ts';
 
-const passedSignals = [...endingSignals, 'SIGWINCH', 'SIGCONT'] as const;
+const passedSignals = [...terminatingSignals, 'SIGWINCH', 'SIGCONT'] as const;
 
 /** What the command gets from the process that has started windlass. */
 type Inherited = {
@@ -45,7 +45,7 @@ export async function supervise(
   [program = '', ...args]: readonly string[],
   { env, descriptors, ignored }: Inherited,
 ): Promise<number> {
-  if (lock.remainingMs <= termBeforeEndMs) {
+  if (lock.remainingMs <= termBeforeExpiryMs) {
     const { code, message } = troubleOf(lock);
     throw new Failure(code, `${message}. The command was not started`);
   }

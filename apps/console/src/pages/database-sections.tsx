@@ -108,13 +108,13 @@ export function Operations(props: {
       )
     );
   };
-  const ended = { ...list, data: list.data?.filter((it) => it.endedAt !== null) };
+  const finished = { ...list, data: list.data?.filter((it) => it.endedAt !== null) };
   return (
     <>
       {open('Now', 'running')}
       {open('Next', 'queued')}
       <Section title="Before">
-        <PagedTable {...table} label="Before" list={ended} empty="No operation has ended yet." />
+        <PagedTable {...table} label="Before" list={finished} empty="No operation has ended yet." />
       </Section>
     </>
   );

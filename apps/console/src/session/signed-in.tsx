@@ -22,14 +22,14 @@ type SignedInProps = Pick<ConsoleSettings, 'regions'> & {
 };
 
 export function SignedIn({ credentials, regions, signOut, children }: SignedInProps) {
-  const [hasEnded, setEnded] = useState(false);
+  const [isExpired, setExpired] = useState(false);
   const [problem, setProblem] = useState<Error | null>(null);
   const [api] = useState(() =>
     createApiClient({
       ...credentials,
       baseUrl: apiUrl,
       deadlineMs: callDeadlineMs,
-      fetch: (request) => fetchInSession(request, setEnded),
+      fetch: (request) => fetchInSession(request, setExpired),
     }),
   );
   const { data: me, error } = useQuery({
@@ -50,7 +50,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
   if (session === null) return <NoSession problem={problem} signOut={signOut} />;
   return (
     <SessionContext value={session}>
-      {hasEnded && (
+      {isExpired && (
         <Group role="alert" className="frame" py="sm" gap="0.5rem 1rem">
           <Text fw={600} c="var(--warning)">
             Your session has ended, so this page is no longer updated.
@@ -66,14 +66,14 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
 /** When their session ends, proxies redirect to a login page, or send it with 401 or 403. */
 async function fetchInSession(
   request: Request,
-  setEnded: (hasEnded: boolean) => void,
+  setExpired: (isExpired: boolean) => void,
 ): Promise<Response> {
   const response = await fetch(request);
   const isJson = response.headers.get('content-type')?.includes('json') === true;
-  if (response.ok) setEnded(false);
-  if (response.status === 401) setEnded(true);
+  if (response.ok) setExpired(false);
+  if (response.status === 401) setExpired(true);
   if (response.type !== 'opaqueredirect' && (response.status !== 403 || isJson)) return response;
-  setEnded(true);
+  setExpired(true);
   const problem = {
     code: 'unauthenticated',
     title: 'Not signed in',

@@ -67,11 +67,11 @@ async function replicasBy(
   const log = createLog({ app: 'test', level: 'warn', format: 'json', destination });
   const metrics = createMetrics('test');
   const kube = await connectKube({ kubeconfigPath, context: null, log, metrics });
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const options = { kube, namespace: 'default', name: 'set', fallback: 7, log };
-  const replicas = await watchReplicas({ ...options, signal: ending.signal });
+  const replicas = await watchReplicas({ ...options, signal: stopping.signal });
   onTestFinished(async () => {
-    ending.abort();
+    stopping.abort();
     await replicas.stopped;
     kube.close();
     server.closeAllConnections();

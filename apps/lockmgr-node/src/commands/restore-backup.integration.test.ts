@@ -145,8 +145,8 @@ it('creates one complete log, even if two restores use the same folder', async (
     const names = await readdir(dataFolder, { recursive: true });
     expect(names.some((name) => name.endsWith('/mark'))).toBe(true);
   });
-  const ends = await Promise.allSettled([first, restoreBackup(partsOf(file, [3, 4]))]);
-  const isDone = ends.map(({ status }) => status === 'fulfilled');
+  const results = await Promise.allSettled([first, restoreBackup(partsOf(file, [3, 4]))]);
+  const isDone = results.map(({ status }) => status === 'fulfilled');
   expect(isDone.filter(Boolean)).toHaveLength(1);
   const { identity, replica } = await started();
   expect(identity.clusterId).toBe(isDone[0] ? 2 : 4);

@@ -13,7 +13,7 @@ import {
 } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { openNetwork } from '../testing/one-way-network.ts';
-import { type CommandEnd, runCommand } from '../testing/run-command.ts';
+import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { patiently, testTimeoutMs } from '../testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: 2 * testTimeoutMs });
@@ -69,7 +69,7 @@ function dataFolderOf(name: string): string {
   return join(folder.path, name, 'lockmgr-0/data');
 }
 
-function restore(name: string, file: string, ports: readonly number[]): Promise<CommandEnd> {
+function restore(name: string, file: string, ports: readonly number[]): Promise<CommandResult> {
   const peers = ports.map((port, index) => `lockmgr-${index}=127.0.0.1:${port}`).join(',');
   const env = { DATA_FOLDER: dataFolderOf(name), NODE_NAME: 'lockmgr-0', LOCKMGR_PEERS: peers };
   return runCommand(['restore', '--file', file], env);

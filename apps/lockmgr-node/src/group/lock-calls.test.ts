@@ -9,7 +9,7 @@ it('also notifies calls that arrive after the start of the shutdown', () => {
   const told: LockCode[] = [];
   calls.onInterrupt(({ code }) => told.push(code));
   calls.onInterrupt(({ code }) => told.push(code))();
-  calls.end();
+  calls.shutDown();
   expect(told).toEqual([LockCode.Unavailable]);
   calls.onInterrupt(({ code }) => told.push(code));
   expect(told).toEqual([LockCode.Unavailable, LockCode.Unavailable]);
@@ -26,7 +26,7 @@ it('looks for a leader once for all calls that wait for one', async () => {
   const context = { signal: new AbortController().signal, onCancelled: () => undefined };
   const waiting = Promise.allSettled([1, 2, 3].map(() => calls.leaderAddress(context)));
   expect(vi.getTimerCount()).toBe(1);
-  calls.end();
+  calls.shutDown();
   await vi.runAllTimersAsync();
   expect((await waiting).map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
 });

@@ -43,7 +43,7 @@ export class LockCalls {
   readonly #group: CalledGroup;
   /** Waiting calls, which are notified when this node shuts down. */
   readonly #waiting = new Set<(failure: LockFailure) => void>();
-  #hasEnded = false;
+  #isShuttingDown = false;
   /** The search for a leader, for all calls that wait for one. */
   #search: Promise<void> | null = null;
 
@@ -59,7 +59,7 @@ export class LockCalls {
   /** Asks this node. It refuses if it isn't the leader. */
   submit(request: CallRequest, context: CallContext): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
-      if (this.#hasEnded) throw shuttingDown();
+      if (this.#isShuttingDown) throw shuttingDown();
       let isSettled = false;
       const cancel = this.runner().call(request, (response) => {
         isSettled = true;
@@ -84,7 +84,7 @@ export class LockCalls {
    * called before. After a shutdown has begun, it is called at once, so late calls end, too.
    */
   onInterrupt(listener: (failure: LockFailure) => void): () => void {
-    if (this.#hasEnded) {
+    if (this.#isShuttingDown) {
       listener(shuttingDown());
       return () => undefined;
     }
@@ -96,8 +96,8 @@ export class LockCalls {
    * Begins the shutdown. Waiting callers are notified at once, and retry on another node. If only
    * their connection broke, the error wouldn't tell them what to do.
    */
-  end(): void {
-    this.#hasEnded = true;
+  shutDown(): void {
+    this.#isShuttingDown = true;
     this.interrupt(shuttingDown());
   }
 
@@ -115,7 +115,7 @@ export class LockCalls {
     for (;;) {
       const address = this.#knownLeader();
       if (address !== null) return address;
-      if (this.#hasEnded) throw shuttingDown();
+      if (this.#isShuttingDown) throw shuttingDown();
       if (signal.aborted || performance.now() > untilMs) {
         throw new LockFailure(LockCode.Unavailable, 'the cluster has no leader');
       }
@@ -139,7 +139,11 @@ export class LockCalls {
     try {
       do {
         await pause(leaderPollMs);
-      } while (this.#knownLeader() === null && !this.#hasEnded && performance.now() < untilMs);
+      } while (
+        this.#knownLeader() === null &&
+        !this.#isShuttingDown &&
+        performance.now() < untilMs
+      );
     } finally {
       this.#search = null;
     }

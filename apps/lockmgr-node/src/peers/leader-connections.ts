@@ -133,9 +133,9 @@ function onNotConnected(listener: () => void): Interceptor {
     new InterceptingCall(next(options), {
       start: (metadata, _, start) => {
         start(metadata, {
-          onReceiveStatus: (ended, pass) => {
-            if (isNotConnected(ended.code, ended.details)) listener();
-            pass(ended);
+          onReceiveStatus: (received, pass) => {
+            if (isNotConnected(received.code, received.details)) listener();
+            pass(received);
           },
         });
       },

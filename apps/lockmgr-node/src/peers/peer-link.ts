@@ -97,8 +97,8 @@ export function openPeerLink(options: PeerLinkOptions): PeerLink {
       (bytes) => bytes,
       metadata(),
     );
-    opened.on('error', (error: ServiceError) => ended(opened, error));
-    opened.on('end', () => ended(opened, null));
+    opened.on('error', (error: ServiceError) => onStreamEnd(opened, error));
+    opened.on('end', () => onStreamEnd(opened, null));
     opened.on('data', (frame: Buffer) => {
       try {
         receive(frame);
@@ -130,7 +130,10 @@ export function openPeerLink(options: PeerLinkOptions): PeerLink {
     stream?.cancel();
   }
 
-  function ended(which: ClientDuplexStream<Uint8Array, Buffer>, error: ServiceError | null): void {
+  function onStreamEnd(
+    which: ClientDuplexStream<Uint8Array, Buffer>,
+    error: ServiceError | null,
+  ): void {
     if (stream !== which) return;
     stream = null;
     if (closed) return;

@@ -46,7 +46,7 @@ export function sendImage(
   cancelled: AbortSignal,
 ): Promise<void> {
   return images.lend(async ({ image }, recalled) => {
-    const ended = AbortSignal.any([cancelled, recalled]);
+    const interrupted = AbortSignal.any([cancelled, recalled]);
     stream.write(respond(backupMark));
     for (const chunk of chunksOf(image)) {
       if (cancelled.aborted) return;
@@ -55,7 +55,7 @@ export function sendImage(
           "ownWaitMsMax: the backup is read too slowly, and delays the node's own snapshot";
         throw new LockFailure(LockCode.ResourceExhausted, message);
       }
-      if (!stream.write(respond(chunk))) await drained(stream, ended);
+      if (!stream.write(respond(chunk))) await drained(stream, interrupted);
       else await new Promise<void>((resolve) => setImmediate(resolve));
     }
   });

@@ -67,7 +67,7 @@ export function lockService(parts: LockServiceParts): ServedService {
           const client = clientOf(stream.metadata, peerOf(stream));
           serveSession({ runner: calls.runner(), checks, client, quota }, stream);
         }
-        endWithNode(calls, stream);
+        closeOnShutdown(calls, stream);
       },
       openSession: unary(method.openSession, (request, context) =>
         locks.openSession(request, context),
@@ -101,7 +101,7 @@ export function lockService(parts: LockServiceParts): ServedService {
       watch: (stream) => {
         checks.requireScope(scopeOf(stream.request.scope));
         watches.watch(stream, admit(stream));
-        endWithNode(calls, stream);
+        closeOnShutdown(calls, stream);
       },
       forceRelease: unary(
         method.forceRelease,
@@ -118,7 +118,7 @@ export function lockService(parts: LockServiceParts): ServedService {
         checks.requireScope(scopeOf(scope));
         const caughtUp = () => catchUp(key, contextOf(stream));
         const observing = watches.observe(stream, caughtUp, admit(stream));
-        endWithNode(calls, stream);
+        closeOnShutdown(calls, stream);
         await observing;
       },
       resign: unary(method.resign, (request, context) => locks.resign(request, context)),
@@ -128,7 +128,7 @@ export function lockService(parts: LockServiceParts): ServedService {
 }
 
 /** When this node shuts down, its streams end at once, and the clients continue at another node. */
-function endWithNode(calls: LockCalls, stream: EventEmitter): void {
+function closeOnShutdown(calls: LockCalls, stream: EventEmitter): void {
   const forget = calls.onInterrupt((failure) => stream.emit('error', statusOf(failure)));
   stream.once('cancelled', forget);
 }

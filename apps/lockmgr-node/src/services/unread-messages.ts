@@ -25,7 +25,7 @@ export class UnreadMessages<Message> {
   #first: Waiting<Message> | null = null;
   #last: Waiting<Message> | null = null;
   #bytes = 0;
-  #hasEnded = false;
+  #isClosed = false;
   #whenRead: (() => void) | null = null;
 
   /** @param bytesMax the client is disconnected if more than this is waiting */
@@ -34,7 +34,7 @@ export class UnreadMessages<Message> {
     this.#bytesMax = bytesMax;
     // After an error, whatever its cause, the stream takes no more messages.
     stream.once('error', () => {
-      this.#hasEnded = true;
+      this.#isClosed = true;
       this.#first = null;
       this.#last = null;
     });
@@ -50,7 +50,7 @@ export class UnreadMessages<Message> {
    * messages of one change, which may exceed the limit together.
    */
   disconnectIfFull(): void {
-    if (this.#hasEnded || this.#bytes <= this.#bytesMax) return;
+    if (this.#isClosed || this.#bytes <= this.#bytesMax) return;
     const text = 'unreadBytesMax: the client reads too slowly';
     const failure = new LockFailure(LockCode.ResourceExhausted, text);
     this.#stream.emit('error', statusOf(failure));
@@ -58,7 +58,7 @@ export class UnreadMessages<Message> {
 
   /** @param bytes size that counts towards the limit */
   write(message: Message, bytes: number): void {
-    if (this.#hasEnded) return;
+    if (this.#isClosed) return;
     this.#bytes += bytes;
     const added = { message, bytes, next: null };
     const before = this.#last;
@@ -79,8 +79,8 @@ export class UnreadMessages<Message> {
 
   /** Passes all waiting messages to the stream before it ends. No more messages can follow. */
   flush(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     for (let each = this.#first?.next ?? null; each !== null; each = each.next) {
       this.#stream.write(each.message);
     }
@@ -88,7 +88,7 @@ export class UnreadMessages<Message> {
 
   /** One function for all messages. */
   readonly #sent = (): void => {
-    if (this.#hasEnded || this.#first === null) return;
+    if (this.#isClosed || this.#first === null) return;
     this.#bytes -= this.#first.bytes;
     this.#first = this.#first.next;
     if (this.#first !== null) {

@@ -110,7 +110,7 @@ export class Watches {
       index = Math.max(index, runner.replica.machine.appliedIndex);
       write([responseOf(index, [], true)]);
     });
-    const stopPolling = endWithoutLeader(runner, stream);
+    const stopPolling = closeWithoutLeader(runner, stream);
     const alive = setInterval(() => {
       if (!isBehind) index = Math.max(index, runner.replica.machine.appliedIndex);
       write([responseOf(index, [], false)]);
@@ -156,7 +156,7 @@ export class Watches {
       if (events.some(({ key }) => key === election)) notify();
     });
     const stopNotices = onNotice(runner, ['state-received', 'leader-changed'], notify);
-    const stopPolling = endWithoutLeader(runner, stream);
+    const stopPolling = closeWithoutLeader(runner, stream);
     onClose(stream, () => {
       isClosed = true;
       stopEvents();
@@ -196,7 +196,7 @@ function onNotice(
   });
 }
 
-function endWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unknown>): Cleanup {
+function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unknown>): Cleanup {
   let polls = 0;
   const polling = setInterval(() => {
     polls = replica.raft.leader === 0 ? polls + 1 : 0;

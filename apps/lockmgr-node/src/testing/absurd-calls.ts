@@ -41,14 +41,14 @@ export function callWith(
         return;
       }
       case 'server_streaming':
-        seeEnd(
+        waitForStatus(
           channel.makeServerStreamRequest(path, asBuffer, same, first, metadata, options),
           resolve,
         );
         return;
       case 'bidi_streaming': {
         const call = channel.makeBidiStreamRequest(path, asBuffer, same, metadata, options);
-        seeEnd(call, resolve);
+        waitForStatus(call, resolve);
         for (const message of messages) call.write(message);
         return;
       }
@@ -58,7 +58,7 @@ export function callWith(
 
 type ResponseStream = ReturnType<Client['makeServerStreamRequest']>;
 
-function seeEnd(
+function waitForStatus(
   call: Pick<ResponseStream, 'cancel' | 'on'>,
   resolve: (code: status) => void,
 ): void {

@@ -11,7 +11,7 @@ export class HistoryRecorder {
   readonly #records: LockRecord[] = [];
   /** For each session: until when its client could rely on it. */
   readonly #sureUntil = new Map<number, number>();
-  readonly #endedSessions = new Set<number>();
+  readonly #closedSessions = new Set<number>();
   #sessions = 0;
 
   /** Returns the number of a new session. Readers see it as the name of the client. */
@@ -25,7 +25,7 @@ export class HistoryRecorder {
   }
 
   /** @param output null if the outcome is unknown */
-  ended({ calledAt, input, key }: Call, output: LockOutput | null): void {
+  complete({ calledAt, input, key }: Call, output: LockOutput | null): void {
     const caller = 'session' in input ? `session ${input.session}` : 'reader';
     const returnedAt = output === null ? null : performance.now();
     this.#records.push({ caller, key, input, output, calledAt, returnedAt });
@@ -45,19 +45,19 @@ export class HistoryRecorder {
   }
 
   /** Its client no longer uses it. It is closed, or expires if the call gets lost. */
-  endSession(session: number): void {
-    if (this.#endedSessions.has(session)) return;
-    this.#endedSessions.add(session);
-    this.ended(this.call('', { kind: 'close', session }), null);
+  closeSession(session: number): void {
+    if (this.#closedSessions.has(session)) return;
+    this.#closedSessions.add(session);
+    this.complete(this.call('', { kind: 'close', session }), null);
   }
 
   /** Its client goes silent. So only the deadline that it knew ends the session. */
   letExpire(session: number): void {
-    this.#endedSessions.add(session);
+    this.#closedSessions.add(session);
   }
 
   history(): LockHistory {
-    const deadlines = [...this.#endedSessions].map((session) => ({
+    const deadlines = [...this.#closedSessions].map((session) => ({
       session,
       at: this.#sureUntil.get(session) ?? 0,
     }));

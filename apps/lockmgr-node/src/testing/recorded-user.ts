@@ -56,7 +56,7 @@ export async function runUser(options: UserOptions): Promise<void> {
   const closing: Promise<void>[] = [];
   while (!signal.aborted) {
     if (await useAny(client, options)) continue;
-    options.recorder.endSession(client.session);
+    options.recorder.closeSession(client.session);
     closing.push(client.locks.close());
     client = openClient(options);
   }
@@ -76,11 +76,11 @@ export async function runReader(options: UserOptions): Promise<void> {
       const holders = lock.holders.map(({ clientName, holdCount, token }) => {
         return { session: Number(clientName), token, holdCount };
       });
-      recorder.ended(get, { kind: 'holders', holders });
+      recorder.complete(get, { kind: 'holders', holders });
       const validate = recorder.call(seen.key, { kind: 'validate', token: seen.token });
       if (seen.token > 0) {
         const { valid } = await locks.validate(seen.key, seen.token);
-        recorder.ended(validate, { kind: 'validity', valid });
+        recorder.complete(validate, { kind: 'validity', valid });
       }
       seen = { key, token: holders[0]?.token ?? 0 };
     } catch (error) {
@@ -165,13 +165,13 @@ async function acquire(
   const call = recorder.call(key, { kind: 'acquire', session, sequence, mode, permits, limit });
   try {
     const lock = await takeLock(locks, { key, kind: wish, waitMs: isTry ? 0 : waitMs }, reentrant);
-    recorder.ended(call, grantOf(lock));
+    recorder.complete(call, grantOf(lock));
     if (lock === null) return { kind: 'held' };
     recorder.sure(session, lock);
     return { kind: 'granted', lock };
   } catch (error) {
     if (!(error instanceof LockError) || !outcomesUnknown.has(error.code)) throw error;
-    recorder.ended(call, null);
+    recorder.complete(call, null);
     return { kind: 'unknown' };
   }
 }
@@ -192,13 +192,13 @@ async function release(
   const call = recorder.call(lock.key, { kind: 'release', session, token: lock.token });
   try {
     const { lost } = await lock.release();
-    if (!lost) recorder.ended(call, { kind: 'released', holdCount });
+    if (!lost) recorder.complete(call, { kind: 'released', holdCount });
     // If the session is alive, the answer is definite: the session doesn't hold the lock.
-    else recorder.ended(call, sign?.signal.aborted === false ? { kind: 'not-held' } : null);
+    else recorder.complete(call, sign?.signal.aborted === false ? { kind: 'not-held' } : null);
     return !lost;
   } catch (error) {
     if (!(error instanceof LockError) || !outcomesUnknown.has(error.code)) throw error;
-    recorder.ended(call, null);
+    recorder.complete(call, null);
     return false;
   }
 }

@@ -65,9 +65,9 @@ export function regionFaults(
         () => cutOff(hit),
       );
       await eventually(() => mayAllBeLost(regions, operatorToken), patiently);
-      for (const { end, goOn } of users) {
+      for (const { stop, goOn } of users) {
         await goOn();
-        await end();
+        await stop();
       }
     },
   }));

@@ -4,7 +4,7 @@ import { lockmgrProgram, plainEnv } from '@windlass/testkit';
 
 const deadlineMs = 120_000;
 
-export type CommandEnd = {
+export type CommandResult = {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -13,7 +13,7 @@ export type CommandEnd = {
 export async function runCommand(
   argv: readonly string[],
   env: Readonly<Record<string, string>> = {},
-): Promise<CommandEnd> {
+): Promise<CommandResult> {
   const program = await lockmgrProgram();
   return new Promise((resolve) => {
     const options = { env: { ...plainEnv(), ...env }, timeout: deadlineMs };

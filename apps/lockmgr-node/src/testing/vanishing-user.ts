@@ -55,11 +55,11 @@ async function vanish(nodes: LockNodes, options: UserOptions): Promise<Vanished 
   recorder.letExpire(session);
   if (outcome.kind === 'unexpected') throw new Error(`${outcome.rule}: ${outcome.detail}`);
   if (outcome.kind !== 'granted') {
-    recorder.ended(call, null);
+    recorder.complete(call, null);
     return null;
   }
   const { remainingMs, token } = outcome.held;
-  recorder.ended(call, { kind: 'granted', token, holdCount: 1 });
+  recorder.complete(call, { kind: 'granted', token, holdCount: 1 });
   recorder.sure(session, {
     get remainingMs() {
       return remainingMs();
@@ -75,5 +75,5 @@ async function wakeUp(
 ): Promise<void> {
   const call = recorder.call(key, { kind: 'validate', token });
   const valid = await isValid(nodes, { key, token, scope: scopes[scope] }, random);
-  if (valid !== null) recorder.ended(call, { kind: 'validity', valid });
+  if (valid !== null) recorder.complete(call, { kind: 'validity', valid });
 }

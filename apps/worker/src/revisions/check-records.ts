@@ -29,9 +29,9 @@ export async function checkRecords(
   isUnwritten: boolean,
 ): Promise<AttemptOutcome | null> {
   const { operation, applied, installation } = claim;
-  const isEnd = operation === 'DELETE' || operation === 'UNADOPT';
+  const isRemoval = operation === 'DELETE' || operation === 'UNADOPT';
   const isGone = live === null || !isManaged(live.metadata);
-  if (isGone && !isEnd && applied !== null && (await checks.mayBeFromBackup())) {
+  if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
     return failure(
       FailureCode.ObjectMissing,
       'The Deployment was deleted or unadopted, and this change is from before a restore or restart of PostgreSQL. If you still want it, send it again.',
@@ -46,7 +46,7 @@ export async function checkRecords(
     return failure(FailureCode.RecordsOutdated, `The cluster already has revision ${revision}.`);
   }
   if (operation === 'ADOPT' || !(await checks.isUnknown(live))) return null;
-  if (isEnd) return nothingToDo;
+  if (isRemoval) return nothingToDo;
   return failure(
     FailureCode.ForeignObject,
     `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,

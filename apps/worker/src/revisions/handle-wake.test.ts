@@ -31,7 +31,7 @@ it('counts attempts in the dead letter, not claims', async () => {
   const publishDeadLetter = vi.fn<HandleWakeDeps['publishDeadLetter']>(async () => undefined);
   const claimRevision = vi.fn<HandleWakeDeps['revisions']['claimRevision']>();
   claimRevision.mockResolvedValueOnce(exhausted).mockResolvedValueOnce({ kind: 'idle' });
-  const endRevision = vi.fn<HandleWakeDeps['revisions']['endRevision']>(async () => ({
+  const endRevision = vi.fn<HandleWakeDeps['revisions']['finishRevision']>(async () => ({
     kind: 'ended',
     more: false,
   }));
@@ -39,7 +39,7 @@ it('counts attempts in the dead letter, not claims', async () => {
     {
       revisions: {
         claimRevision,
-        endRevision,
+        finishRevision: endRevision,
         releaseRevision: notCalled,
         renewClaim: notCalled,
       },

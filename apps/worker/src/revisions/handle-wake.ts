@@ -13,7 +13,7 @@ import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@
 import type {
   ClaimedRevision,
   ClaimOutcome,
-  EndInput,
+  FinishInput,
   RevisionQueue,
 } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
@@ -121,14 +121,18 @@ async function carryOut(
     case 'done': {
       deps.log.info('revision_done', fields);
       const [verdict] = await Promise.all([
-        end(deps, claim, { kind: 'success' }),
+        finishRevision(deps, claim, { kind: 'success' }),
         outcome.written === null ? undefined : deps.recordWritten(claim, outcome.written),
       ]);
       return verdict;
     }
     case 'final': {
       deps.log.warn('revision_failed', { ...fields, ...outcome.error });
-      return end(deps, claim, { kind: 'failure', error: outcome.error, deadLetter: null });
+      return finishRevision(deps, claim, {
+        kind: 'failure',
+        error: outcome.error,
+        deadLetter: null,
+      });
     }
     case 'passing': {
       const delayMs = delayOf(claim, outcome, deps.backoff);
@@ -191,7 +195,7 @@ async function giveUp(
     attempts: attempts,
     ...error,
   });
-  await end(deps, claim, {
+  await finishRevision(deps, claim, {
     kind: 'failure',
     error,
     deadLetter: deadLetterInput(claim, error.message, attempts),
@@ -214,13 +218,13 @@ function deadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): 
   return `revision:${claim.identifier}:${claim.revision}`;
 }
 
-async function end(
+async function finishRevision(
   deps: HandleWakeDeps,
   claim: ClaimedRevision,
-  outcome: EndInput['outcome'],
+  outcome: FinishInput['outcome'],
 ): Promise<Verdict | 'next'> {
-  const ended = await deps.revisions.endRevision({ claim, outcome });
-  if (ended.kind === 'lost') {
+  const finished = await deps.revisions.finishRevision({ claim, outcome });
+  if (finished.kind === 'lost') {
     logLostClaim(deps, claim);
     return 'next';
   }
@@ -229,7 +233,7 @@ async function end(
     (Date.now() - claim.createdAt.getTime()) / 1_000,
   );
   deps.wakeActivity(claim.identifier);
-  return ended.more ? 'next' : { kind: 'ack' };
+  return finished.more ? 'next' : { kind: 'ack' };
 }
 
 /** This worker was paused for longer than its lease, and another one has claimed the revision. */

@@ -70,8 +70,8 @@ export async function attemptRevision(
   claim: ClaimedRevision,
 ): Promise<AttemptOutcome> {
   if (addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
-  const isEnd = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
-  const [problem] = isEnd ? [] : dependencyProblems(claim.spec);
+  const isRemoval = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
+  const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
     const message = `This change needs an earlier one, which has failed: ${problem.field} ${problem.message}.`;
     return { kind: 'final', error: { code: FailureCode.EarlierChangeFailed, message } };

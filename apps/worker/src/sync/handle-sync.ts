@@ -120,7 +120,7 @@ async function syncJudged(
   // First, because an object whose version is recorded isn't compared again.
   if (standing.kind === 'newer') await catchUp(deps, holder, object, null);
   await recordJudged(deps, holder, object, judged);
-  if (standing.kind === 'older') await reopenIfOlder(deps, holder, standing.ended);
+  if (standing.kind === 'older') await reopenIfOlder(deps, holder, standing.finishedRevision);
 }
 
 export async function compareWithRecords(

@@ -71,7 +71,7 @@ export const actor: Actor = { userId: 'ada', role: 'user', remoteAddress: null }
 const scope = { userId: actor.userId };
 const noQuota = { deploymentsMax: 0, replicasMax: 0 };
 /** An overloaded machine can delay both the worker and the API server. */
-const endDeadlineMs = 60_000;
+const finishDeadlineMs = 60_000;
 
 /**
  * Short retries, so that tests of failures don't take minutes. The lease is long, because no test
@@ -206,7 +206,7 @@ export async function workerFixture(
           if (now === null || now.status === 'CREATED') throw new Error(`still ${now?.status}`);
           return now;
         },
-        { deadlineMs: endDeadlineMs },
+        { deadlineMs: finishDeadlineMs },
       ),
     find: (name) => findObject(kube, deployments, { namespace, name }),
     close: async () => {

@@ -10,8 +10,8 @@ import type {
   DatabaseHealth,
   DatabaseSpec,
   DriftPolicy,
-  EndStatus,
   Engine,
+  FinalStatus,
   OperationMark,
   OperationType,
   Operator,
@@ -76,7 +76,7 @@ export const OperationStatus = {
   Cancelled: 'cancelled',
   Superseded: 'superseded',
   Deadline: 'deadline',
-} as const satisfies Record<string, EndStatus | 'queued' | 'running'>;
+} as const satisfies Record<string, FinalStatus | 'queued' | 'running'>;
 export type OperationStatus = (typeof OperationStatus)[keyof typeof OperationStatus];
 
 /**
@@ -336,7 +336,7 @@ export type OperationProgress =
   /** The deadline has passed, and the user sees that. It is still checked, because it may still succeed. */
   | { readonly kind: 'overdue'; readonly reason: string; readonly recheckMs: number }
   /** The next operation can start. If this one was overdue, the user still sees `deadline`. */
-  | { readonly kind: 'settled'; readonly status: EndStatus; readonly reason: string };
+  | { readonly kind: 'settled'; readonly status: FinalStatus; readonly reason: string };
 
 /** The resource of a database, as a worker last saw it. */
 export type KnownResource = {

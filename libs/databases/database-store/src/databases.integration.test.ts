@@ -322,8 +322,8 @@ describe('the deadline of an operation', () => {
     await databases.recordAndRelease(held, result(settled));
     expect(await databases.countOverdue()).toBe(overdueNow - 1);
     expect((await lease(database)).operation).toMatchObject({ id: next.id, status: 'running' });
-    const ended = await databases.getOperation({ userId: null }, late.id);
-    expect(ended).toMatchObject({
+    const finished = await databases.getOperation({ userId: null }, late.id);
+    expect(finished).toMatchObject({
       status: 'deadline',
       reason: expect.stringContaining('24 hours'),
     });

@@ -48,7 +48,7 @@ async function nextOperation(
   client: Queryable,
   databaseId: string,
 ): Promise<DatabaseOperation | null> {
-  await client.$executeRawUnsafe(endEarlyStatement, databaseId);
+  await client.$executeRawUnsafe(finishEarlyStatement, databaseId);
   const [oldest] = await listUnsettled(client, databaseId);
   if (oldest?.status !== 'queued') return oldest ?? null;
   // Returns the row, because a caller may have cancelled it in between.
@@ -98,7 +98,7 @@ UPDATE databases SET leased_until = clock_timestamp() + $3 * interval '1 millise
  * A later deletion also ends the creation of the database, and operations that have already
  * ended for their caller, instead of waiting for them.
  */
-const endEarlyStatement = `
+const finishEarlyStatement = `
 WITH open AS MATERIALIZED (
   SELECT o.*, o.type IN ('create', 'recreate') AS creates,
          row_number() OVER (ORDER BY o.id) AS place,

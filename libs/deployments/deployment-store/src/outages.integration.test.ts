@@ -42,7 +42,7 @@ describe('the store during outages of PostgreSQL', { timeout: 240_000 }, () => {
           await store.changeRequest(scaling(identifier, 2));
           const claimed = await store.claimRevision(claiming(identifier));
           if (claimed.kind !== 'claimed') continue;
-          await store.endRevision({ claim: claimed.revision, outcome: { kind: 'success' } });
+          await store.finishRevision({ claim: claimed.revision, outcome: { kind: 'success' } });
         } catch (error) {
           failures.push(error);
         }

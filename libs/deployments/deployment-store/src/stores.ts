@@ -38,7 +38,7 @@ import { putRequest } from './requests/put-request.ts';
 import { usageOf } from './requests/quotas.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
-import { createEndRevision } from './revisions/end-revision.ts';
+import { createFinishRevision } from './revisions/end-revision.ts';
 import { findNamespace } from './revisions/find-namespace.ts';
 import { findStalled } from './revisions/find-stalled.ts';
 import { releaseRevision } from './revisions/release-revision.ts';
@@ -86,7 +86,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
     revisions: {
       claimRevision: convertingErrors(createClaimRevision(postgres)),
       renewClaim: bound(renewClaim),
-      endRevision: convertingErrors(createEndRevision(postgres)),
+      finishRevision: convertingErrors(createFinishRevision(postgres)),
       releaseRevision: bound(releaseRevision),
       findNamespace: bound(findNamespace),
       findStalled: bound(findStalled),

@@ -104,7 +104,7 @@ function unaryCall(channel: Client, method: DescMethod, observe: Observe) {
     const startedMs = performance.now();
     const span = startSpan(path.slice(1), { 'rpc.system': 'grpc' }, 'client');
     const cancel = () => call.cancel();
-    const ended = (error: ServiceError | null, response?: unknown) => {
+    const onComplete = (error: ServiceError | null, response?: unknown) => {
       signal?.removeEventListener('abort', cancel);
       observe(path, error?.code ?? 0, performance.now() - startedMs);
       span.end(error ?? undefined);
@@ -118,7 +118,7 @@ function unaryCall(channel: Client, method: DescMethod, observe: Observe) {
       request,
       callMetadata(options.metadata, span.traceparent),
       { deadline: Date.now() + options.deadlineMs },
-      ended,
+      onComplete,
     );
     if (signal?.aborted === true) cancel();
     else signal?.addEventListener('abort', cancel);

@@ -43,7 +43,7 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
   );
   return (method) => {
     const name = method.slice(1);
-    const ended = (code: number, durationMs: number, span: Span) => {
+    const onComplete = (code: number, durationMs: number, span: Span) => {
       inFlight.dec();
       duration.observe({ method, code: codeName(code) }, durationMs / 1000);
       span.setAttribute('rpc.grpc.status_code', code);
@@ -61,7 +61,7 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
           end: (code) => {
             if (isOver) return;
             isOver = true;
-            ended(code, performance.now() - startedMs, span);
+            onComplete(code, performance.now() - startedMs, span);
           },
         };
       },

@@ -38,7 +38,7 @@ export type RunningGrpcServer = {
 };
 
 /** Time for connections to close after they were cancelled. */
-const forcedEndMs = 500;
+const forceCloseMs = 500;
 
 /** Rejects if the address isn't available, or the TLS files aren't valid. */
 export async function startGrpcServer(options: GrpcServerOptions): Promise<RunningGrpcServer> {
@@ -50,7 +50,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
     server.addService(definition, implementation(log, observe));
   }
   const services = options.services.map(({ service }) => service);
-  const endHealth = addHealth({ server, log, observe }, services);
+  const stopHealth = addHealth({ server, log, observe }, services);
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = serverCredentials(options.tls, log, options.reloadIntervalMs);
   const port = await bind(server, `${hostOf(options.address)}:${options.port}`, credentials).catch(
@@ -63,7 +63,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
     port,
     close: (deadlineMs) => {
       stop();
-      endHealth();
+      stopHealth();
       return shutDown(server, `${hostOf(options.address)}:${port}`, deadlineMs, log);
     },
   };
@@ -92,7 +92,7 @@ function shutDown(server: Server, address: string, deadlineMs: number, log: Log)
     () => log.warn('grpc_calls_broken_off', { deadline_ms: deadlineMs }),
     deadlineMs,
   );
-  const last = setTimeout(resolve, deadlineMs + forcedEndMs);
+  const last = setTimeout(resolve, deadlineMs + forceCloseMs);
   // Closes idle connections now, and all others at the deadline. `drain` must come first, because
   // it skips connections that are already closing. forceShutdown isn't an option: without channelz,
   // it finds no connections.

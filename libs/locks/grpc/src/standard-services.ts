@@ -32,7 +32,7 @@ export function addHealth(target: Target, services: readonly DescService[]): () 
   const health = new HealthImplementation();
   for (const name of names) health.setStatus(name, 'SERVING');
   const watches = new Set<Watch>();
-  let isEnded = false;
+  let isStopped = false;
   health.addToServer(
     adaptServer(target, (watch: Watch, handle) => {
       // The package keeps each name that was ever watched.
@@ -40,12 +40,12 @@ export function addHealth(target: Target, services: readonly DescService[]): () 
       handle(watch);
       watches.add(watch);
       watch.once('cancelled', () => watches.delete(watch));
-      if (isEnded) watch.end();
+      if (isStopped) watch.end();
     }),
   );
   return () => {
-    if (isEnded) return;
-    isEnded = true;
+    if (isStopped) return;
+    isStopped = true;
     for (const name of names) health.setStatus(name, 'NOT_SERVING');
     for (const watch of watches) watch.end();
   };

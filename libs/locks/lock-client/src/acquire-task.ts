@@ -24,13 +24,13 @@ export type AcquireOutcome =
   | { readonly kind: 'failed'; readonly error: LockError };
 
 /** How the task ends. Called exactly once. */
-export type AcquireEnd = (task: AcquireTask, outcome: AcquireOutcome) => void;
+export type OnAcquireComplete = (task: AcquireTask, outcome: AcquireOutcome) => void;
 
 export class AcquireTask extends SessionOperation implements LocalEntrant {
   readonly request: AcquireRequest;
   /** Submits the task to the session. */
   readonly admitted: () => void;
-  readonly #end: AcquireEnd;
+  readonly #end: OnAcquireComplete;
   /** Called when the caller's signal aborts. */
   readonly #aborted: () => void;
   #isOver = false;
@@ -42,7 +42,7 @@ export class AcquireTask extends SessionOperation implements LocalEntrant {
     steps: {
       readonly submit: (task: AcquireTask) => void;
       readonly cancel: (task: AcquireTask, error: LockError) => void;
-      readonly end: AcquireEnd;
+      readonly end: OnAcquireComplete;
     },
   ) {
     const { key, limit, metadata, mode, permits, signal, waitEndMs } = request;

@@ -105,7 +105,7 @@ export class LockSession {
     if (this.#isStopping) return;
     this.#isStopping = true;
     const error = new LockError('Closed', 'the client is closed');
-    this.#endWaits(error);
+    this.#cancelWaits(error);
     const holds = [...this.#holds];
     const unused = holds.filter(({ isForFunction }) => !isForFunction);
     for (const hold of unused) this.#engine.submit(new ReleaseOperation(hold, noop, noop, noop));
@@ -119,13 +119,13 @@ export class LockSession {
     if (!this.#engine.isClosing) {
       this.#isStopping = true;
       this.#engine.close(this.#surroundings.nowMs());
-      this.#endWaits(new LockError('Closed', 'the client is closed'));
+      this.#cancelWaits(new LockError('Closed', 'the client is closed'));
       this.#arm();
     }
     return this.#closed.promise;
   }
 
-  #endWaits(error: LockError): void {
+  #cancelWaits(error: LockError): void {
     this.#readerTurns.stop();
     for (const task of this.#tasks) this.#giveUp(task, error);
   }

@@ -86,7 +86,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     assert(this.#state.capture === this, 'the snapshot is closed');
     while (this.#output.length < bytesMax && this.#advance());
     // The end is a separate piece, because it contains the CRC of all earlier pieces.
-    if (this.#output.length === 0) this.#end();
+    if (this.#output.length === 0) this.#finish();
     const piece = this.#output.finish();
     this.#crc = crc32(piece, this.#crc);
     return piece;
@@ -158,7 +158,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     }
   }
 
-  #end(): void {
+  #finish(): void {
     writeEnd(this.#output, this.#totals, this.#crc);
     this.close();
     this.#enter('done');

@@ -22,10 +22,10 @@ function expiry(sessionId: number): Command {
 function propose(collected: Collected, nowMs: number) {
   const batches = collected.toPropose(nowMs);
   collected.proposed();
-  return batches.map((batch) => ({ batch, ended: endedBy(batch.commands) }));
+  return batches.map((batch) => ({ batch, ended: listExpired(batch.commands) }));
 }
 
-function endedBy(commands: readonly Command[]): readonly number[] | number {
+function listExpired(commands: readonly Command[]): readonly number[] | number {
   const ended = commands.flatMap((each) =>
     each.kind === 'expire-session' ? [each.sessionId] : [],
   );

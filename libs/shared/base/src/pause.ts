@@ -12,13 +12,13 @@ export function startTimer(delayMs: number, run: () => void): () => void {
 export function pause(delayMs: number, signal?: AbortSignal, after = startTimer): Promise<void> {
   if (signal?.aborted) return Promise.resolve();
   const { promise, resolve } = Promise.withResolvers<void>();
-  const end = () => {
+  const finish = () => {
     stopTimer();
-    signal?.removeEventListener('abort', end);
+    signal?.removeEventListener('abort', finish);
     resolve();
   };
-  const stopTimer = after(delayMs, end);
-  signal?.addEventListener('abort', end);
+  const stopTimer = after(delayMs, finish);
+  signal?.addEventListener('abort', finish);
   return promise;
 }
 

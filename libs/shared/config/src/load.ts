@@ -7,7 +7,7 @@ import type { AnySettings, SettingsOfMap } from './setting.ts';
 import { settingsHelp } from './tables.ts';
 
 /** What to print, and the exit code. */
-export type Ending = {
+export type Exit = {
   readonly exitCode: 0 | 1;
   readonly stream: 'stdout' | 'stderr';
   readonly text: string;
@@ -23,7 +23,7 @@ export type LoadInput = {
 export function settleSettings<const Map extends AnySettings>(
   definition: SettingsDefinition<Map>,
   { argv, env }: LoadInput,
-): Result<SettingsOfMap<Map>, Ending> {
+): Result<SettingsOfMap<Map>, Exit> {
   if (argv.includes('--help') || argv.includes('-h')) {
     return fail({ exitCode: 0, stream: 'stdout', text: settingsHelp(definition) });
   }

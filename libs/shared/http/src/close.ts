@@ -29,8 +29,8 @@ export async function drainConnections(server: FastifyInstance): Promise<void> {
   const connections = connectionsByServer.get(server.server);
   if (connections === undefined) return;
   connections.isClosing = true;
-  const endMs = connections.lastKeptAliveMs + quietMs;
-  while (connections.sockets.size > 0 && performance.now() < endMs)
+  const deadlineAtMs = connections.lastKeptAliveMs + quietMs;
+  while (connections.sockets.size > 0 && performance.now() < deadlineAtMs)
     await sleep(idleCheckIntervalMs);
 }
 
@@ -62,7 +62,7 @@ function closeUnusedConnections(server: Server): void {
 }
 
 /** Sends `Connection: close` during a shutdown, so that clients don't reuse the connection. */
-export function endConnectionsAtClose(server: FastifyInstance): void {
+export function closeConnectionsOnShutdown(server: FastifyInstance): void {
   const sockets = new Set<Socket>();
   const connections: Connections = { sockets, isClosing: false, lastKeptAliveMs: -quietMs };
   connectionsByServer.set(server.server, connections);

@@ -17,7 +17,7 @@ import {
   type RawServerDefault,
 } from 'fastify';
 import { followRoutes } from './allowed-methods.ts';
-import { endConnectionsAtClose } from './close.ts';
+import { closeConnectionsOnShutdown } from './close.ts';
 import { readJsonBody } from './json-body.ts';
 import { knownError, retryAfterMsDefault } from './known-errors.ts';
 import { defaultHttpLimits, type HttpLimits } from './limits.ts';
@@ -73,7 +73,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     return error === null ? reply : sendProblem(error, request, reply);
   });
   addProbes(server, options);
-  endConnectionsAtClose(server);
+  closeConnectionsOnShutdown(server);
   return server;
 }
 

@@ -16,9 +16,9 @@ export type Deadline = {
 
 export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   const controller = new AbortController();
-  const { promise: ended, resolve } = Promise.withResolvers<KubeError>();
+  const { promise: aborted, resolve } = Promise.withResolvers<KubeError>();
   let timer: NodeJS.Timeout | undefined;
-  const end = (reason: NoResponse, message: string, cause?: unknown) => {
+  const abort = (reason: NoResponse, message: string, cause?: unknown) => {
     const error = errorWithoutResponse(subject, reason, message, cause);
     controller.abort(error);
     resolve(error);
@@ -27,15 +27,15 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
     clearTimeout(timer);
     if (deadlineMs === null) return;
     const message = `no response within ${deadlineMs} ms`;
-    timer = setTimeout(() => end(NoResponse.DeadlineExceeded, message), deadlineMs);
+    timer = setTimeout(() => abort(NoResponse.DeadlineExceeded, message), deadlineMs);
   };
-  const onAbort = () => end(NoResponse.Aborted, 'aborted', limits.signal?.reason);
+  const onAbort = () => abort(NoResponse.Aborted, 'aborted', limits.signal?.reason);
   restart(limits.deadlineMs);
   limits.signal?.addEventListener('abort', onAbort, { once: true });
   if (limits.signal?.aborted) onAbort();
   return {
     signal: controller.signal,
-    race: (work) => Promise.race([work, ended.then((error) => Promise.reject(error))]),
+    race: (work) => Promise.race([work, aborted.then((error) => Promise.reject(error))]),
     restart,
     release: () => {
       clearTimeout(timer);

@@ -58,11 +58,11 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
       const batch = queue.slice(0, itemsMax);
       queue = queue.slice(itemsMax);
       inFlight += 1;
-      void runWithTraceparent(null, () => settle(options, batch)).then(endBatch);
+      void runWithTraceparent(null, () => settle(options, batch)).then(finishBatch);
     }
     if (closing && inFlight === 0) closed.resolve();
   };
-  const endBatch = (): void => {
+  const finishBatch = (): void => {
     inFlight -= 1;
     startBatches();
   };

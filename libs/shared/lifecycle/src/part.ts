@@ -60,22 +60,22 @@ async function runPart(
     readonly onStarted: () => void;
   },
 ): Promise<void> {
-  const ending = new AbortController();
-  const end = Promise.withResolvers<void>();
+  const stopping = new AbortController();
+  const stopped = Promise.withResolvers<void>();
   // The first failure is the reason. Prevents an unhandled rejection if nothing awaits the promise
   // yet.
-  end.promise.catch(() => undefined);
-  const signal = AbortSignal.any([options.signal, ending.signal]);
-  signal.addEventListener('abort', () => end.resolve());
+  stopped.promise.catch(() => undefined);
+  const signal = AbortSignal.any([options.signal, stopping.signal]);
+  signal.addEventListener('abort', () => stopped.resolve());
   const hooks = createStopHooks();
   const part = options.health.forPart();
-  const scope: Scope = { signal, onStop: hooks.add, fail: (error) => end.reject(error) };
+  const scope: Scope = { signal, onStop: hooks.add, fail: (error) => stopped.reject(error) };
   try {
     await options.start(scope, part.health);
     options.onStarted();
-    await end.promise;
+    await stopped.promise;
   } finally {
-    ending.abort();
+    stopping.abort();
     await hooks.run(options.log);
     part.remove();
   }

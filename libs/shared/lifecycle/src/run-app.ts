@@ -33,7 +33,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   const hooks = createStopHooks();
   const stopRequested = Promise.withResolvers<{ readonly exitCode: 0 | 1 }>();
 
-  const end = (exitCode: number): never => {
+  const exit = (exitCode: number): never => {
     log.flush();
     process.exit(exitCode);
   };
@@ -46,14 +46,14 @@ export async function runApp(options: RunAppOptions): Promise<void> {
     signals += 1;
     if (signals > 1) {
       log.warn('app_stopped_at_once', { name, signal, running_hook: hooks.running() });
-      end(128 + constants.signals[signal]);
+      exit(128 + constants.signals[signal]);
     }
     log.info('app_stopping', { name, signal, grace_ms: graceMs });
     requestStop(0);
   };
   const onUncaught = (error: unknown, origin: string): void => {
     log.error('app_crashed', { name, origin, error });
-    end(1);
+    exit(1);
   };
 
   for (const signal of stopSignals) process.on(signal, onSignal);
@@ -80,10 +80,10 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   const outcome = await raceDeadline(stopped, graceMs, () => 'late');
   if (outcome !== 'stopped') {
     log.error('app_stop_deadline_exceeded', { name, running_hook: hooks.running() });
-    end(1);
+    exit(1);
   }
   log.info('app_stopped', { name });
-  end(exitCode);
+  exit(exitCode);
 }
 
 /** Starts the app. Never rejects: failures are logged here, and nowhere else. */

@@ -23,16 +23,16 @@ export async function superviseLoop(
   let failures = 0;
   while (!signal.aborted) {
     const startedMs = performance.now();
-    const ending = await endingOf(fn, signal);
+    const failure = await endingOf(fn, signal);
     if (signal.aborted) {
-      if (ending !== null) log.debug('loop_stopped', { loop: name, error: ending.error });
+      if (failure !== null) log.debug('loop_stopped', { loop: name, error: failure.error });
       return;
     }
     failures = performance.now() - startedMs > backoff.maxMs ? 1 : failures + 1;
     const delayMs = backoffDelayMs(failures, backoff, systemRandom);
     const again = { loop: name, failures, delay_ms: delayMs };
-    if (ending === null) log.warn('loop_ended', again);
-    else log.warn('loop_failed', { ...again, error: ending.error });
+    if (failure === null) log.warn('loop_ended', again);
+    else log.warn('loop_failed', { ...again, error: failure.error });
     await pause(delayMs, signal);
   }
 }

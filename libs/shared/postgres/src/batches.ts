@@ -61,11 +61,11 @@ export function createStatementBatcher<In, Out>(options: BatchOptions<In, Out>) 
     concurrency: 1,
     run: async (items) => {
       sizes.observe(labels, items.length);
-      const end = seconds.startTimer(labels);
+      const stopTimer = seconds.startTimer(labels);
       try {
         return await runIsolated(options.run, items);
       } finally {
-        end();
+        stopTimer();
       }
     },
   });

@@ -37,13 +37,13 @@ export {
 export { tlsOf, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
-export { endProcess, signalProcess } from './servers/end-process.ts';
+export { signalProcess, stopProcess } from './servers/end-process.ts';
 export { plainEnv, startProcess } from './servers/keeper.ts';
 export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';
 export { prepareCredentials } from './servers/kubernetes/credentials.ts';
 export { startKubernetes } from './servers/kubernetes/kubernetes.ts';
-export { endLeftovers } from './servers/leftovers.ts';
+export { killLeftovers } from './servers/leftovers.ts';
 export { releaseLock, takeLock } from './servers/lock-file.ts';
 export {
   type LockmgrCluster,

@@ -66,7 +66,7 @@ export class StreamConsumer {
   /** Aborts when the worker starts to stop. It takes no more leases then. */
   readonly #leaving = new AbortController();
   /** Aborts when everything is handed over. */
-  readonly #ended = new AbortController();
+  readonly #stopped = new AbortController();
   readonly #loops: Promise<void>[] = [];
   #rebalancing: Promise<void> = Promise.resolve();
   #starting: Promise<void> = Promise.resolve();
@@ -131,7 +131,7 @@ export class StreamConsumer {
     this.#hasJoined = true;
     const wake = () => rebalanceWake.now();
     for (const unsubscribe of [ports.hints.onHint(wake), ports.replicas.onChange(wake)]) {
-      this.#ended.signal.addEventListener('abort', () => unsubscribe());
+      this.#stopped.signal.addEventListener('abort', () => unsubscribe());
     }
     this.#startLoops();
   }
@@ -157,7 +157,7 @@ export class StreamConsumer {
 
   #startLoops(): void {
     const { duties, heartbeat, heldLeases, leaving, ports, rebalancer, settings } = this.#parts;
-    const ended = this.#ended.signal;
+    const ended = this.#stopped.signal;
     const heartbeatMs = settings.failoverMs / heartbeatsPerFailover;
     const every = (ms: number, until: AbortSignal, step: () => Promise<void> | void) =>
       this.#loop(until, async () => {
@@ -185,12 +185,12 @@ export class StreamConsumer {
     await within(ports.time, stepMs, Promise.allSettled([this.#starting]));
     // The row may have been saved even if the worker never became ready.
     if (heartbeat.mayHaveRow) {
-      await leave({ ...this.#parts, rebalancing: this.#rebalancing, ended: this.#ended.signal });
+      await leave({ ...this.#parts, rebalancing: this.#rebalancing, ended: this.#stopped.signal });
     }
     heartbeat.stop();
     const work = heldLeases.all().map(({ over }) => over);
     heldLeases.loseAll('the worker has stopped');
-    this.#ended.abort();
+    this.#stopped.abort();
     // Calls in flight can take longer than this, but their results no longer matter.
     await within(ports.time, stepMs, Promise.all([...this.#loops, ...work]));
   }

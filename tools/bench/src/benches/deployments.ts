@@ -73,7 +73,7 @@ export async function benchDeployments(): Promise<void> {
     for (let index = 0; index < latencySamples; index += 1) {
       const name = `idle-${index}`;
       await httpLoad(url, 1, 1, () => buildCreateRequest(name));
-      totals.push(await eventually(() => acceptedToEndedMs(pool, name)));
+      totals.push(await eventually(() => readCompletionMs(pool, name)));
     }
     const alone = await runBareApply(program, {
       kubeconfigPath: platform.kubeconfigPath,
@@ -118,7 +118,7 @@ async function bareRate(program: string, platform: Platform) {
 }
 
 /** Both times come from PostgreSQL, with millisecond precision. */
-async function acceptedToEndedMs(pool: Pool, identifier: string): Promise<number> {
+async function readCompletionMs(pool: Pool, identifier: string): Promise<number> {
   const { rows } = await pool.query<{ ms: number }>(
     `SELECT extract(epoch FROM ended_at - created_at)::float8 * 1000 AS ms
        FROM revisions WHERE identifier = $1 AND status = 'SUCCESS'`,

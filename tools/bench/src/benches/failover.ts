@@ -32,8 +32,8 @@ type Bench = {
 };
 
 const partRuns: Readonly<Record<Part, (bench: Bench) => Promise<void>>> = {
-  killed: (bench) => benchEnds('killed', 'kill', bench),
-  ended: (bench) => benchEnds('ended', 'stop', bench),
+  killed: (bench) => benchLeaderLoss('killed', 'kill', bench),
+  ended: (bench) => benchLeaderLoss('ended', 'stop', bench),
   paused: benchPaused,
   busy: benchBusy,
 };
@@ -60,7 +60,7 @@ export async function benchFailover(argv: readonly string[]): Promise<void> {
   }
 }
 
-async function benchEnds(
+async function benchLeaderLoss(
   part: 'killed' | 'ended',
   how: 'kill' | 'stop',
   { cluster, grants, rounds }: Bench,

@@ -64,8 +64,8 @@ async function highestDuring(
     highest.api = Math.max(highest.api, processMemory(apiPid).mebibytes);
     highest.worker = Math.max(highest.worker, processMemory(workerPid).mebibytes);
   };
-  const ended = work().then(() => true);
+  const finished = work().then(() => true);
   do sample();
-  while (!(await Promise.race([ended, sleep(sampleEveryMs, false)])));
+  while (!(await Promise.race([finished, sleep(sampleEveryMs, false)])));
   return highest;
 }

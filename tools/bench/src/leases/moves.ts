@@ -67,7 +67,7 @@ export async function measureKill(
       [names.length - 1, 'SIGKILL of a worker'],
       [0, 'SIGKILL of the first one by name'],
     ] as const) {
-      changes.push(await endOne(fleet, workers, victim, 'kill', what));
+      changes.push(await removeWorker(fleet, workers, victim, 'kill', what));
       const back = await fleet.start(names[victim] ?? '');
       workers.splice(victim, 1, back);
       await fleet.until('balanced again', (all) => isBalanced(all, names, shards));
@@ -83,11 +83,11 @@ export async function measureTerm(
   options: LeaseOptions,
 ): Promise<readonly Row[]> {
   return underLoad(stack, shards, options, names, async (fleet, workers) => [
-    await endOne(fleet, workers, 1, 'stop', 'SIGTERM of a worker'),
+    await removeWorker(fleet, workers, 1, 'stop', 'SIGTERM of a worker'),
   ]);
 }
 
-async function endOne(
+async function removeWorker(
   fleet: BenchFleet,
   workers: readonly LeaseConsumer[],
   victim: number,

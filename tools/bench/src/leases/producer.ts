@@ -44,7 +44,7 @@ export function startProducer(
     });
   }
   const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
-  const ended = async () => {
+  const waitForResult = async () => {
     const code = await exited;
     const stored = /^stored (\d+) records/m.exec(output)?.[1];
     if (code !== 0 || stored === undefined) throw new Error(`the producer failed: ${output}`);
@@ -54,7 +54,7 @@ export function startProducer(
     pid: child.pid ?? 0,
     stop: () => {
       child.kill('SIGTERM');
-      return ended();
+      return waitForResult();
     },
   };
 }

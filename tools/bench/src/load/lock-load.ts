@@ -79,10 +79,10 @@ async function loop(pair: PairOfCalls, at: number): Promise<void> {
     lock.holders -= 1;
     lock.releasedMs = performance.now();
     await pair.unlock();
-    const endedMs = performance.now();
+    const finishedMs = performance.now();
     pairsTotal += 1;
-    if (endedMs < fromMs || endedMs > toMs) continue;
-    pairsUs.push((endedMs - beganMs) * 1_000);
+    if (finishedMs < fromMs || finishedMs > toMs) continue;
+    pairsUs.push((finishedMs - beganMs) * 1_000);
     if (releasedMs > 0) handoversUs.push((lockedMs - releasedMs) * 1_000);
   }
 }

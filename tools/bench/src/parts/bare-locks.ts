@@ -39,9 +39,9 @@ async function startNodes(): Promise<LockServers> {
     },
     cpuSeconds: () => cpuSeconds(nodes.map(({ pid = 0 }) => pid)),
     stop: async () => {
-      const ended = nodes.map((node) => once(node, 'exit'));
+      const exited = nodes.map((node) => once(node, 'exit'));
       for (const node of nodes) node.disconnect();
-      await Promise.all(ended);
+      await Promise.all(exited);
       folder.remove();
     },
   };
@@ -50,10 +50,10 @@ async function startNodes(): Promise<LockServers> {
 /** The next number that the node sends. Rejects if the node ends first. */
 function numberFrom(node: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
-    const ended = () => reject(new Error('a bare node has exited'));
-    node.once('exit', ended);
+    const exited = () => reject(new Error('a bare node has exited'));
+    node.once('exit', exited);
     node.once('message', (value) => {
-      node.off('exit', ended);
+      node.off('exit', exited);
       resolve(Number(value));
     });
   });

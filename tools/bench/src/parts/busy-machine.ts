@@ -21,7 +21,7 @@ export function makeBusy(folder: string): () => Promise<void> {
     startLoop(computing, ''),
     startLoop(writing, join(folder, `busy-${at}`)),
   ]).flat();
-  return async () => void (await Promise.all(loops.map(endLoop)));
+  return async () => void (await Promise.all(loops.map(killLoop)));
 }
 
 /** Starts a process group, so that child processes end with the loop. */
@@ -29,7 +29,7 @@ function startLoop(script: string, file: string): ChildProcess {
   return spawn('sh', ['-c', script, file], { stdio: 'ignore', detached: true });
 }
 
-async function endLoop(loop: ChildProcess): Promise<void> {
+async function killLoop(loop: ChildProcess): Promise<void> {
   const exited = once(loop, 'exit');
   process.kill(-required(loop.pid, 'the process id of a loop'), 'SIGKILL');
   await exited;

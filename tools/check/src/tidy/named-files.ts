@@ -31,13 +31,13 @@ export function namedFileFindings(tree: SourceTree): readonly Finding[] {
  * last part of a path.
  */
 function knownNames(tree: SourceTree): (name: string) => boolean {
-  const ends = new Set<string>();
+  const knownPaths = new Set<string>();
   for (const path of tree.keys()) {
     const parts = path.split('/');
     for (const at of parts.keys()) {
-      ends.add(parts.slice(at).join('/'));
-      ends.add(parts.slice(0, at + 1).join('/'));
+      knownPaths.add(parts.slice(at).join('/'));
+      knownPaths.add(parts.slice(0, at + 1).join('/'));
     }
   }
-  return (name) => ends.has(name.replace(/\/$/, ''));
+  return (name) => knownPaths.has(name.replace(/\/$/, ''));
 }

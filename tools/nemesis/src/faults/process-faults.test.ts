@@ -63,15 +63,15 @@ describe('a server that is kept down', () => {
 
   it('is killed after each restart, until the fault is over', async () => {
     let isRunning = true;
-    let ends = 0;
+    let kills = 0;
     const processes: StackProcesses = {
       own: () => servers,
       signal: (component, signal) => {
         expect([component, signal]).toEqual(['nats', 'SIGKILL']);
         if (!isRunning) return null;
         isRunning = false;
-        ends += 1;
-        return { pid: 7, endIfAlive: () => false };
+        kills += 1;
+        return { pid: 7, killIfAlive: () => false };
       },
       freeze: () => null,
       thawAll: () => undefined,
@@ -82,10 +82,10 @@ describe('a server that is kept down', () => {
     const context = { processes, note, stir: () => undefined };
     const undo = await find(servers, 'keep nats down')?.inject(context, seededRandom(1));
     await vi.advanceTimersByTimeAsync(10_000);
-    expect(ends).toBe(1);
+    expect(kills).toBe(1);
     isRunning = true;
     await vi.advanceTimersByTimeAsync(1_000);
-    expect([ends, isRunning]).toEqual([2, false]);
+    expect([kills, isRunning]).toEqual([2, false]);
     await undo?.();
     isRunning = true;
     await vi.advanceTimersByTimeAsync(10_000);

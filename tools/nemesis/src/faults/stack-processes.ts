@@ -30,7 +30,7 @@ export type StackProcesses = {
   readonly unready: () => string | null;
 };
 
-type Signalled = { readonly pid: number; readonly endIfAlive: () => boolean };
+type Signalled = { readonly pid: number; readonly killIfAlive: () => boolean };
 type Frozen = { readonly pid: number; readonly thaw: () => void };
 
 const goodStates: ReadonlySet<string> = new Set([
@@ -54,7 +54,7 @@ export function stackProcesses(folder: StackFolder): StackProcesses {
       const root = find(name);
       if (root === null) return null;
       signalWithChildren(root, signal);
-      return { pid: root.pid, endIfAlive: () => signalWithChildren(root, 'SIGKILL') };
+      return { pid: root.pid, killIfAlive: () => signalWithChildren(root, 'SIGKILL') };
     },
     freeze: (name, longestMs) => {
       const root = find(name);

@@ -18,8 +18,8 @@ export function kill(
   const signalled = hit(components, (component) => processes.signal(component, signal));
   note(`${signal} to ${named(signalled)}`);
   return () => {
-    for (const { component, endIfAlive } of signalled) {
-      if (endIfAlive()) note(`${component} didn't stop in time: SIGKILL`);
+    for (const { component, killIfAlive } of signalled) {
+      if (killIfAlive()) note(`${component} didn't stop in time: SIGKILL`);
     }
     return Promise.resolve();
   };

@@ -17,14 +17,14 @@ export function startThawGuard(pids: readonly number[], longestMs: number): Thaw
     detached: true,
     stdio: 'ignore',
   });
-  let ended = false;
+  let hasExited = false;
   child.once('exit', () => {
-    ended = true;
+    hasExited = true;
   });
   child.unref();
   return {
     dismiss: () => {
-      if (ended || child.pid === undefined) return;
+      if (hasExited || child.pid === undefined) return;
       try {
         process.kill(-child.pid, 'SIGKILL');
       } catch (error) {

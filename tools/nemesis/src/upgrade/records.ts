@@ -30,19 +30,19 @@ export async function createRecordsWorkload(servers: StreamServers): Promise<Cou
   const kinesis = connectKinesis({ ...standInAws, endpoint: servers.kinesisUrl });
   const output = recordStreamName('windlass', application, stream);
   const log = await openRecordLog(servers.natsUrl, output);
-  const ending = new AbortController();
+  const stopping = new AbortController();
   let writing: ReturnType<typeof produce> | null = null;
   let written = 0;
   return {
     name: 'records',
     faults: [],
     start: () => {
-      writing = produce(kinesis, load, ending.signal, (records) => void (written = records));
+      writing = produce(kinesis, load, stopping.signal, (records) => void (written = records));
       return Promise.resolve();
     },
     stir: () => undefined,
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await writing;
     },
     progress: () => Promise.resolve(`written ${written}`),

@@ -21,7 +21,7 @@ export class StatefulSet {
   readonly #random: Random;
   readonly #events: PodEvents;
   /** Workers that have received SIGTERM. */
-  readonly #ending = new Set<FleetWorker>();
+  readonly #terminating = new Set<FleetWorker>();
   /** Workers that were replaced, but still run. */
   readonly #doubles = new Set<FleetWorker>();
   /** Names of pods that no node has room for, and until when. */
@@ -35,7 +35,7 @@ export class StatefulSet {
 
   /** Workers that haven't received SIGTERM. */
   get running(): readonly FleetWorker[] {
-    return [...this.#fleet.workers.values()].filter((worker) => !this.#ending.has(worker));
+    return [...this.#fleet.workers.values()].filter((worker) => !this.#terminating.has(worker));
   }
 
   run(): void {
@@ -45,10 +45,10 @@ export class StatefulSet {
 
   /** Sends SIGTERM. The pod is started again if its ordinal is still wanted. */
   end(worker: FleetWorker): void {
-    if (this.#ending.has(worker)) return;
-    this.#ending.add(worker);
+    if (this.#terminating.has(worker)) return;
+    this.#terminating.add(worker);
     const over = () => {
-      this.#ending.delete(worker);
+      this.#terminating.delete(worker);
       if (worker.process.state === 'dead') return;
       worker.kill();
       this.#events.ended(worker);

@@ -176,7 +176,7 @@ export class MembershipOperator {
 
   #pursue(task: Task): void {
     if (this.#isDone(task)) {
-      this.#end(task);
+      this.#finish(task);
       return;
     }
     this.#world.scheduler.after(againMs, () => this.#pursue(task));
@@ -220,7 +220,7 @@ export class MembershipOperator {
     }
   }
 
-  #end(task: Task): void {
+  #finish(task: Task): void {
     this.#task = null;
     this.#world.trace.add('operator completed', task.kind, addressOf(task.node.place));
     if (task.kind === 'add') {

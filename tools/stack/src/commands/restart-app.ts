@@ -10,7 +10,7 @@ import { CommandFailure } from './failure.ts';
 import { waitUntilReady } from './wait-ready.ts';
 
 /** From the signal until the supervisor reports the end: the app's grace period, plus a margin. */
-const endDeadlineMs = 20_000;
+const stopDeadlineMs = 20_000;
 const pollMs = 50;
 
 export async function restartApp(
@@ -31,7 +31,7 @@ export async function restartApp(
     throw new CommandFailure(`${app} is not running; see ${see}`);
   }
   signalProcess(before, 'SIGTERM');
-  const until = performance.now() + endDeadlineMs;
+  const until = performance.now() + stopDeadlineMs;
   while (processOf(folder, app)?.startTime === before.startTime) {
     if (performance.now() > until) throw new CommandFailure(`${app} does not stop`);
     await sleep(pollMs);

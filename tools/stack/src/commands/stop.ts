@@ -19,7 +19,7 @@ const pollMs = 50;
 export async function stop(folder: StackFolder): Promise<number> {
   const startedMs = performance.now();
   const supervisor = liveHolder(folder.lockFile);
-  if (supervisor !== null) await endSupervisor(supervisor, folder);
+  if (supervisor !== null) await stopSupervisor(supervisor, folder);
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
   if (supervisor === null && cleaned.ended === 0) print(`stack ${folder.stack} is not running`);
@@ -45,7 +45,7 @@ export async function cleanUp(
   return { ended: leftovers.length - survivors.length, survivors: survivors.length };
 }
 
-async function endSupervisor(supervisor: ProcessIdentity, folder: StackFolder): Promise<void> {
+async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder): Promise<void> {
   const until = performance.now() + supervisorDeadlineMs;
   const shown = new Set<string>();
   signalProcess(supervisor, 'SIGTERM');

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { endProcess, identify } from '@windlass/testkit';
+import { identify, stopProcess } from '@windlass/testkit';
 import { describeExit, type Exit, type Instance } from '../supervisor/component.ts';
 
 export type SpawnOptions = {
@@ -42,7 +42,7 @@ export async function spawnInstance(options: SpawnOptions): Promise<Instance> {
       process: identity,
       exited,
       stop: async () => {
-        if (identity !== null) await endProcess(identity, { graceMs: options.graceMs });
+        if (identity !== null) await stopProcess(identity, { graceMs: options.graceMs });
         await exited;
       },
     };

@@ -188,20 +188,20 @@ async function startApp(app: AppName, env: Readonly<Record<string, string>> = {}
     env: { ...plainEnv(), ...base, ...env, HTTP_PORT: String(port) },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  const ended = once(child, 'exit');
-  hooks.push(() => endNow(child, ended));
+  const exited = once(child, 'exit');
+  hooks.push(() => kill(child, exited));
   const url = `http://127.0.0.1:${port}`;
   await eventually(async () => expect((await fetch(`${url}/ready`)).status).toBe(200), {
     deadlineMs: readyDeadlineMs,
   });
   const stop = async () => {
     child.kill('SIGTERM');
-    expect(await ended).toEqual([0, null]);
+    expect(await exited).toEqual([0, null]);
   };
   return { url, stop };
 }
 
-async function endNow(child: ChildProcess, ended: Promise<unknown>): Promise<void> {
+async function kill(child: ChildProcess, exited: Promise<unknown>): Promise<void> {
   child.kill('SIGKILL');
-  await ended;
+  await exited;
 }

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { endLeftovers, endProcess, isAlive, type ProcessIdentity } from '@windlass/testkit';
+import { isAlive, killLeftovers, type ProcessIdentity, stopProcess } from '@windlass/testkit';
 import { loneLockManager } from '../components/lock-managers.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readHold } from '../state/holds.ts';
@@ -53,22 +53,22 @@ export async function endLeftoversOf(
   const survivors: Leftover[] = [];
   await Promise.all(
     leftovers.map(async (each) => {
-      if ((await endProcess(each, { graceMs: cleanUpGraceMs })) === 'survived')
+      if ((await stopProcess(each, { graceMs: cleanUpGraceMs })) === 'survived')
         survivors.push(each);
     }),
   );
   if (existsSync(folder.data)) {
-    for (const name of readdirSync(folder.data).sort()) await endServers(join(folder.data, name));
+    for (const name of readdirSync(folder.data).sort()) await stopServers(join(folder.data, name));
   }
   return survivors;
 }
 
 /** Waits for a keeper that still uses the folder. */
-async function endServers(dataDir: string): Promise<void> {
+async function stopServers(dataDir: string): Promise<void> {
   const until = performance.now() + keepersDeadlineMs;
   for (;;) {
     try {
-      await endLeftovers(dataDir);
+      await killLeftovers(dataDir);
       return;
     } catch (error) {
       if (performance.now() > until) throw error;

@@ -29,7 +29,7 @@ export type KeepContext = Omit<SuperviseOptions, 'components' | 'onChange'> & {
 };
 
 /** How one run of the component ended. */
-type RunEnd =
+type RunOutcome =
   | { readonly kind: 'halted' }
   | { readonly kind: 'done' }
   | { readonly kind: 'failed'; readonly reason: string; readonly readyForMs: number | null };
@@ -44,14 +44,14 @@ export async function keep(component: Component, context: KeepContext): Promise<
     await waitUntilStartable(component, context);
     if (isStopping()) break;
 
-    const end = await runOnce(component, context, starts);
-    if (end.kind === 'halted') continue;
-    if (end.kind === 'done') {
+    const outcome = await runOnce(component, context, starts);
+    if (outcome.kind === 'halted') continue;
+    if (outcome.kind === 'done') {
       await changes.until(isStopping);
       break;
     }
     starts += 1;
-    const next = afterExit(history, end.readyForMs, policy, random);
+    const next = afterExit(history, outcome.readyForMs, policy, random);
     history = next.history;
     update({
       state: ComponentState.BackingOff,
@@ -59,10 +59,10 @@ export async function keep(component: Component, context: KeepContext): Promise<
       startedAtMs: null,
       tookMs: null,
       startFailures: history.startFailures,
-      reason: end.reason,
+      reason: outcome.reason,
     });
     const afterSeconds = (next.delayMs / 1_000).toFixed(1);
-    note(component, `${end.reason}; starts again in ${afterSeconds} s (restart ${starts})`);
+    note(component, `${outcome.reason}; starts again in ${afterSeconds} s (restart ${starts})`);
     await raceAbort(
       context,
       () => isStopping() || holdOf(component.name) !== null,
@@ -98,7 +98,7 @@ async function runOnce(
   component: Component,
   context: KeepContext,
   restarts: number,
-): Promise<RunEnd> {
+): Promise<RunOutcome> {
   const { clock, update, note } = context;
   const startedMs = clock.monotonicMs();
   const halted = () => context.isStopping() || context.holdOf(component.name) !== null;
@@ -147,10 +147,10 @@ async function runOnce(
   update({ state, tookMs, startFailures: 0 });
   note(component, `ready after ${tookMs} ms`);
   const readyMs = clock.monotonicMs();
-  const ended = await watch(component, exit, context, halted);
-  if (ended === null) return halt(instance, context);
-  if (ended.isDeaf === true) await instance.stop();
-  return { kind: 'failed', reason: ended.reason, readyForMs: clock.monotonicMs() - readyMs };
+  const failure = await watch(component, exit, context, halted);
+  if (failure === null) return halt(instance, context);
+  if (failure.isDeaf === true) await instance.stop();
+  return { kind: 'failed', reason: failure.reason, readyForMs: clock.monotonicMs() - readyMs };
 }
 
 /** Launchers append the end of the log to their errors. The log already has it. */
@@ -159,7 +159,7 @@ function firstLine(text: string): string {
 }
 
 /** Stops the component. If everything is stopping, waits first for the components that need it. */
-async function halt(instance: Instance, context: KeepContext): Promise<RunEnd> {
+async function halt(instance: Instance, context: KeepContext): Promise<RunOutcome> {
   const { changes, isStopping, dependentsLive, update } = context;
   if (isStopping()) await changes.until(() => !dependentsLive());
   update({ state: ComponentState.Stopping });
@@ -205,7 +205,7 @@ async function untilReady(
 }
 
 /** Deaf: its process lives, but nothing listens on its port any more. */
-type Ended = Exit & { readonly isDeaf?: true };
+type Failure = Exit & { readonly isDeaf?: true };
 
 /**
  * Probes the running component. Returns how it ended, or null if it has to stop. If its port
@@ -216,10 +216,10 @@ async function watch(
   exit: Promise<Exit>,
   context: KeepContext,
   halted: () => boolean,
-): Promise<Ended | null> {
+): Promise<Failure | null> {
   const good = component.external ? ComponentState.External : ComponentState.Running;
   const { clock, deafMsMax } = context;
-  const probing = async (signal: AbortSignal): Promise<Ended | null> => {
+  const probing = async (signal: AbortSignal): Promise<Failure | null> => {
     let shown: string | null = null;
     let heardMs = clock.monotonicMs();
     while (!signal.aborted) {

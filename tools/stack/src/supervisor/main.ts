@@ -97,17 +97,17 @@ const timers = [
   setInterval(() => write(() => trimLogs(folder.logs)), logsIntervalMs),
 ];
 process.on('SIGHUP', supervision.wake);
-process.on('SIGTERM', () => void end('SIGTERM', 0));
-process.on('SIGINT', () => void end('SIGINT', 0));
+process.on('SIGTERM', () => void shutDown('SIGTERM', 0));
+process.on('SIGINT', () => void shutDown('SIGINT', 0));
 process.on('uncaughtException', (error) => {
   log(`a bug in the supervisor: ${error.stack ?? String(error)}`);
-  void end('a bug', 1);
+  void shutDown('a bug', 1);
 });
 
-let ending = false;
-async function end(why: string, exitCode: number): Promise<void> {
-  if (ending) return;
-  ending = true;
+let isStopping = false;
+async function shutDown(why: string, exitCode: number): Promise<void> {
+  if (isStopping) return;
+  isStopping = true;
   log(`stops everything: ${why}`);
   for (const timer of timers) clearInterval(timer);
   // If something still runs after the deadline, this process exits anyway. The keepers then stop

@@ -12,7 +12,7 @@ function fake(
   { moves = [], ...more }: Partial<Component> & { moves?: string[] } = {},
 ) {
   const events: string[] = [];
-  let end: ((exit: Exit) => void) | null = null;
+  let exit: ((exit: Exit) => void) | null = null;
   let problem: string | null = null;
   const component: Component = {
     name,
@@ -26,12 +26,12 @@ function fake(
       events.push('launch');
       moves.push(`launch ${name}`);
       const exited = new Promise<Exit>((resolve) => {
-        end = resolve;
+        exit = resolve;
       });
       const stop = () => {
         events.push('stop');
         moves.push(`stop ${name}`);
-        end?.({ clean: true, reason: 'exit code 0' });
+        exit?.({ clean: true, reason: 'exit code 0' });
         return Promise.resolve();
       };
       return Promise.resolve({ process: null, exited, stop });
@@ -42,7 +42,7 @@ function fake(
   return {
     component,
     events,
-    end: (reason: string, clean = false) => end?.({ clean, reason }),
+    end: (reason: string, clean = false) => exit?.({ clean, reason }),
     setProblem: (reason: string | null) => {
       problem = reason;
     },

@@ -41,7 +41,7 @@ async function clearEarlier(context: TourContext): Promise<string | null> {
 async function create({ api, namespace, ...context }: TourContext): Promise<string> {
   const body = { name, engine: 'postgres', namespace, storage: '1Gi' } as const;
   const { operation } = await bodyOf(api.POST('/api/v1/databases', { body }));
-  await ended({ api, namespace, ...context }, operation.id);
+  await waitForOperation({ api, namespace, ...context }, operation.id);
   const { spec, operator } = await required({ api, namespace, ...context });
   return `created ${name}: PostgreSQL ${spec.version} on ${operator}, healthy`;
 }
@@ -128,11 +128,11 @@ async function deployed({ api, namespace, ...context }: TourContext): Promise<st
 async function remove(context: TourContext): Promise<string> {
   const params = { path: { id: name }, query: { data: 'delete' as const } };
   const { operation } = await bodyOf(context.api.DELETE('/api/v1/databases/{id}', { params }));
-  await ended(context, operation.id);
+  await waitForOperation(context, operation.id);
   return 'deleted, with its data';
 }
 
-async function ended({ api, stepDeadlineMs }: TourContext, id: string): Promise<void> {
+async function waitForOperation({ api, stepDeadlineMs }: TourContext, id: string): Promise<void> {
   const { status, reason } = await api.waitForOperation(id, { deadlineMs: stepDeadlineMs });
   if (status !== 'done') throw new TourFailure(`the operation is ${status} ${reason}`);
 }

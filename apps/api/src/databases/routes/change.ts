@@ -13,13 +13,13 @@ import type { DatabaseDependencies } from '../dependencies.ts';
 import { plannedDeletion } from '../plan.ts';
 import { noDatabase } from '../refusals.ts';
 import { changeDatabaseReference, databaseTag, presentDatabase } from '../schemas/database.ts';
-import { databaseParams, endedQuery } from '../schemas/parameters.ts';
+import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
 
 export const changeDatabaseRoutes = [patchDatabaseRoute, deleteDatabaseRoute];
 
 const deletionQuery = Type.Object(
   {
-    ...endedQuery.properties,
+    ...operationWaitQuery.properties,
     data: Type.Optional(
       oneOf(
         'keep (default): keeps the volumes, the credentials and the name. delete: removes them permanently.',

@@ -6,7 +6,7 @@ import { databasesPath } from '../answer.ts';
 import { createDatabase } from '../create.ts';
 import type { DatabaseDependencies } from '../dependencies.ts';
 import { createDatabaseReference } from '../schemas/database.ts';
-import { endedQuery } from '../schemas/parameters.ts';
+import { operationWaitQuery } from '../schemas/parameters.ts';
 
 export function createDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
   server.route({
@@ -19,7 +19,7 @@ export function createDatabaseRoute(server: ApiServer, deps: DatabaseDependencie
       description:
         'Accepts the request and responds at once, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.',
       tags: ['databases'],
-      querystring: endedQuery,
+      querystring: operationWaitQuery,
       headers: createHeaders,
       body: createDatabaseReference,
       response: {

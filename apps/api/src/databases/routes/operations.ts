@@ -21,7 +21,7 @@ import {
   type StartOperationBody,
   startOperationReference,
 } from '../schemas/operation.ts';
-import { databaseParams, endedQuery, operationParams } from '../schemas/parameters.ts';
+import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { waitForOperation } from '../wait-for-operation.ts';
 
 export const databaseOperationRoutes = [
@@ -66,7 +66,7 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDependencies): voi
         'Operations run one at a time, in order. `status` and `reason` show how each one ended.',
       tags: ['databases'],
       params: databaseParams,
-      querystring: endedQuery,
+      querystring: operationWaitQuery,
       headers: changeHeaders,
       body: startOperationReference,
       response: acceptedResponses,
@@ -127,7 +127,7 @@ function getOperationRoute(server: ApiServer, deps: DatabaseDependencies): void 
       summary: 'Get an operation',
       tags: ['databases'],
       params: operationParams,
-      querystring: endedQuery,
+      querystring: operationWaitQuery,
       response: {
         200: jsonResponse('The operation.', 'DatabaseOperation'),
         ...problemResponses('not-found'),
@@ -199,7 +199,7 @@ function retryOperationRoute(server: ApiServer, deps: DatabaseDependencies): voi
         'Starts a new operation with the same change, if this one ended without success.',
       tags: ['databases'],
       params: operationParams,
-      querystring: endedQuery,
+      querystring: operationWaitQuery,
       headers: changeHeaders,
       body: emptyBody,
       response: acceptedResponses,

@@ -15,14 +15,14 @@ export const databaseParams = Type.Object({
 });
 
 /** Delays the response until an operation has ended. */
-export const endedQuery = Type.Object(
+export const operationWaitQuery = Type.Object(
   {
     wait: Type.Optional(oneOf('ended: wait until the operation has ended.', ['ended'])),
     timeoutSeconds: timeoutSecondsSchema,
   },
   { additionalProperties: false },
 );
-export type EndedQuery = Static<typeof endedQuery>;
+export type OperationWaitQuery = Static<typeof operationWaitQuery>;
 
 export const operationParams = Type.Object({
   id: Type.String({ format: 'uuid', description: 'ID of the operation.' }),

@@ -7,13 +7,13 @@ import { oneOf, reference } from '../../http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
 import { type Operation, operationSchema } from './operation.ts';
-import { endedQuery } from './parameters.ts';
+import { operationWaitQuery } from './parameters.ts';
 
 export const putParams = Type.Object({ id: databaseNameSchema });
 
 export const putQuery = Type.Object(
   {
-    ...endedQuery.properties,
+    ...operationWaitQuery.properties,
     wait: Type.Optional(oneOf('ended: wait until all listed operations have ended.', ['ended'])),
     dryRun: Type.Optional(oneOf('server: lists the changes, but accepts none.', ['server'])),
   },

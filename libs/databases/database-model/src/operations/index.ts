@@ -1,6 +1,6 @@
 /** Decides which operations a PUT needs, and the next step of an operation. Pure. */
 export {
-  EndStatus,
+  FinalStatus,
   nextStep,
   type Observation,
   type Step,

@@ -172,7 +172,7 @@ describe('a deletion', () => {
 });
 
 /** Simulates an operator that does random things, or nothing at all. */
-function simulate(seed: number): { readonly hasEnded: boolean; readonly steps: readonly Step[] } {
+function simulate(seed: number): { readonly isFinished: boolean; readonly steps: readonly Step[] } {
   const random = seededRandom(`operation-${seed}`);
   const pick = <Item>(items: readonly Item[]): Item =>
     items[Math.floor(random.next() * items.length)] as Item;
@@ -217,7 +217,7 @@ function simulate(seed: number): { readonly hasEnded: boolean; readonly steps: r
     };
     const step = nextStep(state);
     steps.push(step);
-    if (step.kind === 'end') return { hasEnded: true, steps };
+    if (step.kind === 'end') return { isFinished: true, steps };
     if (step.kind === 'report-deadline') isOverdue = true;
     if (step.kind === 'make-request') [phase, wasSubmitted] = [RequestPhase.Pending, true];
     if (step.kind === 'withdraw-request') phase = null;
@@ -231,15 +231,15 @@ function simulate(seed: number): { readonly hasEnded: boolean; readonly steps: r
     if (resource === 'terminating' && random.next() < 0.3) resource = 'absent';
     if (random.next() < 0.03) [resource, isWritten] = ['absent', false];
   }
-  return { hasEnded: isOverdue, steps };
+  return { isFinished: isOverdue, steps };
 }
 
 describe('any operation', () => {
   it('ends for its user by the deadline, and writes each object only once', () => {
     const kinds = new Set<string>();
     for (let seed = 0; seed < 2_000; seed += 1) {
-      const { hasEnded, steps } = simulate(seed);
-      expect(hasEnded, `seed ${seed}`).toBe(true);
+      const { isFinished, steps } = simulate(seed);
+      expect(isFinished, `seed ${seed}`).toBe(true);
       for (const kind of ['make-request', 'change-resource'] as const) {
         const count = steps.filter((step) => step.kind === kind).length;
         expect(count, `seed ${seed}: ${kind}`).toBeLessThanOrEqual(1);

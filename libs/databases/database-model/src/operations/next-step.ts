@@ -19,7 +19,7 @@ import { unreachable } from '@windlass/base';
 import { RequestPhase, type RequestReading } from '../spec/index.ts';
 
 /** How an operation ended, as its user sees it. */
-export const EndStatus = {
+export const FinalStatus = {
   Done: 'done',
   Failed: 'failed',
   /** Cancelled before the operator started. */
@@ -29,7 +29,7 @@ export const EndStatus = {
   /** Not finished in time. If the operator has started, it may still finish. */
   Deadline: 'deadline',
 } as const;
-export type EndStatus = (typeof EndStatus)[keyof typeof EndStatus];
+export type FinalStatus = (typeof FinalStatus)[keyof typeof FinalStatus];
 
 /** The database's resource in the cluster. terminating: it is being deleted. */
 type ResourceState = 'absent' | 'terminating' | 'present';
@@ -92,7 +92,7 @@ export type Step =
   /** Makes the operation overdue: the user sees the status `deadline`, but the operator continues. */
   | { readonly kind: 'report-deadline' }
   /** Settles the operation, so that the next one can start. An overdue one keeps the status `deadline`. */
-  | { readonly kind: 'end'; readonly status: EndStatus; readonly reason: string };
+  | { readonly kind: 'end'; readonly status: FinalStatus; readonly reason: string };
 
 export function nextStep(observation: Observation): Step {
   const { method } = observation;
@@ -113,15 +113,15 @@ function nextOfRequest(observation: Observation, request: RequestReading | null)
   if (request === null) {
     if (observation.wasSubmitted) {
       // Either the step `withdraw-request` has deleted it, or somebody else.
-      return endBeforeStart(observation) ?? undone('deleted its request to the operator');
+      return finishBeforeStart(observation) ?? undone('deleted its request to the operator');
     }
     if (observation.isReached && observation.isRepair) return done;
-    return endBeforeStart(observation) ?? { kind: 'make-request' };
+    return finishBeforeStart(observation) ?? { kind: 'make-request' };
   }
   const { phase, message } = request;
   switch (phase) {
     case RequestPhase.Pending:
-      if (endBeforeStart(observation) !== null) return { kind: 'withdraw-request' };
+      if (finishBeforeStart(observation) !== null) return { kind: 'withdraw-request' };
       return observation.isHaltedByOthers ? resume : { kind: 'wait', isPending: true };
     case RequestPhase.Progressing:
       if (observation.isHaltedByOthers) return resume;
@@ -129,13 +129,13 @@ function nextOfRequest(observation: Observation, request: RequestReading | null)
     case RequestPhase.Successful:
       return done;
     case RequestPhase.Failed:
-      return end(EndStatus.Failed, `The operator failed: ${message || 'no reason given'}`);
+      return finish(FinalStatus.Failed, `The operator failed: ${message || 'no reason given'}`);
     case RequestPhase.Denied:
-      return end(EndStatus.Failed, `The request was denied: ${message || 'no reason given'}`);
+      return finish(FinalStatus.Failed, `The request was denied: ${message || 'no reason given'}`);
     case RequestPhase.Skipped:
       return observation.isReached
         ? done
-        : end(EndStatus.Superseded, 'The operator carried out a newer request instead.');
+        : finish(FinalStatus.Superseded, 'The operator carried out a newer request instead.');
     default:
       return unreachable(phase);
   }
@@ -147,10 +147,10 @@ function nextOfChange(
 ): Step {
   // Checked first, because a creation would take the old resource for its own.
   if (observation.resource === 'terminating' && !observation.wasSubmitted) {
-    return endBeforeStart(observation) ?? { kind: 'wait-to-start' };
+    return finishBeforeStart(observation) ?? { kind: 'wait-to-start' };
   }
   if (observation.isReached) return done;
-  if (failure !== null) return end(EndStatus.Failed, `The operator failed: ${failure}`);
+  if (failure !== null) return finish(FinalStatus.Failed, `The operator failed: ${failure}`);
   if (rejection !== null) {
     return { kind: 'restore-config', failure: `${rejection} The previous ones were restored.` };
   }
@@ -158,8 +158,8 @@ function nextOfChange(
   if (observation.wasSubmitted) {
     return creates ? missing : undone('undid its change of the resource');
   }
-  const earlyEnd = endBeforeStart(observation);
-  if (earlyEnd !== null) return earlyEnd;
+  const earlyFinish = finishBeforeStart(observation);
+  if (earlyFinish !== null) return earlyFinish;
   return creates || observation.resource === 'present' ? { kind: 'change-resource' } : missing;
 }
 
@@ -181,18 +181,18 @@ function nextOfDeletion(observation: Observation, hasDataLeft: boolean): Step {
 
 const wait: Step = { kind: 'wait', isPending: false };
 const resume: Step = { kind: 'resume-resource' };
-const done: Step = { kind: 'end', status: EndStatus.Done, reason: '' };
-const cancelled: Step = end(EndStatus.Cancelled, 'It was cancelled before it began.');
-const missing: Step = end(
-  EndStatus.Failed,
+const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
+const cancelled: Step = finish(FinalStatus.Cancelled, 'It was cancelled before it began.');
+const missing: Step = finish(
+  FinalStatus.Failed,
   'The database no longer exists in the cluster. To restore it with its existing data, use the operation `recreate`.',
 );
 
 /** Ends an operation that hasn't started, if it was cancelled or its deadline has passed. Null: it can start. */
-function endBeforeStart({ isCancelled, isPastDeadline }: Observation): Step | null {
+function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step | null {
   if (isCancelled) return cancelled;
   return isPastDeadline
-    ? end(EndStatus.Deadline, 'The deadline passed before the operator started.')
+    ? finish(FinalStatus.Deadline, 'The deadline passed before the operator started.')
     : null;
 }
 
@@ -202,9 +202,9 @@ function reportDeadline({ isPastDeadline, isOverdue }: Observation): Step | null
 }
 
 function undone(how: string): Step {
-  return end(EndStatus.Failed, `Somebody ${how}.`);
+  return finish(FinalStatus.Failed, `Somebody ${how}.`);
 }
 
-function end(status: EndStatus, reason: string): Step {
+function finish(status: FinalStatus, reason: string): Step {
   return { kind: 'end', status, reason };
 }

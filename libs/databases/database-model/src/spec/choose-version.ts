@@ -120,11 +120,11 @@ export function versionAt(
   updates: readonly Update[],
   current: string | null,
 ): string | null {
-  const hadEnded = ({ endedAt }: Update) => endedAt !== null && endedAt <= time;
+  const hadFinished = ({ endedAt }: Update) => endedAt !== null && endedAt <= time;
   // After a missed deadline, it can still have been updated.
   const possible = updates.filter(({ status }) => ['running', 'done', 'deadline'].includes(status));
-  if (possible.every(hadEnded)) return current;
-  const last = possible.find((update) => hadEnded(update) && update.status === 'done');
+  if (possible.every(hadFinished)) return current;
+  const last = possible.find((update) => hadFinished(update) && update.status === 'done');
   return last?.change.version ?? null;
 }
 

@@ -22,7 +22,7 @@ export function findPodProblem(
 /** The pods whose events can change the health, those with the worst problems first. */
 export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly Pod[] {
   return pods
-    .filter((pod) => !hasEnded(pod))
+    .filter((pod) => !isTerminated(pod))
     .flatMap((pod) => {
       const problem = findPodProblem(pod, [], nowMs);
       if (problem !== null) return [{ pod, rank: rankOf(problem) }];
@@ -42,7 +42,7 @@ export function findRecheckMs(pods: readonly Pod[], nowMs: number): number | und
 }
 
 /** Such a pod was replaced. Kubernetes keeps it until somebody deletes it. */
-export function hasEnded({ status }: Pod): boolean {
+export function isTerminated({ status }: Pod): boolean {
   return status?.phase === 'Failed' || status?.phase === 'Succeeded';
 }
 

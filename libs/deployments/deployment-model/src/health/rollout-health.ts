@@ -26,7 +26,7 @@ import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube
 import { newestWarning } from './events.ts';
 import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
-import { evictionLoop, findPodProblem, findRecheckMs, hasEnded } from './pod-trouble.ts';
+import { evictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-trouble.ts';
 import { getPatienceEndMs, type PodProblem, rankOf } from './trouble.ts';
 import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
@@ -117,7 +117,7 @@ function completeHealth(
   events: readonly KubeEvent[],
   nowMs: number,
 ): RolloutHealth {
-  const live = pods.filter((pod) => !hasEnded(pod));
+  const live = pods.filter((pod) => !isTerminated(pod));
   const problem = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
   if (problem !== null) return toHealth(problem, false, nowMs);
   const { desired, ready } = countsOf(deployment);

@@ -141,13 +141,13 @@ function allStates(): readonly (RequestState | null)[] {
 
 function statesOf(type: RequestType): readonly RequestState[] {
   const open = { type, status: RequestStatus.Created, deadLettered: false };
-  const ended = { type, deadLettered: false, openRevisions: 0 };
+  const completed = { type, deadLettered: false, openRevisions: 0 };
   return [
     { ...open, openRevisions: 1 },
     { ...open, openRevisions: openRevisionsMax },
-    { ...ended, status: RequestStatus.Success },
-    { ...ended, status: RequestStatus.Failure },
-    { ...ended, status: RequestStatus.Failure, deadLettered: true },
+    { ...completed, status: RequestStatus.Success },
+    { ...completed, status: RequestStatus.Failure },
+    { ...completed, status: RequestStatus.Failure, deadLettered: true },
   ];
 }
 

@@ -77,11 +77,11 @@ export function nextRequestState(
     case 'accepted':
       return accept(state, event.operation, event.openRevisionsMax);
     case 'revision-succeeded':
-      return ok(end(state, RequestStatus.Success, false));
+      return ok(finishRevision(state, RequestStatus.Success, false));
     case 'revision-failed':
-      return ok(end(state, RequestStatus.Failure, false));
+      return ok(finishRevision(state, RequestStatus.Failure, false));
     case 'revision-dead-lettered':
-      return ok(end(state, RequestStatus.Failure, true));
+      return ok(finishRevision(state, RequestStatus.Failure, true));
     case 'reopened':
       return reopen(state);
     case 'dead-letter-dropped':
@@ -139,7 +139,7 @@ function opened(type: RequestType, openRevisions: number): RequestState {
   return { type, status: RequestStatus.Created, deadLettered: false, openRevisions };
 }
 
-function end(
+function finishRevision(
   state: RequestState | null,
   status: RequestStatus,
   deadLettered: boolean,

@@ -158,7 +158,7 @@ describe('dead letters', () => {
     const held = await claim(db.store, 'advised');
     await db.store.recordDeadLetter(letterFor('advised'));
     const error = { code: 'exhausted', message: 'no more tries' };
-    await db.store.endRevision({
+    await db.store.finishRevision({
       claim: held,
       outcome: { kind: 'failure', error, deadLetter: letterFor('advised') },
     });

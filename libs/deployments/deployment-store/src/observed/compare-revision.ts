@@ -11,7 +11,7 @@ export async function compareRevision(
   const values = [identifier, namespace, revision, installation, requestId];
   type Row = { readonly kind: Standing['kind']; readonly newest: bigint };
   const row = await queryOne<Row>(prisma, compareStatement, ...values);
-  if (row?.kind === 'older') return { kind: row.kind, ended: Number(row.newest) };
+  if (row?.kind === 'older') return { kind: row.kind, finishedRevision: Number(row.newest) };
   return { kind: row?.kind ?? 'expected' };
 }
 

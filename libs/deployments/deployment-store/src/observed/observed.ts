@@ -57,7 +57,7 @@ export type ObservedStore = {
    */
   readonly reopenRevision: (
     identifier: string,
-    endedRevision: number,
+    finishedRevision: number,
     observedRevision: number,
   ) => Promise<boolean>;
 };
@@ -92,7 +92,7 @@ export type ObservedRevision = Pick<
 /** How an object relates to the records of its identifier. */
 export type Standing =
   /** The newest revision has ended in SUCCESS, and the object has an earlier one. */
-  | { readonly kind: 'older'; readonly ended: number }
+  | { readonly kind: 'older'; readonly finishedRevision: number }
   /** PostgreSQL has lost the object's revision (`newer`), or its whole request (`unknown`). */
   | { readonly kind: 'expected' | 'newer' | 'unknown' };
 

@@ -14,13 +14,13 @@ export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress:
 export function reopenRevision(
   { prisma }: Postgres,
   identifier: string,
-  endedRevision: number,
+  finishedRevision: number,
   observedRevision: number,
 ): Promise<boolean> {
   return retryRaces(() =>
     prisma.$transaction(async (client) => {
       const locked = await lockRequest(client, { userId: null }, { identifier });
-      if (locked === null || locked.record.revision !== endedRevision) return false;
+      if (locked === null || locked.record.revision !== finishedRevision) return false;
       const moved = nextRequestState(locked.state, { kind: 'reopened' });
       if (!moved.ok) return false;
       const opened = await openRevision(client, {

@@ -291,7 +291,7 @@ describe('changeRequest', () => {
 });
 
 const openRevisionsMax = 2;
-const ends = { success: 'revision-succeeded', failure: 'revision-failed' } as const;
+const eventTypes = { success: 'revision-succeeded', failure: 'revision-failed' } as const;
 
 /** Compares the SQL of changes and ends with the pure state machine, for every state and event. */
 describe('the request machine', () => {
@@ -329,7 +329,7 @@ function machineEvent(event: string): Parameters<typeof nextRequestState>[1] {
   switch (event) {
     case 'success':
     case 'failure':
-      return { kind: ends[event] };
+      return { kind: eventTypes[event] };
     case 'dead':
       return { kind: 'revision-dead-lettered' };
     case 'drop':

@@ -245,8 +245,8 @@ async function exceededBy(
   const more = { deployments: 1 - counted.deployments, replicas: spec.replicas - counted.replicas };
   const isLimited =
     (replicasMax > 0 && more.replicas > 0) || (deploymentsMax > 0 && more.deployments > 0);
-  const isEnd = operationType(input.operation, record.type) === RequestType.Delete;
-  if (!isLimited || isEnd) return null;
+  const isRemoval = operationType(input.operation, record.type) === RequestType.Delete;
+  if (!isLimited || isRemoval) return null;
   await lockUsers(client, [record.userId]);
   const exceeded = await exceededQuota(client, record.userId, input.quota, more);
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };

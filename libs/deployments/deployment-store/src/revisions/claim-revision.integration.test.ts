@@ -95,13 +95,13 @@ describe('claimRevision', () => {
     await change(db.store, scaling('order', 2));
     const first = await claim(db.store, 'order');
     expect(await db.store.claimRevision(claiming('order'))).toMatchObject({ kind: 'waiting' });
-    expect(await db.store.endRevision({ claim: first, outcome: success })).toEqual({
+    expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
       kind: 'ended',
       more: true,
     });
     const second = await claim(db.store, 'order');
     expect(second).toMatchObject({ revision: 2, operation: 'SCALE' });
-    expect(await db.store.endRevision({ claim: second, outcome: success })).toEqual({
+    expect(await db.store.finishRevision({ claim: second, outcome: success })).toEqual({
       kind: 'ended',
       more: false,
     });
@@ -114,13 +114,13 @@ describe('claimRevision', () => {
     expect(second.attempt).toBe(2);
     expect(await db.store.renewClaim(first, 1_000)).toBe(false);
     expect(await db.store.releaseRevision(first, broken, 0, true)).toBe(false);
-    expect(await db.store.endRevision({ claim: first, outcome: success })).toEqual({
+    expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
       kind: 'lost',
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-lease');
     expect(request).toMatchObject({ status: 'CREATED', attempts: 2 });
-    expect((await db.store.endRevision({ claim: second, outcome: success })).kind).toBe('ended');
-    expect((await db.store.endRevision({ claim: second, outcome: success })).kind).toBe('lost');
+    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('ended');
+    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('lost');
   });
 
   it('keeps a claim that is renewed', async () => {
@@ -210,8 +210,8 @@ describe('claimRevision', () => {
   });
 });
 
-const end = (revision: ClaimedRevision, how: 'success' | 'failure' | 'dead') =>
-  db.store.endRevision({
+const finishClaim = (revision: ClaimedRevision, how: 'success' | 'failure' | 'dead') =>
+  db.store.finishRevision({
     claim: revision,
     outcome:
       how === 'success'
@@ -227,8 +227,8 @@ describe('endRevision', () => {
   it('shows in the request how the newest revision ended', async () => {
     for (const how of ['success', 'failure', 'dead'] as const) {
       const created = await accept(db.store, `end-${how}`);
-      const ended = await end(await claim(db.store, `end-${how}`), how);
-      expect(ended).toEqual({ kind: 'ended', more: false });
+      const finished = await finishClaim(await claim(db.store, `end-${how}`), how);
+      expect(finished).toEqual({ kind: 'ended', more: false });
       const request = await db.store.getRequest({ userId: 'alice' }, created.id);
       expect(request).toMatchObject({
         status: how === 'success' ? 'SUCCESS' : 'FAILURE',
@@ -250,7 +250,7 @@ describe('endRevision', () => {
   it('leaves the request CREATED when an older revision ends, and reports this', async () => {
     const created = await accept(db.store, 'older');
     await change(db.store, scaling('older', 2));
-    expect(await end(await claim(db.store, 'older'), 'dead')).toEqual({
+    expect(await finishClaim(await claim(db.store, 'older'), 'dead')).toEqual({
       kind: 'ended',
       more: true,
     });
@@ -270,14 +270,14 @@ describe('endRevision', () => {
       const identifier = `more-${round}`;
       await accept(db.store, identifier);
       const held = await claim(db.store, identifier);
-      const [ended, changed] = await Promise.all([
-        db.store.endRevision({ claim: held, outcome: success }),
+      const [finished, changed] = await Promise.all([
+        db.store.finishRevision({ claim: held, outcome: success }),
         change(another, scaling(identifier, 2)),
       ]);
       const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
       expect(request?.status).toBe('CREATED');
       // If the end was first, the change saw version 2. Otherwise, the end saw the change.
-      expect(ended).toEqual({ kind: 'ended', more: changed.version === 2 });
+      expect(finished).toEqual({ kind: 'ended', more: changed.version === 2 });
     }
   });
 
@@ -291,7 +291,7 @@ describe('endRevision', () => {
     );
     const outcomes = await Promise.all(
       claims.map((each, index) =>
-        db.store.endRevision({
+        db.store.finishRevision({
           claim: index % 2 === 0 ? each : { ...each, attempt: 9 },
           outcome: success,
         }),
@@ -333,7 +333,7 @@ describe('endRevision', () => {
     const held = await claim(db.store, 'message');
     const message = `nul \0 and \ud800 ${'x'.repeat(10_000)}`;
     const error = { code: 'broken', message };
-    await db.store.endRevision({
+    await db.store.finishRevision({
       claim: held,
       outcome: { kind: 'failure', error, deadLetter: null },
     });
@@ -418,7 +418,7 @@ describe('reopenRevision', () => {
     expect(await reopen(db.store, 'default', 'back', 1)).toBe(true);
     const revision = await claim(db.store, 'back');
     expect(revision).toMatchObject({ operation: 'DELETE', revision: 3 });
-    await db.store.endRevision({ claim: revision, outcome: success });
+    await db.store.finishRevision({ claim: revision, outcome: success });
     const released = await db.rows(
       `SELECT 1 FROM identifiers WHERE identifier = 'back' AND released_at IS NOT NULL`,
     );

@@ -18,48 +18,51 @@ import {
   type RawQueryable,
 } from '@windlass/postgres/sql';
 import { rebaseOpen } from './rebase-open.ts';
-import type { EndInput, EndOutcome } from './revisions.ts';
+import type { FinishInput, FinishOutcome } from './revisions.ts';
 
-export function createEndRevision(postgres: Postgres) {
-  const batcher = createStatementBatcher<EndInput, EndOutcome>({
+export function createFinishRevision(postgres: Postgres) {
+  const batcher = createStatementBatcher<FinishInput, FinishOutcome>({
     name: 'end',
     metrics: postgres.metrics,
-    run: (items) => endItems(postgres, items),
+    run: (items) => finishItems(postgres, items),
   });
   return batcher.add;
 }
 
 /** Failures are rare, and affect the revisions behind them. Each has its own transaction. */
-async function endItems(
+async function finishItems(
   { prisma, hotPath }: Postgres,
-  items: readonly EndInput[],
-): Promise<readonly EndOutcome[]> {
+  items: readonly FinishInput[],
+): Promise<readonly FinishOutcome[]> {
   const done = items.filter(({ outcome }) => outcome.kind === 'success');
-  const ended = new Map<EndInput, EndOutcome>();
+  const finished = new Map<FinishInput, FinishOutcome>();
   if (done.length > 0) {
-    const outcomes = await endTogether(hotPath, done);
-    done.forEach((item, index) => ended.set(item, outcomes[index] ?? { kind: 'lost' }));
+    const outcomes = await finishTogether(hotPath, done);
+    done.forEach((item, index) => finished.set(item, outcomes[index] ?? { kind: 'lost' }));
   }
   for (const item of items) {
-    if (item.outcome.kind === 'failure') ended.set(item, await endFailed(prisma, item));
+    if (item.outcome.kind === 'failure') finished.set(item, await finishFailed(prisma, item));
   }
-  return items.map((item) => ended.get(item) ?? { kind: 'lost' });
+  return items.map((item) => finished.get(item) ?? { kind: 'lost' });
 }
 
-function endFailed(prisma: Postgres['prisma'], item: EndInput): Promise<EndOutcome> {
+function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<FinishOutcome> {
   return prisma.$transaction(async (client) => {
     await client.$executeRawUnsafe(lockStatement, item.claim.request);
-    const [outcome = { kind: 'lost' }] = await endTogether(client, [item]);
+    const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
     if (outcome.kind === 'ended') await rebaseOpen(client, item.claim);
     return outcome;
   });
 }
 
-async function endTogether(
+async function finishTogether(
   target: RawQueryable,
-  items: readonly EndInput[],
-): Promise<readonly EndOutcome[]> {
-  const rows = await target.$queryRawUnsafe<EndedRow[]>(endStatement, ownJson(items.map(inputRow)));
+  items: readonly FinishInput[],
+): Promise<readonly FinishOutcome[]> {
+  const rows = await target.$queryRawUnsafe<FinishedRow[]>(
+    finishStatement,
+    ownJson(items.map(inputRow)),
+  );
   const byOrdinal = new Map(rows.map((row) => [row.ordinal, row]));
   return items.map((_item, ordinal) => {
     const row = byOrdinal.get(ordinal);
@@ -67,7 +70,7 @@ async function endTogether(
   });
 }
 
-function inputRow({ claim, outcome }: EndInput, ordinal: number) {
+function inputRow({ claim, outcome }: FinishInput, ordinal: number) {
   const error = outcome.kind === 'failure' ? outcome.error : null;
   const letter = outcome.kind === 'failure' ? outcome.deadLetter : null;
   return {
@@ -91,14 +94,14 @@ function inputRow({ claim, outcome }: EndInput, ordinal: number) {
 /** Takes the locks in the same order as a change. */
 const lockStatement = 'SELECT id FROM deployment_requests WHERE id = $1 FOR NO KEY UPDATE';
 
-type EndedRow = { readonly ordinal: number; readonly more: boolean };
+type FinishedRow = { readonly ordinal: number; readonly more: boolean };
 
 /**
  * Order of locks: revision, request, identifier, user, deployment. `first_revision` of a deployment
  * is the first revision of its owner. After a release it is the next owner's first revision, so
  * that late readings of the deleted deployment are ignored.
  */
-const endStatement = `
+const finishStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     ordinal integer, identifier text, revision bigint, claims integer, status text,

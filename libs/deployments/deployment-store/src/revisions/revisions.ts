@@ -11,7 +11,7 @@ export type RevisionQueue = {
   readonly claimRevision: (input: ClaimInput) => Promise<ClaimOutcome>;
   /** Extends the lease. False if the claim is lost. */
   readonly renewClaim: (claim: ClaimedRevision, leaseMs: number) => Promise<boolean>;
-  readonly endRevision: (input: EndInput) => Promise<EndOutcome>;
+  readonly finishRevision: (input: FinishInput) => Promise<FinishOutcome>;
   /**
    * Opens the revision again after a temporary error, with this delay. `counts`: whether it counts
    * as a try. False if the claim is lost.
@@ -76,7 +76,7 @@ export type ClaimOutcome =
       readonly lastError: Failure | null;
     };
 
-export type EndInput = {
+export type FinishInput = {
   readonly claim: ClaimedRevision;
   readonly outcome:
     | { readonly kind: 'success' }
@@ -88,6 +88,6 @@ export type EndInput = {
 };
 
 /** more: the identifier has another open revision. lost: another worker has the claim now. */
-export type EndOutcome =
+export type FinishOutcome =
   | { readonly kind: 'ended'; readonly more: boolean }
   | { readonly kind: 'lost' };

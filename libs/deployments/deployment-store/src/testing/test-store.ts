@@ -154,14 +154,14 @@ export async function finish(
 ): Promise<void> {
   const revision = await claim(store, identifier);
   const letter = letterFor(`${identifier}-${revision.revision}`);
-  const ended = await store.endRevision({
+  const finished = await store.finishRevision({
     claim: revision,
     outcome:
       how === 'success'
         ? { kind: 'success' }
         : { kind: 'failure', error: broken, deadLetter: how === 'dead' ? letter : null },
   });
-  expect(ended.kind).toBe('ended');
+  expect(finished.kind).toBe('ended');
 }
 
 export function observing(
@@ -214,6 +214,7 @@ export async function reopen(
   const observed = { namespace, identifier, revision: observedRevision, installation: null };
   const standing = await store.compareRevision({ ...observed, requestId: '' });
   return (
-    standing.kind === 'older' && store.reopenRevision(identifier, standing.ended, observedRevision)
+    standing.kind === 'older' &&
+    store.reopenRevision(identifier, standing.finishedRevision, observedRevision)
   );
 }

@@ -16,7 +16,7 @@ export type LockUsers = {
   /** Resolves when each of them has completed another operation. Rejects if one has failed. */
   readonly goOn: () => Promise<void>;
   /** Stops them. Rejects if one has failed. */
-  readonly end: () => Promise<void>;
+  readonly stop: () => Promise<void>;
 };
 
 export function useLocks(options: Pick<LockClientOptions, 'addresses' | 'tls'>): LockUsers {
@@ -39,7 +39,7 @@ export function useLocks(options: Pick<LockClientOptions, 'addresses' | 'tls'>):
       );
       await Promise.race([moved, working]);
     },
-    end: async () => {
+    stop: async () => {
       over.abort();
       await working;
     },

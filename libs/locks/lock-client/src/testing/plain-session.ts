@@ -200,8 +200,8 @@ class PlainSession implements LockSession {
     message,
   }: Extract<LockCallResult<never>, { kind: 'refused' }>): Lost | Unexpected {
     const leftMs = this.#remainingMs();
-    const isEnd = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
-    if (isEnd && leftMs === 0) {
+    const isLost = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
+    if (isLost && leftMs === 0) {
       this.#isLost = true;
       return { kind: 'lost' };
     }

@@ -63,7 +63,7 @@ const backlogIntervalMs = 15_000;
 const stopDeadlineMsDefault = 10_000;
 
 /** The loop ends at once, unless it is waiting for JetStream's API. */
-const loopEndDeadlineMs = 2_000;
+const loopStopDeadlineMs = 2_000;
 
 /** The last acknowledgements need one round trip to the server. */
 const flushDeadlineMs = 2_000;
@@ -135,7 +135,7 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
     stopping.abort();
     await handlers.stop(deadlineMs);
     // The loop may still wait for a response about its consumer. Then it ends by itself.
-    await withDeadline(loop, loopEndDeadlineMs);
+    await withDeadline(loop, loopStopDeadlineMs);
     await link.flush(flushDeadlineMs);
   };
   return {

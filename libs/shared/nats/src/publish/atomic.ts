@@ -79,8 +79,8 @@ export async function publishAtomic(
   assert(messages.length >= 1 && messages.length <= atomicMessagesMax, 'a batch is in bounds');
   const { link, meters, streams } = bus.internal;
   const startedMs = performance.now();
-  const endMs = startedMs + (batch.deadlineMs ?? deadlineMsDefault);
-  const remainingMs = () => Math.max(0, endMs - performance.now());
+  const deadlineAtMs = startedMs + (batch.deadlineMs ?? deadlineMsDefault);
+  const remainingMs = () => Math.max(0, deadlineAtMs - performance.now());
   let outcome: Result<number, AtomicFailure> = notConnected;
   for (let attempts = 1; attempts === 1 || remainingMs() >= attemptMsMin; attempts += 1) {
     const attachment = await link.whenConnected(remainingMs());
@@ -115,13 +115,13 @@ export async function lastOnSubject(
   deadlineMs: number = deadlineMsDefault,
 ): Promise<Result<LastOnSubject | null, ApiFailure>> {
   const { link, streams } = bus.internal;
-  const endMs = performance.now() + deadlineMs;
+  const deadlineAtMs = performance.now() + deadlineMs;
   const attachment = await link.whenConnected(deadlineMs);
   if (attachment === null) return fail(noConnection);
   const { manager } = attachment;
   const last = await fetchLast(manager, stream, subject);
   if (last.ok || last.error.kind !== 'stream-not-found') return last;
-  const restored = await withDeadline(streams.restore(), endMs - performance.now());
+  const restored = await withDeadline(streams.restore(), deadlineAtMs - performance.now());
   return restored.ok ? fetchLast(manager, stream, subject) : last;
 }
 

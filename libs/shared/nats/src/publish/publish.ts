@@ -64,13 +64,15 @@ export type PublishResult = Result<Published, PublishFailure>;
 export async function publish(bus: Bus, publication: Publication): Promise<PublishResult> {
   const { link, meters, window } = bus.internal;
   const startedMs = performance.now();
-  const endMs = startedMs + (publication.deadlineMs ?? deadlineMsDefault);
+  const deadlineAtMs = startedMs + (publication.deadlineMs ?? deadlineMsDefault);
   const traceparent =
     publication.traceparent === undefined ? currentTraceparent() : publication.traceparent;
-  const entry = await window.enter(endMs - startedMs);
+  const entry = await window.enter(deadlineAtMs - startedMs);
   const outcome =
     entry === 'entered'
-      ? await publishInWindow(bus, publication, traceparent, endMs).finally(() => window.leave())
+      ? await publishInWindow(bus, publication, traceparent, deadlineAtMs).finally(() =>
+          window.leave(),
+        )
       : fail(notEntered[entry]);
   const label = outcome.ok
     ? outcome.value.duplicate
@@ -94,10 +96,10 @@ async function publishInWindow(
   bus: Bus,
   publication: Publication,
   traceparent: string | null,
-  endMs: number,
+  deadlineAtMs: number,
 ): Promise<PublishResult> {
   const { link, streams } = bus.internal;
-  const remainingMs = () => endMs - performance.now();
+  const remainingMs = () => deadlineAtMs - performance.now();
   let last: ApiFailure | null = null;
   for (let attempt = 1; attempt <= attemptsMax && remainingMs() > 0; attempt += 1) {
     const attachment = await link.whenConnected(Math.max(0, remainingMs()));

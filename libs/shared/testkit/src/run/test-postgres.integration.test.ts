@@ -33,13 +33,13 @@ describe('testPostgres', () => {
       connectionString: database.url,
       application_name: 'forgotten',
     });
-    const ended = new Promise<Error>((resolve) => {
+    const terminated = new Promise<Error>((resolve) => {
       client.on('error', resolve);
     });
     await client.connect();
     await client.query('SELECT 1');
     await expect(database.drop()).rejects.toThrow(/1 sessions were left open\nforgotten \(idle\)/);
-    expect((await ended).message).toMatch(/terminat/i);
+    expect((await terminated).message).toMatch(/terminat/i);
     await expect(queryOnce(database.url, 'SELECT 1')).rejects.toThrow(/does not exist/);
   });
 });

@@ -27,7 +27,7 @@ export type TestPostgresOptions = {
  * overloaded machine. Must be less than 10 s: after that, a pool that was never closed ends its
  * idle sessions itself.
  */
-const sessionsEndMs = 8_000;
+const sessionsCloseDeadlineMs = 8_000;
 const pollMs = 20;
 
 const { WINDLASS_TEST_POSTGRES: server } = process.env;
@@ -63,7 +63,7 @@ export async function testPostgres({
 }
 
 async function findOpenSessions(url: string, name: string): Promise<readonly Session[]> {
-  const deadline = performance.now() + sessionsEndMs;
+  const deadline = performance.now() + sessionsCloseDeadlineMs;
   let sessions = await sessionsOf(url, name);
   while (sessions.length > 0 && performance.now() < deadline) {
     await sleep(pollMs);

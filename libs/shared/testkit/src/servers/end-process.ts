@@ -8,7 +8,7 @@ const pollMs = 25;
 /** Limit for SIGKILL: the kernel must free the process's memory. */
 const killDeadlineMs = 10_000;
 
-type Ending = 'was-gone' | 'ended' | 'killed' | 'survived';
+type StopOutcome = 'was-gone' | 'ended' | 'killed' | 'survived';
 
 /**
  * Sends SIGTERM, waits up to graceMs, and then sends SIGKILL. Only signals the process with
@@ -16,10 +16,10 @@ type Ending = 'was-gone' | 'ended' | 'killed' | 'survived';
  *
  * @returns `survived` only if the kernel can't end the process (uninterruptible I/O)
  */
-export async function endProcess(
+export async function stopProcess(
   identity: ProcessIdentity,
   { graceMs }: { readonly graceMs: number },
-): Promise<Ending> {
+): Promise<StopOutcome> {
   if (!signalProcess(identity, 'SIGTERM')) return 'was-gone';
   // A suspended process handles the signal only after SIGCONT.
   signalProcess(identity, 'SIGCONT');

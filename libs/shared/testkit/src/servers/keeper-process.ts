@@ -13,7 +13,7 @@ const heldFolders = new Set<string>();
 let orphaned = false;
 
 process.on('message', (message: ToKeeper) => handle(message));
-process.on('disconnect', endEverything);
+process.on('disconnect', killAll);
 // The owner decides when its servers end. A signal to the whole session must not end them earlier.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
@@ -60,12 +60,12 @@ function start(id: number, spec: ProcessSpec): void {
     ...spec.user,
   });
   closeSync(output);
-  let ended = false;
+  let hasExited = false;
   child.once('error', (error) => {
     if (child.pid === undefined) send({ kind: 'refused', id, reason: error.message });
   });
   child.once('exit', (code, signal) => {
-    ended = true;
+    hasExited = true;
     children.delete(id);
     rmSync(spec.pidFile, { force: true });
     if (orphaned) finishWhenEmpty();
@@ -73,7 +73,7 @@ function start(id: number, spec: ProcessSpec): void {
   });
   if (child.pid === undefined) return;
   children.set(id, child);
-  if (!ended) writePidFile(spec.pidFile, child.pid);
+  if (!hasExited) writePidFile(spec.pidFile, child.pid);
   send({ kind: 'started', id, pid: child.pid });
 }
 
@@ -81,7 +81,7 @@ function start(id: number, spec: ProcessSpec): void {
  * With SIGKILL, servers lose nothing that they have acknowledged, and no process waits for a clean
  * stop.
  */
-function endEverything(): void {
+function killAll(): void {
   orphaned = true;
   for (const child of children.values()) {
     if (child.pid !== undefined) signalTree(child.pid, 'SIGKILL');

@@ -9,7 +9,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { eventually } from '../eventually.ts';
 import { temporaryFolder } from '../run/folder.ts';
 import { plainEnv, startProcess } from './keeper.ts';
-import { endLeftovers } from './leftovers.ts';
+import { killLeftovers } from './leftovers.ts';
 import { freePorts, isFree } from './ports.ts';
 import { startPostgres } from './postgres.ts';
 import { processStart } from './process-identity.ts';
@@ -91,14 +91,14 @@ describe('a keeper', { timeout }, () => {
   it('leaves pid files if owner and keeper are killed at once', async () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
-    await expect(endLeftovers(join(server.folder, 'data'))).rejects.toThrow(/is still in use/);
+    await expect(killLeftovers(join(server.folder, 'data'))).rejects.toThrow(/is still in use/);
     const keeper = parentOf(server.pid);
     process.kill(keeper, 'SIGSTOP');
     owner.kill('SIGKILL');
     process.kill(keeper, 'SIGKILL');
     await expectGone([keeper]);
     expect(processStart(server.pid)).not.toBe(null);
-    await endLeftovers(join(server.folder, 'data'));
+    await killLeftovers(join(server.folder, 'data'));
     await expectGone(tree);
     expect(existsSync(join(server.folder, 'data/postgres.pid'))).toBe(false);
     execFileSync('rm', ['-r', server.folder]);

@@ -14,7 +14,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { FromKeeper, ProcessSpec, ToKeeper } from './keeper-messages.ts';
-import { endLeftover } from './leftovers.ts';
+import { killLeftover } from './leftovers.ts';
 import { signalTree } from './process-tree.ts';
 import type { ProcessExit, ServerProcess } from './types.ts';
 
@@ -42,7 +42,7 @@ let lastId = 0;
 /** Starts a program under this process's keeper. Rejects if it can't be started. */
 export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
   for (const file of [spec.pidFile, spec.logFile]) mkdirSync(dirname(file), { recursive: true });
-  await endLeftover(spec.pidFile);
+  await killLeftover(spec.pidFile);
   const keeper = (current ??= forkKeeper());
   lastId += 1;
   const id = lastId;
@@ -145,7 +145,7 @@ function hear(keeper: Keeper, message: FromKeeper): void {
       kept.refused(message.reason);
       break;
     case 'exited':
-      end(kept, { code: message.code, signal: message.signal });
+      markExited(kept, { code: message.code, signal: message.signal });
       break;
     default:
       message satisfies never;
@@ -164,12 +164,12 @@ function loseKeeper(keeper: Keeper): void {
       continue;
     }
     signalTree(kept.pid, 'SIGKILL');
-    end(kept, { code: null, signal: 'SIGKILL' });
+    markExited(kept, { code: null, signal: 'SIGKILL' });
   }
   keeper.kept.clear();
 }
 
-function end(kept: Kept, exit: ProcessExit): void {
+function markExited(kept: Kept, exit: ProcessExit): void {
   kept.exited(exit);
   for (const settle of kept.signalled.splice(0)) settle();
 }

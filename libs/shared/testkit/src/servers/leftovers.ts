@@ -1,6 +1,6 @@
 /**
  * Pid files find servers that keep running because their owner and its keeper were both killed. The
- * next start with the same folder stops these servers, and so does `endLeftovers`.
+ * next start with the same folder stops these servers, and so does `killLeftovers`.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ import {
 import { signalTree } from './process-tree.ts';
 
 /** A killed process is gone within milliseconds, or within seconds on a busy machine. */
-const endDeadlineMs = 10_000;
+const killDeadlineMs = 10_000;
 
 type PidFile = { readonly server: ProcessIdentity; readonly keeper: ProcessIdentity };
 
@@ -32,7 +32,7 @@ export function writePidFile(file: string, serverPid: number): void {
  *
  * @throws Error if the keeper still runs, because the server then belongs to a live owner
  */
-export async function endLeftover(file: string): Promise<void> {
+export async function killLeftover(file: string): Promise<void> {
   const record = readPidFile(file);
   if (record === null) return;
   const { keeper, server } = record;
@@ -44,17 +44,17 @@ export async function endLeftover(file: string): Promise<void> {
     }
     signalTree(server.pid, 'SIGKILL');
   }
-  if (!(await gone(server, endDeadlineMs))) {
-    throw new Error(`process ${server.pid} didn't end within ${endDeadlineMs} ms`);
+  if (!(await gone(server, killDeadlineMs))) {
+    throw new Error(`process ${server.pid} didn't end within ${killDeadlineMs} ms`);
   }
   rmSync(file, { force: true });
 }
 
 /** Kills all servers of a folder's pid files whose keeper is gone. */
-export async function endLeftovers(dataDir: string): Promise<void> {
+export async function killLeftovers(dataDir: string): Promise<void> {
   if (!existsSync(dataDir)) return;
   const files = readdirSync(dataDir).filter((file) => file.endsWith('.pid'));
-  for (const file of files.sort()) await endLeftover(join(dataDir, file));
+  for (const file of files.sort()) await killLeftover(join(dataDir, file));
 }
 
 function readPidFile(file: string): PidFile | null {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { endProcess, gone, signalProcess } from './end-process.ts';
+import { gone, signalProcess, stopProcess } from './end-process.ts';
 import { identify, isAlive, ownIdentity, parseProcStat } from './process-identity.ts';
 
 const stat = (name: string, state: string) =>
@@ -47,9 +47,9 @@ describe('a process identity', () => {
     const identity = identify(child.pid ?? 0);
     expect(identity).not.toBeNull();
     if (identity === null) return;
-    expect(await endProcess(identity, { graceMs: 25_000 })).toBe('ended');
+    expect(await stopProcess(identity, { graceMs: 25_000 })).toBe('ended');
     expect(await gone(identity, 0)).toBe(true);
-    expect(await endProcess(identity, { graceMs: 0 })).toBe('was-gone');
+    expect(await stopProcess(identity, { graceMs: 0 })).toBe('was-gone');
   });
 
   it('is killed when it ignores the signal', async () => {
@@ -58,6 +58,6 @@ describe('a process identity', () => {
     const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'ignore'] });
     await once(child.stdout, 'data');
     const identity = identify(child.pid ?? 0);
-    expect(identity && (await endProcess(identity, { graceMs: 50 }))).toBe('killed');
+    expect(identity && (await stopProcess(identity, { graceMs: 50 }))).toBe('killed');
   });
 });

@@ -44,17 +44,17 @@ export type Readiness = {
 export async function whenReady(readiness: Readiness): Promise<void> {
   const { process: server, signal } = readiness;
   const failure = (message: string) => startError(server, readiness.logOffset, message);
-  let ended = false;
+  let hasExited = false;
   const watchExit = async () => {
     await server.exited;
-    ended = true;
+    hasExited = true;
   };
   void watchExit();
   try {
     const deadline = performance.now() + readiness.deadlineMs;
     while (!(await readiness.check())) {
       signal?.throwIfAborted();
-      if (ended) throw failure('ended while it started');
+      if (hasExited) throw failure('ended while it started');
       if (performance.now() > deadline) {
         throw failure(`wasn't ready within ${readiness.deadlineMs} ms`);
       }

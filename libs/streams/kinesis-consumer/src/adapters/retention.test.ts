@@ -22,7 +22,7 @@ it('keeps checking without the permission, and reports this only once', async ()
 
 /** Runs until there are no more answers. */
 async function followed(responses: readonly Result<StreamSummary, KinesisFailure>[]) {
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const reported: number[] = [];
   const failures: string[] = [];
   let requests = 0;
@@ -36,11 +36,11 @@ async function followed(responses: readonly Result<StreamSummary, KinesisFailure
     },
     timing: {
       sleep: () => {
-        if (requests === responses.length) ending.abort();
+        if (requests === responses.length) stopping.abort();
         return Promise.resolve();
       },
     },
-    signal: ending.signal,
+    signal: stopping.signal,
     onRetention: (retentionMs) => void reported.push(retentionMs),
     onFailure: ({ kind }) => void failures.push(kind),
   });

@@ -50,7 +50,7 @@ export class ShardWork {
    * with its listeners until it aborts. In a simulation whose workers crash, that would keep the
    * whole fleet in memory.
    */
-  readonly #ending = new AbortController();
+  readonly #stopping = new AbortController();
   /** Aborts when the processor may store nothing more. */
   readonly #storing = new AbortController();
   readonly #calls: ProcessorCalls;
@@ -69,7 +69,7 @@ export class ShardWork {
       signal: this.#storing.signal,
       ownedUntilMs: () => held.validUntilMs,
     };
-    this.#calls = new ProcessorCalls({ ...parts, context, ending: this.#ending.signal }, from);
+    this.#calls = new ProcessorCalls({ ...parts, context, ending: this.#stopping.signal }, from);
   }
 
   /** Everything up to here is stored. */
@@ -86,7 +86,7 @@ export class ShardWork {
 
   /** Stops fetching. run() ends when the records in progress are stored. */
   drain(): void {
-    this.#ending.abort();
+    this.#stopping.abort();
     this.#buffer?.close();
   }
 
@@ -151,7 +151,7 @@ export class ShardWork {
   /** Returns the last read of the shard, or null if the work ends before it. */
   async #read(): Promise<BufferedRead | null> {
     const { beganMs, held, initialPosition, shards } = this.#parts;
-    if (this.#ending.signal.aborted) return null;
+    if (this.#stopping.signal.aborted) return null;
     const from = positionOf(
       { checkpoint: this.#calls.handed, readUntil: held.row.readUntil },
       { initial: initialPosition, beganMs, serviceMs: shards.serviceMs() },
@@ -180,7 +180,7 @@ export class ShardWork {
     const records = splitRecords(held.row, buffer.records(), this.#calls.handed, outside);
     let turnMs = time.monotonicMs();
     for (const chunk of toChunks(records, this.#parts)) {
-      if (this.#ending.signal.aborted) return false;
+      if (this.#stopping.signal.aborted) return false;
       if (chunk === 'working' || time.monotonicMs() - turnMs >= turnMsMax) {
         await time.sleep(0);
         turnMs = time.monotonicMs();

@@ -173,7 +173,7 @@ function hurt(fault: Fault, hurting: Hurt): void {
       }, fault.ms).unref();
       return;
     case 'stream':
-      forward(hurting, ending(hurting, fault.events, fault.end));
+      forward(hurting, endAfterEvents(hurting, fault.events, fault.end));
       return;
     default:
       fault satisfies never;
@@ -202,7 +202,7 @@ function cutting(response: Response): UpstreamHandler {
 }
 
 /** Sends the first events, and then ends as the test says. */
-function ending({ call, response }: Hurt, events: number, end: StreamEnd): UpstreamHandler {
+function endAfterEvents({ call, response }: Hurt, events: number, end: StreamEnd): UpstreamHandler {
   return (upstream) => {
     const splitter = new FrameSplitter();
     let seen = 0;

@@ -147,7 +147,7 @@ type Failed = {
 async function sendWithRetries<Output>(
   policy: RetryPolicy,
   random: Pick<Random, 'next'>,
-  ending: AbortSignal,
+  signal: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
 ): Promise<{ readonly tries: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
   const attempts: AttemptOutcome[] = [];
@@ -155,14 +155,14 @@ async function sendWithRetries<Output>(
   for (;;) {
     let cause: unknown;
     try {
-      ending.throwIfAborted();
-      const output = await send(ending);
+      signal.throwIfAborted();
+      const output = await send(signal);
       attempts.push('done');
       return { tries: attempts, result: { kind: 'done', output, mayHaveHappened } };
     } catch (error) {
       cause = error;
     }
-    if (ending.aborted) {
+    if (signal.aborted) {
       attempts.push('deadline');
       return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
@@ -173,8 +173,8 @@ async function sendWithRetries<Output>(
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
-      await pause(fullJitterMs(attempts.length, policy, random), ending);
-      if (!ending.aborted) continue;
+      await pause(fullJitterMs(attempts.length, policy, random), signal);
+      if (!signal.aborted) continue;
     }
     // `throttled` promises that nothing was done.
     const throttled = classified.kind === 'throttled' && !mayHaveHappened;

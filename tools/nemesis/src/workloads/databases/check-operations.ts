@@ -21,7 +21,9 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
     })),
     ...lost(ledger, operations),
     ...doubled(ledger, operations, databases),
-    ...operations.flatMap((row) => checkEnd(ledger, snapshot, row, databases.get(row.databaseId))),
+    ...operations.flatMap((row) =>
+      checkOutcome(ledger, snapshot, row, databases.get(row.databaseId)),
+    ),
     ...needlessRequests(snapshot, databases),
     ...(unsentOutbox === 0 ? [] : [{ rule: 'outbox', subject: 'outbox', detail, fields: {} }]),
   ];
@@ -58,7 +60,7 @@ function doubled(
   });
 }
 
-function checkEnd(
+function checkOutcome(
   ledger: Ledger,
   { operations }: Snapshot,
   row: OperationRow,

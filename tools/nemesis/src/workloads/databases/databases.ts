@@ -88,10 +88,10 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
   const repairs = operations.filter(({ origin }) => origin === 'drift').length;
   const counted = (counts: Iterable<readonly [string, number]>) =>
     [...counts].map(([name, count]) => `${count} ${name}`).join(', ') || '0';
-  const ended = [...byStatus].map(([status, rows]) => [status, rows.length] as const);
+  const finished = [...byStatus].map(([status, rows]) => [status, rows.length] as const);
   return [
     { name: 'database operations accepted', value: String(promised.length) },
-    { name: 'database operations ended, with repairs', value: counted(ended) },
+    { name: 'database operations ended, with repairs', value: counted(finished) },
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
     { name: 'database calls repeated', value: String(retriedRequests) },

@@ -47,8 +47,8 @@ const faults = [
 ] as const;
 
 export function createMeddler({ kube, ledger, targets, random }: MeddlerOptions): Meddler {
-  const ending = new AbortController();
-  const { signal } = ending;
+  const stopping = new AbortController();
+  const { signal } = stopping;
   const underWay = new Set<Promise<void>>();
   const meddledWith = new Set<string>();
   const edits = new Map<string, number>();
@@ -101,7 +101,7 @@ export function createMeddler({ kube, ledger, targets, random }: MeddlerOptions)
       living = life();
     },
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await living;
       await Promise.all(underWay);
     },

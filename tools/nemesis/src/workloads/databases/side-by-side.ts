@@ -30,8 +30,8 @@ export function watchSideBySide(
   { kube, databaseUrl, prefix }: Source,
   report: (violation: Violation) => void,
 ): { readonly stop: () => Promise<void> } {
-  const ending = new AbortController();
-  const { signal } = ending;
+  const stopping = new AbortController();
+  const { signal } = stopping;
   const judge = createSideBySide(report);
   const poll = async () => {
     const [rows = []] = await queryOnce<OpenOperations>(
@@ -51,7 +51,7 @@ export function watchSideBySide(
   })();
   return {
     stop: () => {
-      ending.abort();
+      stopping.abort();
       return life;
     },
   };

@@ -74,8 +74,8 @@ export function createUsers(options: UsersOptions): Users {
     })),
   );
   const underWay = new Set<Promise<void>>();
-  const ending = new AbortController();
-  const client = createClient(options, ending.signal);
+  const stopping = new AbortController();
+  const client = createClient(options, stopping.signal);
   let timer: NodeJS.Timeout | null = null;
 
   const turnOf = (slot: Slot) => {
@@ -97,7 +97,7 @@ export function createUsers(options: UsersOptions): Users {
     stir: () => slots.forEach(turnOf),
     stop: async (deadlineMs) => {
       if (timer !== null) clearTimeout(timer);
-      const deadline = setTimeout(() => ending.abort(), deadlineMs);
+      const deadline = setTimeout(() => stopping.abort(), deadlineMs);
       await Promise.all(underWay);
       clearTimeout(deadline);
     },

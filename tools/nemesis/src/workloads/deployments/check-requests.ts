@@ -210,15 +210,15 @@ export function revisionsByStatus(
   promised: readonly Promised[],
   { revisions, deadLetters }: Pick<Snapshot, 'revisions' | 'deadLetters'>,
 ) {
-  const ended = (status: string) => revisions.filter((row) => row.status === status);
-  const dead = ended('FAILURE').filter((row) =>
+  const finished = (status: string) => revisions.filter((row) => row.status === status);
+  const dead = finished('FAILURE').filter((row) =>
     deadLetters.has(`${row.requestId} ${row.revision}`),
   );
   return {
     accepted: promised.length,
-    succeeded: ended('SUCCESS').length,
-    failed: ended('FAILURE').length,
+    succeeded: finished('SUCCESS').length,
+    failed: finished('FAILURE').length,
     deadLettered: dead.length,
-    open: ended('OPEN').length,
+    open: finished('OPEN').length,
   };
 }

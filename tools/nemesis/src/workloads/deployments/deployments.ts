@@ -118,10 +118,10 @@ function outcomes(
   promised: Parameters<typeof revisionsByStatus>[0],
 ): readonly SummaryRow[] {
   const counts = revisionsByStatus(promised, snapshot);
-  const ended = snapshot.revisions.flatMap((row) => {
+  const finished = snapshot.revisions.flatMap((row) => {
     return row.endedAtMs === null ? [] : [{ row, tookMs: row.endedAtMs - row.createdAtMs }];
   });
-  const slowest = ended.toSorted((left, right) => right.tookMs - left.tookMs)[0];
+  const slowest = finished.toSorted((left, right) => right.tookMs - left.tookMs)[0];
   return [
     { name: 'accepted', value: String(counts.accepted) },
     { name: 'succeeded', value: String(counts.succeeded) },

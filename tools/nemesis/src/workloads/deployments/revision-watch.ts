@@ -15,20 +15,20 @@ export function watchRevisions(
   prefix: string,
   report: (incident: Incident) => void,
 ): RevisionWatch {
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const { onEvent, setBack } = createRevisionCheck(prefix, report);
   const watch = listAndWatch({
     client,
     resource: deployments,
     namespace: null,
     labelSelector: `${labelNames.managedBy}=${managerName}`,
-    signal: ending.signal,
+    signal: stopping.signal,
     onEvent,
   });
   return {
     setBack,
     stop: () => {
-      ending.abort();
+      stopping.abort();
       return watch.stopped;
     },
   };

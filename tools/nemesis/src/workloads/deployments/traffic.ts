@@ -60,17 +60,17 @@ export function createTraffic(options: TrafficOptions): Traffic {
     ),
   );
   const inFlight = new Set<Promise<void>>();
-  const ending = new AbortController();
+  const stopping = new AbortController();
   let nextKey = 0;
   let timer: NodeJS.Timeout | null = null;
 
   const send = async (slot: Slot, wish: Wish) => {
     nextKey += 1;
     const request = callOf(slot, wish, `${runId}-${nextKey}`);
-    await carryOut(options, slot, wish, request, ending.signal);
+    await carryOut(options, slot, wish, request, stopping.signal);
   };
   const follow = (work: (signal: AbortSignal) => Promise<void>) => {
-    const done = work(ending.signal).finally(() => inFlight.delete(done));
+    const done = work(stopping.signal).finally(() => inFlight.delete(done));
     inFlight.add(done);
   };
   const wishFor = (slot: Slot) => {
@@ -93,7 +93,7 @@ export function createTraffic(options: TrafficOptions): Traffic {
     },
     stop: async (deadlineMs) => {
       if (timer !== null) clearTimeout(timer);
-      const deadline = setTimeout(() => ending.abort(), deadlineMs);
+      const deadline = setTimeout(() => stopping.abort(), deadlineMs);
       await Promise.all(inFlight);
       clearTimeout(deadline);
     },

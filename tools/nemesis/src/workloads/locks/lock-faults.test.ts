@@ -61,7 +61,7 @@ describe('lock managers with a fault', () => {
         own: () => nodes,
         signal: (component) => {
           if (!running.delete(component)) return null;
-          return { pid: 1, endIfAlive: () => false };
+          return { pid: 1, killIfAlive: () => false };
         },
         freeze: (component) => {
           frozen.add(component);

@@ -74,18 +74,18 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     lateWrites: 0,
     lateWritesRejected: 0,
   };
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const users = new Map<string, Promise<void>>();
 
   function start(name: string, open: (ttlMs: number) => Promise<LockSession | null>): void {
-    const { signal } = ending;
+    const { signal } = stopping;
     const own = random.child(name);
     const wish = (drawn: Random) => wishFor(prefix, drawn);
     const run = runUser({ name, witness, nodes, open, wish, counts, random: own, signal });
-    const ended = run
+    const finished = run
       .catch((error: unknown) => witness.report('user-failed', name, String(error)))
       .finally(() => users.delete(name));
-    users.set(name, ended);
+    users.set(name, finished);
   }
 
   const plain = (clientName: string, ttlMs: number) =>
@@ -113,7 +113,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     // The users are always busy.
     stir: () => undefined,
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
         witness.report('unanswered', name, 'the user still waits for an answer');

@@ -27,8 +27,8 @@ type Seen = { readonly image: unknown; readonly replicas: unknown };
 
 export function createPeopleWorkload(options: PeopleOptions): Workload {
   const { apiUrls, kubeconfigPath, random, runId } = options;
-  const ending = new AbortController();
-  const { signal } = ending;
+  const stopping = new AbortController();
+  const { signal } = stopping;
   const hands: Hands = {
     api: createApi(apiUrls),
     cluster: kubectl({ isTheirs: false, kubeconfig: kubeconfigPath, context: null }),
@@ -86,7 +86,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
     },
     stir: () => undefined,
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await lives;
     },
     progress: () => {
