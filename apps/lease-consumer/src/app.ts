@@ -32,7 +32,7 @@ import { natsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
-import { createMeters } from './meters.ts';
+import { createConsumerMetrics } from './meters.ts';
 import { ensureStream } from './new-stream.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
@@ -75,7 +75,7 @@ async function startWorker(
   const { bus, health, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
   await ensureStreams(bus, [recordStream(settings)]);
-  const meters = createMeters(metrics, log);
+  const consumerMetrics = createConsumerMetrics(metrics, log);
   const replicas = await replicasOf(deps);
   const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   scope.onStop('hints', hints.stop);
@@ -95,21 +95,21 @@ async function startWorker(
     settings: consumerSettingsOf(settings),
     version: metrics.build.version,
     processorOf: (shardId) =>
-      fencedProcessor(jetstreamLog(output, shardId), systemClock, meters.output),
+      fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
     reachesOutput: () => isReachable(bus.ping),
     replicas,
     hints,
     observe: (event) => {
       watch.observe(event);
-      meters.observe(event);
+      consumerMetrics.observe(event);
       status.tracker.observe(event, systemClock.monotonicMs());
     },
     onDynamodbCall: (report) => {
       watch.dynamodb(report);
-      meters.dynamodb(report);
+      consumerMetrics.dynamodb(report);
     },
     onRetention: (retentionMs) => {
-      meters.retention(retentionMs);
+      consumerMetrics.retention(retentionMs);
       status.tracker.retentionMs = retentionMs;
     },
     failed: scope.fail,
@@ -121,7 +121,7 @@ async function startWorker(
   }
   const { close, consumer } = opened.value;
   scope.onStop('aws', close);
-  meters.follow(consumer);
+  consumerMetrics.follow(consumer);
   status.follow(consumer);
   health.readiness('leases', () => {
     if (scope.signal.aborted) throw new Error('the worker is stopping');

@@ -1,7 +1,7 @@
 /** What a scrape returns after different events. */
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createMeters } from './meters.ts';
+import { createConsumerMetrics } from './meters.ts';
 
 const shardId = 'shardId-000000000000';
 
@@ -9,21 +9,21 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 it('the lag of a shard grows while nothing is stored, and disappears with its lease', async () => {
-  const { meters, seconds } = metersAndReading();
-  meters.observe({ kind: 'lease-taken', shardId, from: null, reason: 'unowned' });
+  const { metrics, seconds } = setUpMetrics();
+  metrics.observe({ kind: 'lease-taken', shardId, from: null, reason: 'unowned' });
   expect(await seconds('stream_lag_seconds')).toBeNull();
   const read = { records: 1, bytes: 1, behindMs: 2_000 };
-  meters.observe({ kind: 'processed', shardId, ...read });
+  metrics.observe({ kind: 'processed', shardId, ...read });
   vi.advanceTimersByTime(60_000);
-  meters.observe({ kind: 'processing-failed', shardId, error: new Error('full') });
+  metrics.observe({ kind: 'processing-failed', shardId, error: new Error('full') });
   expect(await seconds('stream_lag_seconds')).toBe(62);
   expect(await seconds('stream_seconds_since_success')).toBe(60);
-  meters.observe({ kind: 'lease-lost', shardId, reason: 'taken' });
+  metrics.observe({ kind: 'lease-lost', shardId, reason: 'taken' });
   expect(await seconds('stream_lag_seconds')).toBeNull();
 });
 
 it('throttled requests are counted, even if the call succeeds', async () => {
-  const { meters, metrics } = metersAndReading();
+  const { metrics: meters, metrics } = setUpMetrics();
   const call = { operation: 'renew', tableName: 'app', access: 'write' } as const;
   const attempts = ['throttled', 'throttled', 'done'] as const;
   meters.dynamodb({ ...call, outcome: 'done', tries: attempts, durationMs: 1, units: 1 });
@@ -33,17 +33,17 @@ it('throttled requests are counted, even if the call succeeds', async () => {
 });
 
 it('the retention is missing until it is known, instead of 0', async () => {
-  const { meters, seconds } = metersAndReading();
+  const { metrics, seconds } = setUpMetrics();
   expect(await seconds('stream_retention_seconds')).toBeNull();
-  meters.retention(86_400_000);
+  metrics.retention(86_400_000);
   expect(await seconds('stream_retention_seconds')).toBe(86_400);
 });
 
-function metersAndReading() {
+function setUpMetrics() {
   const metrics = createMetrics('test');
   const destination = { write: () => undefined };
   const log = createLog({ app: 'test', level: 'error', format: 'json', destination });
-  const meters = createMeters(metrics, log);
+  const consumerMetrics = createConsumerMetrics(metrics, log);
   /** Null: no such line. */
   const seconds = async (name: string): Promise<number | null> => {
     const line = (await metrics.text())
@@ -51,5 +51,5 @@ function metersAndReading() {
       .find((each) => each.startsWith(`windlass_${name}{`));
     return line === undefined ? null : Number(line.split(' ').at(-1));
   };
-  return { meters, metrics, seconds };
+  return { metrics: consumerMetrics, metrics, seconds };
 }

@@ -4,7 +4,7 @@ import type { ConsumerEvent, OutputMeters, StreamConsumer } from '@windlass/kine
 import type { CallReport } from '@windlass/lease-table';
 import type { Log, Metrics } from '@windlass/telemetry';
 
-export type ConsumerMeters = {
+export type ConsumerMetrics = {
   readonly observe: (event: ConsumerEvent) => void;
   readonly output: OutputMeters;
   readonly dynamodb: (report: CallReport) => void;
@@ -14,7 +14,7 @@ export type ConsumerMeters = {
   readonly follow: (consumer: Pick<StreamConsumer, 'holdings' | 'maxLeasesPerWorker'>) => void;
 };
 
-export function createMeters(metrics: Metrics, log: Log): ConsumerMeters {
+export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetrics {
   const records = metrics.counter(
     'stream_records_total',
     'Records that were stored, including duplicates.',

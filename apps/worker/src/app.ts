@@ -46,7 +46,7 @@ import type { WorkerSettings } from './config.ts';
 import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
 import { createDeadLetterOffice, type DeadLetterOffice } from './dead-letters.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
-import { createWorkerMeters } from './meters.ts';
+import { createWorkerMetrics } from './meters.ts';
 import { keepCheckingRecords } from './recovery/check-loop.ts';
 import { handleWake } from './revisions/handle-wake.ts';
 import { sweep } from './revisions/sweep.ts';
@@ -118,7 +118,7 @@ export function startWorker(given: WorkerDeps): void {
   const deps = { ...given, kube: withDeletedNamespaces(given.kube) };
   const { settings, bus, revisions, observed, kube, log, scope } = deps;
   const prefix = settings.natsSubjectPrefix;
-  const meters = createWorkerMeters(deps.metrics);
+  const metrics = createWorkerMetrics(deps.metrics);
   const activity = createActivityPublisher(bus, prefix);
   scope.onStop('activity publisher', activity.stop);
   const letters = createDeadLetterOffice(bus, prefix, deps.deadLetters);
@@ -130,13 +130,13 @@ export function startWorker(given: WorkerDeps): void {
     kube,
     store: observed,
     log,
-    meters,
+    metrics,
     recorded,
     wakeActivity,
   };
   const databaseDeps = { ...deps, store: deps.databases, letters, wakeActivity };
   const consumptions = [
-    consumeRevisions(deps, { letters, meters, wakeActivity, sync }),
+    consumeRevisions(deps, { letters, metrics, wakeActivity, sync }),
     consumeSyncs(deps, letters, sync),
     startDatabaseConsumer(databaseDeps),
     watchMaxDeliveries(bus, { prefix, onDeadLetter: letters.message }),
@@ -203,12 +203,12 @@ function consumeRevisions(
   { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
   parts: {
     readonly letters: DeadLetterOffice;
-    readonly meters: ReturnType<typeof createWorkerMeters>;
+    readonly metrics: ReturnType<typeof createWorkerMetrics>;
     readonly wakeActivity: (identifier: string) => void;
     readonly sync: Omit<SyncDeps, 'signal'>;
   },
 ): Consumption {
-  const { letters, meters, wakeActivity } = parts;
+  const { letters, metrics, wakeActivity } = parts;
   const workerId = newUuid();
   const concurrency = settings.revisionConcurrency;
   const { findNamespace } = revisions;
@@ -227,7 +227,7 @@ function consumeRevisions(
           {
             revisions,
             log,
-            meters,
+            metrics,
             workerId,
             claimLeaseMs: settings.claimLeaseMs,
             attemptsMax: settings.attemptsMax,
@@ -280,7 +280,7 @@ function consumeSyncs(
     await handleSync(syncDeps, wake.value);
     if (message.deliveries === 1) {
       const seenAtMs = wake.value.seenAt ? timestampMs(wake.value.seenAt) : message.storedAtMs;
-      deps.meters.syncSeconds.observe({}, (Date.now() - seenAtMs) / 1_000);
+      deps.metrics.syncSeconds.observe({}, (Date.now() - seenAtMs) / 1_000);
     }
     return { kind: 'ack' };
   };

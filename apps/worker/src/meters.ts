@@ -7,9 +7,9 @@ const revisionBucketsSeconds = [0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 5, 3
 /** Time from the watcher's event to the updated row. The goal is 1 s at p99. */
 const syncBucketsSeconds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60];
 
-export type WorkerMeters = ReturnType<typeof createWorkerMeters>;
+export type WorkerMetrics = ReturnType<typeof createWorkerMetrics>;
 
-export function createWorkerMeters(metrics: Metrics) {
+export function createWorkerMetrics(metrics: Metrics) {
   return {
     attempts: metrics.counter('revision_tries_total', 'Attempts to apply revisions, by result.', [
       'operation',

@@ -1,7 +1,7 @@
 import type { ClaimedRevision, ClaimOutcome } from '@windlass/deployment-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, vi } from 'vitest';
-import { createWorkerMeters } from '../meters.ts';
+import { createWorkerMetrics } from '../meters.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
 
 /** The sixth claim: three attempts, and two workers that crashed while they gave up. */
@@ -44,7 +44,7 @@ it('counts attempts in the dead letter, not claims', async () => {
         renewClaim: notCalled,
       },
       log: createLog({ app: 'test', level: 'error', format: 'json', destination: { write() {} } }),
-      meters: createWorkerMeters(createMetrics('test')),
+      metrics: createWorkerMetrics(createMetrics('test')),
       workerId: 'w',
       claimLeaseMs: 1_000,
       attemptsMax: 3,

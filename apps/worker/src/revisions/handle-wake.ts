@@ -20,14 +20,14 @@ import type { Deployment } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
-import type { WorkerMeters } from '../meters.ts';
+import type { WorkerMetrics } from '../meters.ts';
 import { watchLease } from './lease-watch.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
   readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findStalled'>;
   readonly log: Log;
-  readonly meters: WorkerMeters;
+  readonly metrics: WorkerMetrics;
   readonly workerId: string;
   readonly claimLeaseMs: number;
   readonly attemptsMax: number;
@@ -110,7 +110,7 @@ async function carryOut(
       () => keepingClaim(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
-  deps.meters.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
+  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
   const fields = {
     identifier: claim.identifier,
     revision: claim.revision,
@@ -228,7 +228,7 @@ async function finishRevision(
     logLostClaim(deps, claim);
     return 'next';
   }
-  deps.meters.revisionSeconds.observe(
+  deps.metrics.revisionSeconds.observe(
     { operation: claim.operation, outcome: outcome.kind },
     (Date.now() - claim.createdAt.getTime()) / 1_000,
   );

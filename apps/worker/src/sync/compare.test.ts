@@ -1,7 +1,7 @@
 import { type Deployment, KubeError } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMeters } from '../meters.ts';
+import { createWorkerMetrics } from '../meters.ts';
 import { compareWithCluster } from './compare.ts';
 import { handleSync, type SyncDeps } from './handle-sync.ts';
 import { recheckDue } from './rechecks.ts';
@@ -55,7 +55,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
     kube: { get, list, listAll: list },
     store,
     log: createLog({ app: 'test', level: 'error', format: 'text' }),
-    meters: createWorkerMeters(createMetrics('test')),
+    metrics: createWorkerMetrics(createMetrics('test')),
     signal: new AbortController().signal,
     recorded: createRecordedVersions(),
     wakeActivity: () => undefined,

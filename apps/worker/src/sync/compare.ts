@@ -58,7 +58,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
           isGone,
         );
         if (!changed) continue;
-        deps.meters.comparedAbsent.inc();
+        deps.metrics.comparedAbsent.inc();
         deps.wakeActivity(identifier);
       } else {
         present.delete(key);

@@ -3,7 +3,7 @@ import { annotationNames } from '@windlass/deployment-model';
 import { type Deployment, fieldManager } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMeters } from '../meters.ts';
+import { createWorkerMetrics } from '../meters.ts';
 import { type SyncDeps, syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
@@ -44,7 +44,7 @@ async function reopenedBy(first: Deployment, again: Deployment): Promise<readonl
       },
     },
     log: createLog({ app: 'test', level: 'error', format: 'text' }),
-    meters: createWorkerMeters(createMetrics('test')),
+    metrics: createWorkerMetrics(createMetrics('test')),
     signal: new AbortController().signal,
     recorded: createRecordedVersions(),
     wakeActivity: () => undefined,

@@ -14,7 +14,7 @@ import { isRevisionOfOurs, podHashOf, readRunningSpec } from '@windlass/deployme
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
-import type { WorkerMeters } from '../meters.ts';
+import type { WorkerMetrics } from '../meters.ts';
 import { observe } from './observe.ts';
 import { isYoung, type JudgedHealth, readHealth, readHealthQuickly } from './read-health.ts';
 import type { RecordedVersions } from './recorded-versions.ts';
@@ -23,7 +23,7 @@ export type SyncDeps = {
   readonly kube: KubeClient;
   readonly store: ObservedStore;
   readonly log: Log;
-  readonly meters: WorkerMeters;
+  readonly metrics: WorkerMetrics;
   readonly signal: AbortSignal;
   /** The versions that this process has recorded, shared by syncs and writes of revisions. */
   readonly recorded: RecordedVersions;
@@ -196,7 +196,7 @@ async function reopenIfOlder(deps: SyncDeps, holder: DeploymentName, ended: numb
   if (again.metadata.deletionTimestamp !== undefined) return;
   const shown = readOwnership(again.metadata).revision;
   if (shown >= ended || !(await deps.store.reopenRevision(identifier, ended, shown))) return;
-  deps.meters.reopened.inc();
+  deps.metrics.reopened.inc();
   deps.log.warn('older_revision_in_cluster', { identifier, revision: shown, newest: ended });
 }
 

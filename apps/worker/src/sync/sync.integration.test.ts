@@ -7,7 +7,7 @@ import { RelistWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createWorkerMeters } from '../meters.ts';
+import { createWorkerMetrics } from '../meters.ts';
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 import { syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
@@ -110,7 +110,7 @@ describe('an outdated read', () => {
         kube,
         store: observed,
         log: createLog({ app: 'worker-test', level: 'error', format: 'text' }),
-        meters: createWorkerMeters(createMetrics('worker-test')),
+        metrics: createWorkerMetrics(createMetrics('worker-test')),
         signal: AbortSignal.timeout(45_000),
         recorded: createRecordedVersions(),
         wakeActivity: () => undefined,

@@ -1,14 +1,14 @@
 /** Metrics of this adapter. One set per process, for all connections and consumers. */
 import type { Metrics } from '@windlass/telemetry';
 
-export type ConnectionMeters = {
+export type ConnectionMetrics = {
   readonly connected: (isConnected: boolean) => void;
   readonly event: (event: string) => void;
 };
 
 type Verdicts = 'ack' | 'retry' | 'dead' | 'lost';
 
-export type ConsumerMeters = {
+export type ConsumerMetrics = {
   readonly message: (verdict: Verdicts) => void;
   readonly handled: (seconds: number) => void;
   readonly inFlight: (count: number) => void;
@@ -17,9 +17,9 @@ export type ConsumerMeters = {
   readonly restart: (reason: string) => void;
 };
 
-export type Meters = ConnectionMeters & {
+export type NatsMetrics = ConnectionMetrics & {
   readonly published: (outcome: string, seconds: number) => void;
-  readonly consumer: (stream: string, consumer: string) => ConsumerMeters;
+  readonly consumer: (stream: string, consumer: string) => ConsumerMetrics;
 };
 
 /** Publishing takes 1 ms on one machine, and up to its deadline while the server restarts. */
@@ -29,7 +29,7 @@ const publishBucketsSeconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5
 const handlerBucketsSeconds = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5, 30, 120];
 
 /** Creates the meters of a registry. Further calls return the same ones. */
-export function createMeters(metrics: Metrics): Meters {
+export function createNatsMetrics(metrics: Metrics): NatsMetrics {
   const connected = metrics.gauge('nats_connected', '1 while there is a connection to NATS.');
   const events = metrics.counter(
     'nats_connection_events_total',
@@ -42,7 +42,7 @@ export function createMeters(metrics: Metrics): Meters {
     ['outcome'],
     publishBucketsSeconds,
   );
-  const consumer = consumerMeters(metrics);
+  const consumer = createConsumerMetrics(metrics);
   return {
     connected: (isConnected) => connected.set(isConnected ? 1 : 0),
     event: (event) => events.inc({ event }),
@@ -51,7 +51,7 @@ export function createMeters(metrics: Metrics): Meters {
   };
 }
 
-function consumerMeters(metrics: Metrics): Meters['consumer'] {
+function createConsumerMetrics(metrics: Metrics): NatsMetrics['consumer'] {
   const names = ['stream', 'consumer'] as const;
   const messages = metrics.counter(
     'nats_messages_total',

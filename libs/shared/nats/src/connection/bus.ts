@@ -6,7 +6,7 @@ import { assert } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { JetStreamClient, NatsConnection } from 'nats';
-import { createMeters, type Meters } from '../meters.ts';
+import { createNatsMetrics, type NatsMetrics } from '../meters.ts';
 import { PublishWindow } from '../publish/window.ts';
 import { StreamKeeper } from '../streams/keeper.ts';
 import { type Attachment, dial } from './dial.ts';
@@ -60,7 +60,7 @@ export type Bus = {
 type BusInternals = {
   readonly link: Link;
   readonly log: Log;
-  readonly meters: Meters;
+  readonly metrics: NatsMetrics;
   readonly streams: StreamKeeper;
   readonly window: PublishWindow;
 };
@@ -76,14 +76,14 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
   assert(parsed.ok, parsed.ok ? '' : parsed.error);
   const { addresses, credentials, requiresTls } = parsed.value;
   const { log } = options;
-  const meters = createMeters(options.metrics);
+  const metrics = createNatsMetrics(options.metrics);
   const tls = options.tls ?? (requiresTls ? { caFile: null, certFile: null, keyFile: null } : null);
   const link = new Link({
     dial: () =>
       dial({ addresses, tls, name: options.name, credentials: options.credentials ?? credentials }),
     addresses,
     log,
-    meters,
+    metrics,
   });
   await link.open(options.connectDeadlineMs ?? connectDeadlineMsDefault, options.signal);
   return {
@@ -103,7 +103,7 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
     internal: {
       link,
       log,
-      meters,
+      metrics,
       streams: new StreamKeeper(link, log),
       window: new PublishWindow(),
     },

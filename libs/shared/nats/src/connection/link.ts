@@ -17,7 +17,7 @@ import {
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { DebugEvents, Events, type Status } from 'nats';
-import type { ConnectionMeters } from '../meters.ts';
+import type { ConnectionMetrics } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
 import type { Attachment, DialFailure } from './dial.ts';
 import { Faults } from './faults.ts';
@@ -33,7 +33,7 @@ export type LinkOptions = {
   /** Addresses without credentials, for the logs. */
   readonly addresses: readonly string[];
   readonly log: Log;
-  readonly meters: ConnectionMeters;
+  readonly metrics: ConnectionMetrics;
 };
 
 /** Called with each new attachment, and with null when it is lost. */
@@ -50,7 +50,7 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options;
-    options.meters.connected(false);
+    options.metrics.connected(false);
   }
 
   /** Aborts when the link is closed permanently. */
@@ -147,7 +147,7 @@ export class Link {
     signal: AbortSignal,
     isEnough: (failure: DialFailure) => boolean,
   ): Promise<DialFailure | null> {
-    const { log, meters, dial, addresses } = this.#options;
+    const { log, metrics, dial, addresses } = this.#options;
     let loggedMessage: string | null = null;
     let failure: DialFailure | null = null;
     for (let failures = 1; !signal.aborted; failures += 1) {
@@ -162,7 +162,7 @@ export class Link {
         break;
       }
       failure = dialled.error;
-      meters.event('dial_failed');
+      metrics.event('dial_failed');
       this.faults.report('connection', `no connection to NATS: ${failure.error.message}`);
       if (failure.error.message !== loggedMessage) {
         loggedMessage = failure.error.message;
@@ -177,12 +177,12 @@ export class Link {
   }
 
   #attach(attachment: Attachment): void {
-    const { log, meters } = this.#options;
+    const { log, metrics } = this.#options;
     const { connection } = attachment;
     this.#attachment = attachment;
     this.faults.clear('connection');
-    meters.connected(true);
-    meters.event('connected');
+    metrics.connected(true);
+    metrics.event('connected');
     log.info('nats_connected', {
       server: connection.getServer(),
       server_version: connection.info?.version,
@@ -198,16 +198,16 @@ export class Link {
   /** Reports the lost connection once, and starts to reconnect. */
   #detach(attachment: Attachment, error?: Error): void {
     if (this.#attachment !== attachment) return;
-    const { log, meters, addresses } = this.#options;
+    const { log, metrics, addresses } = this.#options;
     this.#attachment = null;
     this.#lostAtMs = performance.now();
-    meters.connected(false);
+    metrics.connected(false);
     this.#notify(null);
     if (this.closed.aborted) {
       log.info('nats_disconnected', { servers: addresses });
       return;
     }
-    meters.event('lost');
+    metrics.event('lost');
     log.warn('nats_connection_lost', {
       servers: addresses,
       ...(error === undefined ? {} : { error }),
@@ -222,7 +222,7 @@ export class Link {
 
   /** Logs what the server reports about the connection. Each kind is logged once per connection. */
   async #watch(attachment: Attachment): Promise<void> {
-    const { log, meters } = this.#options;
+    const { log, metrics } = this.#options;
     const logged = new Set<string>();
     const statuses = attachment.connection.status();
     const stop = () => {
@@ -233,7 +233,7 @@ export class Link {
     for await (const status of statuses) {
       const event = connectionEvent(status);
       if (event === null) continue;
-      meters.event(event);
+      metrics.event(event);
       const reason = typeof status.data === 'string' ? status.data : '';
       const detail = status.permissionContext;
       if (detail !== undefined) {

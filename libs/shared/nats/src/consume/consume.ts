@@ -30,7 +30,7 @@ import { type ApiFailure, apiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import type { Attachment } from '../connection/dial.ts';
 import type { ReceivedMessage } from '../message.ts';
-import type { ConsumerMeters } from '../meters.ts';
+import type { ConsumerMetrics } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
 import { Acknowledger } from './delivery.ts';
 import { type HandlerContext, Handlers } from './handlers.ts';
@@ -112,23 +112,23 @@ export type Consumption = {
 
 /** Starts to consume as soon as the server, stream and consumer are available. */
 export function consume(bus: Bus, options: ConsumeOptions): Consumption {
-  const { link, meters: allMeters } = bus.internal;
+  const { link, metrics: busMetrics } = bus.internal;
   const { stream, consumer } = options;
   assert(options.concurrency >= 1 && options.deliveriesMax >= 1, `${consumer} would do nothing`);
   assert(options.ackWaitMs >= ackWaitMsMin, `${consumer} has an ackWaitMs below ${ackWaitMsMin}`);
   const log = bus.internal.log.child({ stream, consumer });
-  const meters = allMeters.consumer(stream, consumer);
+  const metrics = busMetrics.consumer(stream, consumer);
   const stopping = new AbortController();
   const handlers = new Handlers(
     { ...options, handlerDeadlineMs: options.handlerDeadlineMs ?? handlerDeadlineMsDefault },
     {
       acknowledger: new Acknowledger(link, options.ackWaitMs, stopping.signal),
       log,
-      meters,
+      metrics,
     },
   );
-  const backlog = setInterval(() => void readBacklog(bus, options, meters), backlogIntervalMs);
-  const loop = pullForever({ bus, options, handlers, log, meters, stopping: stopping.signal });
+  const backlog = setInterval(() => void readBacklog(bus, options, metrics), backlogIntervalMs);
+  const loop = pullForever({ bus, options, handlers, log, metrics, stopping: stopping.signal });
   let stopped: Promise<void> | null = null;
   const stop = async (deadlineMs: number) => {
     clearInterval(backlog);
@@ -151,12 +151,12 @@ type LoopContext = {
   readonly options: ConsumeOptions;
   readonly handlers: Handlers;
   readonly log: Bus['internal']['log'];
-  readonly meters: ConsumerMeters;
+  readonly metrics: ConsumerMetrics;
   readonly stopping: AbortSignal;
 };
 
 async function pullForever(context: LoopContext): Promise<void> {
-  const { bus, handlers, log, meters } = context;
+  const { bus, handlers, log, metrics } = context;
   const { link, streams } = bus.internal;
   const signal = AbortSignal.any([context.stopping, link.closed]);
   const { stream, consumer } = context.options;
@@ -164,7 +164,7 @@ async function pullForever(context: LoopContext): Promise<void> {
   let logged = '';
   const failed = (reason: string, detail: string) => {
     failures += 1;
-    meters.restart(reason);
+    metrics.restart(reason);
     // A repeated problem is only logged once.
     if (logged === `${reason} ${detail}`) return;
     logged = `${reason} ${detail}`;
@@ -234,13 +234,13 @@ async function ensureConsumer(
 async function readBacklog(
   bus: Bus,
   { stream, consumer }: ConsumeOptions,
-  meters: ConsumerMeters,
+  metrics: ConsumerMetrics,
 ): Promise<void> {
   const { link, log } = bus.internal;
   if (link.attachment === null) return;
   try {
     const info = await link.attachment.manager.consumers.info(stream, consumer);
-    meters.backlog(info.num_pending, info.num_ack_pending);
+    metrics.backlog(info.num_pending, info.num_ack_pending);
   } catch (error) {
     // The loop detects and reports the problem itself. Here, only the graph has a gap.
     log.debug('nats_backlog_unknown', { stream, consumer, error });

@@ -8,7 +8,7 @@ import { systemRandom } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
-import type { ConsumerMeters } from '../meters.ts';
+import type { ConsumerMetrics } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
 import type { Acknowledger, Delivery } from './delivery.ts';
 import { decide, type RetryPolicy, type Verdict } from './verdict.ts';
@@ -55,7 +55,7 @@ export class Handlers {
   readonly #options: HandlersOptions;
   readonly #acknowledger: Acknowledger;
   readonly #log: Log;
-  readonly #meters: ConsumerMeters;
+  readonly #metrics: ConsumerMetrics;
   readonly #waiting: Held[] = [];
   readonly #running = new Set<Held>();
   readonly #slow = new Set<Held>();
@@ -69,13 +69,13 @@ export class Handlers {
     edge: {
       readonly acknowledger: Acknowledger;
       readonly log: Log;
-      readonly meters: ConsumerMeters;
+      readonly metrics: ConsumerMetrics;
     },
   ) {
     this.#options = options;
     this.#acknowledger = edge.acknowledger;
     this.#log = edge.log;
-    this.#meters = edge.meters;
+    this.#metrics = edge.metrics;
     this.#working = setInterval(
       () => this.#sendInProgress(),
       options.ackWaitMs / workingPerAckWait,
@@ -112,7 +112,7 @@ export class Handlers {
       void this.#acknowledger.retry(delivery, this.#isStopping ? 0 : noRoomDelayMs);
       return;
     }
-    if (delivery.message.deliveries > 1) this.#meters.redelivery();
+    if (delivery.message.deliveries > 1) this.#metrics.redelivery();
     this.#waiting.push({ delivery, abort: new AbortController(), isOverdue: false });
     this.#startNext();
   }
@@ -134,7 +134,7 @@ export class Handlers {
     if (abandoned.length === 0) return;
     this.#log.warn('nats_handlers_abandoned', { messages: abandoned.length });
     for (const { delivery } of abandoned) {
-      this.#meters.message('lost');
+      this.#metrics.message('lost');
       await this.#acknowledger.retry(delivery, 0);
     }
   }
@@ -164,7 +164,7 @@ export class Handlers {
       this.#running.add(held);
       void this.#run(held);
     }
-    this.#meters.inFlight(this.#running.size);
+    this.#metrics.inFlight(this.#running.size);
   }
 
   async #run(held: Held): Promise<void> {
@@ -175,7 +175,7 @@ export class Handlers {
       await this.#settle(held, verdict);
     } catch (error) {
       // Only a bug in this adapter can throw here. The message is delivered again after ack_wait.
-      this.#meters.message('lost');
+      this.#metrics.message('lost');
       this.#log.error('nats_settling_failed', { ...place(held.delivery), error });
     }
     clearTimeout(slow);
@@ -218,7 +218,7 @@ export class Handlers {
       return { kind: 'retry', reason: error instanceof Error ? error.message : String(error) };
     } finally {
       clearTimeout(deadline);
-      this.#meters.handled((performance.now() - startedMs) / 1_000);
+      this.#metrics.handled((performance.now() - startedMs) / 1_000);
     }
   }
 
@@ -300,7 +300,7 @@ export class Handlers {
   }
 
   #count(isSent: boolean, verdict: 'ack' | 'retry' | 'dead'): void {
-    this.#meters.message(isSent ? verdict : 'lost');
+    this.#metrics.message(isSent ? verdict : 'lost');
   }
 
   #sendInProgress(): void {

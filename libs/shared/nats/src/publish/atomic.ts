@@ -77,7 +77,7 @@ export async function publishAtomic(
 ): Promise<Result<number, AtomicFailure>> {
   const { messages } = batch;
   assert(messages.length >= 1 && messages.length <= atomicMessagesMax, 'a batch is in bounds');
-  const { link, meters, streams } = bus.internal;
+  const { link, metrics, streams } = bus.internal;
   const startedMs = performance.now();
   const deadlineAtMs = startedMs + (batch.deadlineMs ?? deadlineMsDefault);
   const remainingMs = () => Math.max(0, deadlineAtMs - performance.now());
@@ -96,7 +96,7 @@ export async function publishAtomic(
     await pause(Math.min(pauseMs, remainingMs()), link.closed);
   }
   const label = outcome.ok ? 'stored' : outcome.error.kind;
-  meters.published(label, (performance.now() - startedMs) / 1_000);
+  metrics.published(label, (performance.now() - startedMs) / 1_000);
   return outcome;
 }
 

@@ -62,7 +62,7 @@ export type PublishResult = Result<Published, PublishFailure>;
 
 /** Publishes one message, and waits until its stream has it on disk. Never throws. */
 export async function publish(bus: Bus, publication: Publication): Promise<PublishResult> {
-  const { link, meters, window } = bus.internal;
+  const { link, metrics, window } = bus.internal;
   const startedMs = performance.now();
   const deadlineAtMs = startedMs + (publication.deadlineMs ?? deadlineMsDefault);
   const traceparent =
@@ -83,7 +83,7 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
   const target = publication.subject.split('.', 3).join('.');
   if (outcome.ok) link.faults.clear(target);
   else link.faults.report(target, `can't publish to ${target}: ${outcome.error.reason}`);
-  meters.published(label, (performance.now() - startedMs) / 1_000);
+  metrics.published(label, (performance.now() - startedMs) / 1_000);
   return outcome;
 }
 

@@ -13,7 +13,7 @@ const clock = { monotonicMs: () => 0 };
 describe('a processor with a fence', () => {
   it('stores the batches in order', async () => {
     const { log, stored } = logModel();
-    const processor = fencedProcessor(log, clock, meters());
+    const processor = fencedProcessor(log, clock, metrics());
     await processor.start(context, record(0));
     await processor.process([record(1), record(2)], context);
     await processor.process([record(3)], context);
@@ -22,7 +22,7 @@ describe('a processor with a fence', () => {
 
   it('skips records that a late batch of a former owner has already stored', async () => {
     const { late, log, stored } = logModel();
-    const processor = fencedProcessor(log, clock, meters());
+    const processor = fencedProcessor(log, clock, metrics());
     await processor.start(context, record(0));
     late([record(1), record(2), record(3)]);
     await processor.process([record(1), record(2)], context);
@@ -32,7 +32,7 @@ describe('a processor with a fence', () => {
 
   it('checks the log if an answer is missing', async () => {
     const { answers, log, stored } = logModel();
-    const processor = fencedProcessor(log, clock, meters());
+    const processor = fencedProcessor(log, clock, metrics());
     await processor.start(context, record(0));
     answers.push({ kind: 'unknown' });
     await processor.process([record(1)], context);
@@ -41,7 +41,7 @@ describe('a processor with a fence', () => {
 
   it('publishes nothing after the lease has ended', async () => {
     const { log, stored } = logModel();
-    const processor = fencedProcessor(log, clock, meters());
+    const processor = fencedProcessor(log, clock, metrics());
     const over = { ...context, ownedUntilMs: () => 0 };
     await expect(processor.process([record(1)], over)).rejects.toThrow('the lease of s has ended');
     expect(stored).toEqual([]);
@@ -71,7 +71,7 @@ function logModel() {
   return { answers: results, late, log, stored };
 }
 
-function meters() {
+function metrics() {
   return { duplicates: () => undefined, overtaken: () => undefined };
 }
 

@@ -60,7 +60,7 @@ class LeaseOver extends Error {
 export function fencedProcessor(
   log: FencedLog,
   clock: Pick<Clock, 'monotonicMs'>,
-  meters: OutputMeters,
+  metrics: OutputMeters,
 ): Required<Omit<ShardProcessor, 'flush' | 'park'>> {
   /** The latest entry of the log, as far as this writer knows. */
   let newest: LastEntry | null = null;
@@ -77,7 +77,7 @@ export function fencedProcessor(
 
   async function process(records: readonly ConsumedRecord[], context: ShardContext): Promise<void> {
     let rest = notStored(records);
-    if (rest.length < records.length) meters.duplicates(records.length - rest.length);
+    if (rest.length < records.length) metrics.duplicates(records.length - rest.length);
     while (rest.length > 0) {
       const ownedMs = context.ownedUntilMs() - clock.monotonicMs();
       if (context.signal.aborted || ownedMs <= 0) throw new LeaseOver(context.shardId);
@@ -93,10 +93,10 @@ export function fencedProcessor(
         return;
       }
       if (outcome.kind === 'failed') throw outcome.error;
-      if (outcome.kind === 'stale') meters.overtaken();
+      if (outcome.kind === 'stale') metrics.overtaken();
       await readLastEntry();
       const remaining = notStored(rest);
-      if (outcome.kind !== 'unknown') meters.duplicates(rest.length - remaining.length);
+      if (outcome.kind !== 'unknown') metrics.duplicates(rest.length - remaining.length);
       // The log knows the IDs, but doesn't have the records: another program used the same IDs.
       if (outcome.kind === 'duplicate' && remaining.length === rest.length) throw outcome.error;
       rest = remaining;

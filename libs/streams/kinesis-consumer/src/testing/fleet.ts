@@ -188,7 +188,7 @@ export class FleetModel {
       reachesOutput: async () => (await links.output.call(() => true)).ok,
       processorOf: (shardId) => {
         const log = this.output.log(links.output, shardId);
-        return this.#options.bend(this.#counted(fencedProcessor(log, time, noMeters)));
+        return this.#options.bend(this.#counted(fencedProcessor(log, time, noMetrics)));
       },
     } satisfies Partial<ConsumerPorts>;
   }
@@ -227,7 +227,7 @@ export class FleetModel {
   }
 }
 
-const noMeters: OutputMeters = {
+const noMetrics: OutputMeters = {
   duplicates: () => undefined,
   overtaken: () => undefined,
 };
