@@ -35,7 +35,7 @@ import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
-import type { DeploymentDependencies } from './deployments/dependencies.ts';
+import type { DeploymentDeps } from './deployments/dependencies.ts';
 import { createAdmission } from './deployments/policy.ts';
 import { deploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
@@ -54,7 +54,7 @@ import { type ApiServerOptions, addApi } from './server.ts';
 import { createStreamMonitor, type StreamMonitor } from './streams/monitor.ts';
 import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
 
-export type ApiParts = {
+export type ApiDeps = {
   readonly settings: ApiSettings;
   readonly scope: Scope;
   readonly log: Log;
@@ -94,16 +94,16 @@ const streamsJoinDeadlineMs = 5_000;
 const closeShare = 0.7;
 
 /** Starts everything and listens. Each part registers its stop function with the scope. */
-export async function startApi(parts: ApiParts): Promise<RunningApi> {
-  const { settings, scope, log, metrics, journal, health } = parts;
+export async function startApi(deps: ApiDeps): Promise<RunningApi> {
+  const { settings, scope, log, metrics, journal, health } = deps;
   const rejections = createRejectionAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
   scope.onStop('refusals', rejections.stop);
   const feed = createActivityFeed({ journal, log });
   scope.onStop('activity-feed', feed.stop);
-  const streams = startStreamMonitor(parts);
+  const streams = startStreamMonitor(deps);
   const messaging = startMessaging({
     journal,
-    connectBus: parts.connectBus,
+    connectBus: deps.connectBus,
     subjectPrefix: settings.natsSubjectPrefix,
     streamReplicas: settings.natsStreamReplicas,
     onActivity: feed.wake,
@@ -113,7 +113,7 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   });
   scope.onStop('messaging', messaging.stop);
   health.optional('nats', messaging.check);
-  const housekeeping = startHousekeeping(parts);
+  const housekeeping = startHousekeeping(deps);
   scope.onStop('housekeeping', housekeeping.stop);
   const events = createEventStreams({
     journal,
@@ -141,17 +141,17 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
     feed.wake();
   };
 
-  const teams = startTeams(parts);
-  const locks = await startLocks(parts);
-  const server = createServer(parts);
+  const teams = startTeams(deps);
+  const locks = await startLocks(deps);
+  const server = createServer(deps);
   // Streams never end by themselves, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   await addApi(server, {
-    ...dependenciesOfJobs(parts, { waits, logStreams: logStreamsOf(parts), onCommitted }),
+    ...buildRouteDeps(deps, { waits, logStreams: logStreamsOf(deps), onCommitted }),
     locks,
     streams,
     events,
-    overview: overviewOf(parts, {
+    overview: overviewOf(deps, {
       inspectNats: messaging.inspect,
       locks,
       streams,
@@ -173,14 +173,14 @@ export async function startApi(parts: ApiParts): Promise<RunningApi> {
   return { ...listening, readTeams: teams.read, usableBus: messaging.usableBus };
 }
 
-function startStreamMonitor({ settings, scope, log, metrics }: ApiParts): StreamMonitor {
+function startStreamMonitor({ settings, scope, log, metrics }: ApiDeps): StreamMonitor {
   const subjectPrefix = settings.natsSubjectPrefix;
   const monitor = createStreamMonitor({ subjectPrefix, clock: systemClock, log, metrics });
   scope.onStop('stream-monitor', monitor.stop);
   return monitor;
 }
 
-function startTeams({ settings, teams: store, scope, health, log }: ApiParts): TeamDirectory {
+function startTeams({ settings, teams: store, scope, health, log }: ApiDeps): TeamDirectory {
   const rules = safetyPolicyOf(settings);
   const teams = startTeamDirectory({ store, rules, monotonicMs: systemClock.monotonicMs, log });
   scope.onStop('teams', teams.stop);
@@ -188,12 +188,12 @@ function startTeams({ settings, teams: store, scope, health, log }: ApiParts): T
   return teams;
 }
 
-function logStreamsOf({ settings, scope, log }: ApiParts): LogStreams {
+function logStreamsOf({ settings, scope, log }: ApiDeps): LogStreams {
   const heartbeatMs = settings.eventHeartbeatMs;
   return createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs: systemClock.nowMs, log });
 }
 
-function createServer({ settings, log, metrics, health }: ApiParts): FastifyInstance {
+function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInstance {
   return createHttpServer({
     app: 'api',
     log,
@@ -212,9 +212,9 @@ function createServer({ settings, log, metrics, health }: ApiParts): FastifyInst
 }
 
 /** The endpoints of each job only get what they need. The two `readDatabase…` functions are their only link. */
-function dependenciesOfJobs(
-  { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiParts,
-  running: Pick<DeploymentDependencies, 'waits' | 'logStreams' | 'onCommitted'>,
+function buildRouteDeps(
+  { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiDeps,
+  running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases'> {
   const policy = safetyPolicyOf(settings);
   const shared = {
@@ -257,7 +257,7 @@ function dependenciesOfJobs(
 }
 
 function overviewOf(
-  { requests, status, databases, journal, recovery, installation, kube, log }: ApiParts,
+  { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
   running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats'>,
 ): OverviewReader {
   const { nowMs } = systemClock;

@@ -32,7 +32,7 @@ export type OpenapiDocument = {
 };
 
 export async function openapiDocument(): Promise<OpenapiDocument> {
-  const server = await serverWithoutParts();
+  const server = await createServerWithoutDeps();
   const document = JSON.stringify(server.swagger());
   await server.close();
   const parsed: OpenapiDocument = JSON.parse(document);
@@ -40,7 +40,7 @@ export async function openapiDocument(): Promise<OpenapiDocument> {
 }
 
 /** Answers calls that need no user and no other server. Doesn't listen; the caller closes it. */
-export async function serverWithoutParts(): Promise<FastifyInstance> {
+export async function createServerWithoutDeps(): Promise<FastifyInstance> {
   const server = createHttpServer({
     app: 'api',
     log: createLog({ app: 'api', level: 'error', format: 'json' }),

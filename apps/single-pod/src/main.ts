@@ -19,7 +19,7 @@ import {
   createHealth,
   type Health,
   type Scope,
-  startPart,
+  startComponent,
 } from '@windlass/lifecycle';
 import { type Bus, connectNats, natsOptionsOf } from '@windlass/nats';
 import {
@@ -81,11 +81,11 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     name: string,
     log: AppContext<SinglePodSettings>['log'],
     start: (scope: Scope, health: Health) => Promise<void>,
-  ) => startPart({ name, scope, health, log, start });
+  ) => startComponent({ name, scope, health, log, start });
   // A restart doesn't fix NATS, and would stop the API too. So these parts wait, and don't fail.
   const stopped = once(scope.signal, 'abort').then(() => null);
   const usableBus = Promise.race([api.usableBus, stopped]);
-  part('workers', logOf('worker'), async (partScope) => {
+  part('workers', logOf('worker'), async (componentScope) => {
     const bus = await usableBus;
     if (bus === null) return;
     const log = logOf('worker');
@@ -99,21 +99,28 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
       kube,
       log,
       metrics,
-      scope: partScope,
+      scope: componentScope,
     });
   });
-  part('watcher', logOf('watcher'), async (partScope, partHealth) => {
+  part('watcher', logOf('watcher'), async (componentScope, componentHealth) => {
     const bus = await usableBus;
     if (bus === null) return;
     const log = logOf('watcher');
     // Without the cluster, the API still accepts requests. So it must stay ready.
-    const health = { ...partHealth, readiness: partHealth.optional };
-    startWatcher({ settings, bus, kube, log, metrics, health, scope: partScope });
+    const health = { ...componentHealth, readiness: componentHealth.optional };
+    startWatcher({ settings, bus, kube, log, metrics, health, scope: componentScope });
   });
-  part('reconciler', logOf('reconciler'), async (partScope) => {
+  part('reconciler', logOf('reconciler'), async (componentScope) => {
     const log = logOf('reconciler');
     const reconcilerStore = createReconcilerStore(postgres);
-    startReconciler({ settings, store: reconcilerStore, kube, log, metrics, scope: partScope });
+    startReconciler({
+      settings,
+      store: reconcilerStore,
+      kube,
+      log,
+      metrics,
+      scope: componentScope,
+    });
   });
 }
 

@@ -201,14 +201,14 @@ export function startWorker(given: WorkerDeps): void {
 
 function consumeRevisions(
   { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
-  parts: {
+  shared: {
     readonly letters: DeadLetterOffice;
     readonly metrics: ReturnType<typeof createWorkerMetrics>;
     readonly wakeActivity: (identifier: string) => void;
     readonly sync: Omit<SyncDeps, 'signal'>;
   },
 ): Consumption {
-  const { letters, metrics, wakeActivity } = parts;
+  const { letters, metrics, wakeActivity } = shared;
   const workerId = newUuid();
   const concurrency = settings.revisionConcurrency;
   const { findNamespace } = revisions;
@@ -238,7 +238,7 @@ function consumeRevisions(
               attempting(claim.namespace);
               const holdsClaim = async () =>
                 isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
-              const sync = { ...parts.sync, signal };
+              const sync = { ...shared.sync, signal };
               const deps: AttemptDeps = {
                 kube,
                 signal,
@@ -254,7 +254,7 @@ function consumeRevisions(
               return attemptRevision(deps, claim);
             },
             recordWritten: (claim, object) =>
-              recordWritten({ ...parts.sync, signal }, claim, object),
+              recordWritten({ ...shared.sync, signal }, claim, object),
           },
           identifier,
         ),

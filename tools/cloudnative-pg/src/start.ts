@@ -55,7 +55,7 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
   });
   const servers = createServers(join(folder, 'databases'));
   const databases = createDatabases(kube, servers);
-  const parts = [
+  const loops = [
     provideVolumes({ kube, log, signal }),
     runInstances({ kube, databases, log, signal }),
   ];
@@ -63,7 +63,7 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
     exited: operator.process.exited,
     stop: async () => {
       stopping.abort();
-      await Promise.all(parts);
+      await Promise.all(loops);
       await servers.close();
       try {
         await removeWebhooks();

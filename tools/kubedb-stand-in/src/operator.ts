@@ -31,7 +31,12 @@ import { startBackups } from './backups.ts';
 import { ensure, fieldManager } from './definitions.ts';
 import { type KubeDbDriver, kubeDbDrivers } from './drivers.ts';
 import type { StandInOptions } from './options.ts';
-import { type DatabaseObject, keptParts, managedSelector, ownedParts } from './parts.ts';
+import {
+  buildOwnedObjects,
+  buildRetainedObjects,
+  type DatabaseObject,
+  managedSelector,
+} from './parts.ts';
 import { nextRequest, type OpsRequest, resourceChange } from './requests.ts';
 import type { Credentials } from './servers.ts';
 import { createTurns } from './turns.ts';
@@ -153,11 +158,11 @@ async function provide(
   { driver, namespace, name }: Subject,
   database: DatabaseObject,
 ): Promise<void> {
-  const { secret, claims } = keptParts(driver.resource, database, newPassword());
+  const { secret, claims } = buildRetainedObjects(driver.resource, database, newPassword());
   await ensure(kube, secrets, secret);
   for (const claim of claims) await ensure(kube, persistentVolumeClaims, claim);
   const { port } = driver.connection({ resourceName: name, namespace });
-  const { statefulSet, service } = ownedParts(driver.resource, database, port);
+  const { statefulSet, service } = buildOwnedObjects(driver.resource, database, port);
   await ensure(kube, statefulSets, statefulSet);
   const replicas = database.spec?.replicas ?? 1;
   await patch(kube, statefulSets, { namespace, name }, [

@@ -32,7 +32,7 @@ function labels(kind: ObjectKind, name: string): Readonly<Record<string, string>
  * The pods, which KWOK makes ready, and their Service. They are deleted with the database's
  * resource.
  */
-export function ownedParts(kind: ObjectKind, database: DatabaseObject, port: number) {
+export function buildOwnedObjects(kind: ObjectKind, database: DatabaseObject, port: number) {
   const { name = '', namespace = '', uid = '' } = database.metadata;
   const owner = { apiVersion: `${kind.group}/${kind.version}`, kind: kind.kind, name, uid };
   const metadata = { name, namespace, labels: labels(kind, name), ownerReferences: [owner] };
@@ -59,7 +59,7 @@ export function ownedParts(kind: ObjectKind, database: DatabaseObject, port: num
 }
 
 /** The objects that remain if the resource is deleted with `deletionPolicy: Halt`. */
-export function keptParts(kind: ObjectKind, database: DatabaseObject, password: string) {
+export function buildRetainedObjects(kind: ObjectKind, database: DatabaseObject, password: string) {
   const { name = '', namespace = '' } = database.metadata;
   const { storage, replicas = 1 } = database.spec ?? {};
   const secret: KubeInput = {

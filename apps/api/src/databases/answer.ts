@@ -9,7 +9,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { scopeOf } from '../http/caller.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
 import type { WaitPlace, WaitPlaces } from '../http/wait-places.ts';
-import type { DatabaseDependencies } from './dependencies.ts';
+import type { DatabaseDeps } from './dependencies.ts';
 import { refusalOf } from './refusals.ts';
 import { databaseTag, presentDatabase } from './schemas/database.ts';
 import { presentOperation } from './schemas/operation.ts';
@@ -24,7 +24,7 @@ const retryAfterSeconds = '2';
 
 /** @throws WindlassError if the outcome is a refusal */
 export async function sendAccepted(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   {
@@ -59,7 +59,7 @@ export async function sendAccepted(
 }
 
 export async function sendPut(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   { kind, database, earlier, added }: AcceptedPut,

@@ -8,11 +8,11 @@ import { parseIfMatch } from '../http/entity-tag.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { sendAccepted } from './answer.ts';
-import type { DatabaseDependencies } from './dependencies.ts';
+import type { DatabaseDeps } from './dependencies.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export function acceptance(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   action: string,
   body: unknown,
@@ -30,7 +30,7 @@ export function acceptance(
 
 /** Accepts an operation on a database and sends the response. */
 export async function acceptOperation(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   {

@@ -24,13 +24,13 @@ import { sendAccepted } from './answer.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { acceptance } from './change.ts';
-import type { DatabaseDependencies } from './dependencies.ts';
+import type { DatabaseDeps } from './dependencies.ts';
 import { requireSource } from './find.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export async function createDatabase(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: OperationWaitQuery,
@@ -46,7 +46,7 @@ export async function createDatabase(
 
 /** @throws WindlassError if the body is not valid, or not allowed */
 export async function prepareCreation(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   sent: CreateDatabaseBody,
 ): Promise<{ readonly creation: NewDatabase; readonly offer: EngineOffer | null }> {
@@ -80,11 +80,7 @@ export async function prepareCreation(
 }
 
 /** Otherwise, a pipeline would create an empty database, and connect its deployments to that one. */
-async function requireNoUnknownObject(
-  { recovery }: DatabaseDependencies,
-  name: string,
-  namespace: string,
-) {
+async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, namespace: string) {
   const found = (await recovery.listUnknown()).find(
     (each) => each.kind === 'database' && each.identifier === name && each.namespace === namespace,
   );
@@ -97,7 +93,7 @@ async function requireNoUnknownObject(
 
 /** A deleted database can be created again in its namespace, even if that is no longer allowed. */
 async function hasKeptData(
-  { databases }: DatabaseDependencies,
+  { databases }: DatabaseDeps,
   { caller }: FastifyRequest,
   name: string,
   namespace: string,
@@ -118,7 +114,7 @@ const updatesMax = 100;
 
 /** The backup to restore; null without one. */
 async function findSource(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   { restore, engine, namespace }: CreateDatabaseBody,
 ): Promise<Source | null> {

@@ -6,7 +6,7 @@ import type { NamespaceAdmission } from '../auth/namespaces.ts';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
 
-export type DatabaseDependencies = {
+export type DatabaseDeps = {
   readonly databases: DatabaseStore;
   readonly journal: Pick<Journal, 'audit'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;

@@ -4,11 +4,11 @@ import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { scopeOf } from '../http/caller.ts';
-import type { DatabaseDependencies } from './dependencies.ts';
+import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './refusals.ts';
 
 export async function requireDatabase(
-  { databases }: Pick<DatabaseDependencies, 'databases'>,
+  { databases }: Pick<DatabaseDeps, 'databases'>,
   request: FastifyRequest,
   target: string,
 ): Promise<DatabaseRecord> {
@@ -19,7 +19,7 @@ export async function requireDatabase(
 
 /** The database that backups belong to. It may be deleted, because backups outlive it. */
 export async function requireSource(
-  { databases }: Pick<DatabaseDependencies, 'databases'>,
+  { databases }: Pick<DatabaseDeps, 'databases'>,
   request: FastifyRequest,
   target: string,
 ): Promise<DatabaseRecord> {
@@ -32,7 +32,7 @@ type Found = { readonly database: DatabaseRecord; readonly driver: Driver };
 
 /** @throws WindlassError if there is no such database, or no operator runs it yet */
 export async function findRunning(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   target: string,
 ): Promise<Found> {
@@ -44,7 +44,7 @@ export async function findRunning(
 }
 
 export async function requireOperation(
-  { databases }: DatabaseDependencies,
+  { databases }: DatabaseDeps,
   request: FastifyRequest,
   id: string,
 ): Promise<DatabaseOperation> {

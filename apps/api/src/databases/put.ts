@@ -11,14 +11,14 @@ import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
 import { acceptance, ifVersionOf } from './change.ts';
 import { askedOf, prepareCreation } from './create.ts';
-import type { DatabaseDependencies } from './dependencies.ts';
+import type { DatabaseDeps } from './dependencies.ts';
 import { refusalOf } from './refusals.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun, PutQuery } from './schemas/put.ts';
 
 /** @param body with the name from the path */
 export async function putDatabase(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: PutQuery,
@@ -44,7 +44,7 @@ export async function putDatabase(
 
 /** Does the part that needs the cluster, so that no row is locked meanwhile. */
 async function prepare(
-  deps: DatabaseDependencies,
+  deps: DatabaseDeps,
   request: FastifyRequest,
   body: CreateDatabaseBody,
 ): Promise<Pick<PutDatabaseInput, 'creation' | 'plan'>> {

@@ -9,7 +9,7 @@ import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
 import { type Change, carryOutChange } from './change.ts';
 import { acceptCreation, tryCreation } from './create.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { toRejectedDryRun } from './dry-run.ts';
 import {
   type AdoptCall,
@@ -21,7 +21,7 @@ import { identifierTaken, objectTaken, refusalOf } from './refusals.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 
 export async function adoptDeployment(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: ChangeQuery,

@@ -6,7 +6,7 @@ import { actorOf } from '../http/caller.ts';
 import { entityTag } from '../http/entity-tag.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { WaitQuery } from './schemas/parameters.ts';
 import { presentRequest, type Waited } from './schemas/request.ts';
@@ -24,7 +24,7 @@ const retryAfterSeconds = '1';
  * @param produce saves or reads the request. Its status is 202 if something was queued, 200 if not
  */
 export async function respondWithRequest(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: WaitQuery,

@@ -24,7 +24,7 @@ import { parseIfMatch } from '../http/entity-tag.ts';
 import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
 import { findRequest } from './find.ts';
 import { invalidChange } from './patched-spec.ts';
@@ -61,7 +61,7 @@ export type Change = {
 export const noVersion = -1;
 
 export async function carryOutChange(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: ChangeQuery,
@@ -94,7 +94,7 @@ export async function carryOutChange(
 
 /** What all changes take from the call and from the settings. */
 export async function callOf(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   target: ChangeInput['target'],
 ): Promise<Omit<ChangeInput, 'payloadHash' | 'operation' | 'plan'>> {
@@ -113,7 +113,7 @@ export async function callOf(
 
 /** Checks a change against the rules and the policy. Null if it is accepted. */
 export function admitChange(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   caller: Caller,
   current: CurrentRequest,
   { spec, patch }: SpecChange,
@@ -147,7 +147,7 @@ function findPresent(
   return [Object.fromEntries(unchanged), running];
 }
 
-async function tryChange(deps: DeploymentDependencies, input: ChangeInput): Promise<DryRun> {
+async function tryChange(deps: DeploymentDeps, input: ChangeInput): Promise<DryRun> {
   // A dry run always needs a cluster, so check this first.
   requireKube(deps.kube);
   const outcome = await deps.requests.changeRequest({ ...input, key: null, dryRun: true });
@@ -156,7 +156,7 @@ async function tryChange(deps: DeploymentDependencies, input: ChangeInput): Prom
 
 /** Completes a dry run of the store with one in the cluster. */
 export async function dryRunOutcome(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   { operation, target, adopted }: Pick<ChangeInput, 'operation' | 'target' | 'adopted'>,
   outcome: PutOutcome,
 ): Promise<DryRun> {
@@ -173,7 +173,7 @@ export async function dryRunOutcome(
  * request has now. If the request changes before the update, that version no longer matches.
  */
 async function desiredVersion(
-  deps: Pick<DeploymentDependencies, 'requests'>,
+  deps: Pick<DeploymentDeps, 'requests'>,
   request: FastifyRequest,
   scope: Scope,
   target: ChangeInput['target'],

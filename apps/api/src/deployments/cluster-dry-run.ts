@@ -104,13 +104,13 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Sho
     const problem = { code: obstacleCodes[obstacle], field: null, message };
     return { ...manifests, problems: [problem], diff: [] };
   }
-  const parts = await Promise.all(
+  const results = await Promise.all(
     plan.calls.map((call) => dryRunCall(kube, call, state, identity)),
   );
   return {
     ...manifests,
-    problems: parts.flatMap(({ problems }) => problems),
-    diff: parts.flatMap(({ diff }) => diff),
+    problems: results.flatMap(({ problems }) => problems),
+    diff: results.flatMap(({ diff }) => diff),
   };
 }
 

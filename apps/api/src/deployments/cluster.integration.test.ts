@@ -447,9 +447,12 @@ describe('without a cluster', () => {
     expect(made.status).toBe(202);
     await finishOldestRevision(own, 'alone');
     await showDeployment(own, made.body);
-    for (const part of ['pods', 'events', 'logs']) {
-      const response = await own.call('alice', 'GET', `${deploymentsPath}/alone/${part}`);
-      expect({ part, status: response.status }).toEqual({ part, status: 503 });
+    for (const subresource of ['pods', 'events', 'logs']) {
+      const response = await own.call('alice', 'GET', `${deploymentsPath}/alone/${subresource}`);
+      expect({ part: subresource, status: response.status }).toEqual({
+        part: subresource,
+        status: 503,
+      });
       expect(response.headers.get('retry-after')).not.toBeNull();
     }
     expect((await own.call('alice', 'POST', `${create}?dryRun=server`, { body })).status).toBe(503);

@@ -14,12 +14,12 @@ import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/
 import { eventsOfAll } from '../cluster/events.ts';
 import { listPods, presentPod } from '../cluster/pods.ts';
 import type { ClusterEvent, Pod as ShownPod } from '../cluster/schemas.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 
 /** Replica sets whose events are read. Each one costs Kubernetes a full scan of its events. */
 const replicaSetsMax = 4;
 
-type Parts = {
+type DeploymentObjects = {
   /** Name of the container that the spec describes. */
   readonly container: string;
   readonly deployment: Deployment | null;
@@ -32,11 +32,11 @@ type Parts = {
  * The Deployment's own selector finds them, and their owners confirm it. The selector alone could also match the pods of
  * another Deployment, or those of the identifier's former owner.
  */
-export async function readParts(
-  deps: Pick<DeploymentDependencies, 'kube' | 'requests'>,
+export async function readDeploymentObjects(
+  deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
   { namespace, identifier, uid, requestId }: DeploymentRecord,
   signal?: AbortSignal,
-): Promise<Parts> {
+): Promise<DeploymentObjects> {
   const kube = requireKube(deps.kube);
   const names = { identifier, adopted: await deps.requests.getAdopted(identifier) };
   const container = containerName(names);
@@ -69,11 +69,11 @@ export async function readParts(
  * @throws WindlassError `unavailable` if the cluster doesn't answer, or the signal aborts
  */
 export async function readPods(
-  deps: Pick<DeploymentDependencies, 'kube' | 'requests'>,
+  deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
   record: DeploymentRecord,
   signal?: AbortSignal,
 ): Promise<readonly ShownPod[]> {
-  const { pods, replicaSets, container } = await readParts(deps, record, signal);
+  const { pods, replicaSets, container } = await readDeploymentObjects(deps, record, signal);
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
@@ -89,7 +89,7 @@ export async function readPods(
 export function listClusterEvents(
   kube: KubeClient,
   namespace: string,
-  { deployment, replicaSets, pods }: Parts,
+  { deployment, replicaSets, pods }: DeploymentObjects,
 ): Promise<readonly ClusterEvent[]> {
   const newestSets = replicaSets.toSorted((left, right) => createdAt(right) - createdAt(left));
   const owners = [

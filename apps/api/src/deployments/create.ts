@@ -11,7 +11,7 @@ import { idempotencyKeyOf } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
 import { fillVariables } from './database-variables.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreate } from './dry-run.ts';
 import { ownersSeenBy } from './policy.ts';
 import { identifierTaken, refusalOf } from './refusals.ts';
@@ -23,7 +23,7 @@ const replicasDefault = 1;
 const noQuota = { deploymentsMax: 0, replicasMax: 0 };
 
 export async function createDeployment(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: ChangeQuery,
@@ -49,7 +49,7 @@ export async function createDeployment(
  * gone. The store never accepts a second request with the same key.
  */
 async function isKeyUsed(
-  { requests }: DeploymentDependencies,
+  { requests }: DeploymentDeps,
   { caller, headers }: FastifyRequest,
 ): Promise<boolean> {
   const key = idempotencyKeyOf(headers);
@@ -72,7 +72,7 @@ type Creation = {
 };
 
 export async function checkCreation(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   caller: Caller,
   body: CreateBody,
 ): Promise<Creation> {
@@ -91,7 +91,7 @@ export async function checkCreation(
 }
 
 export function tryCreation(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   caller: Caller,
   creation: Creation,
 ): Promise<DryRun> {
@@ -105,7 +105,7 @@ export function tryCreation(
 
 /** @param hash of the call's payload, which detects retries */
 export function acceptCreation(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   { caller, headers }: FastifyRequest,
   { identifier, namespace, spec, adopted, ownerId }: Creation,
   hash: string,

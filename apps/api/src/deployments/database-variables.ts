@@ -7,7 +7,7 @@ import {
 } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { type Caller, scopeOf } from '../http/caller.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 
 type Filled<Body> = {
   /** Don't hash this one: a retry must be recognised even if the database has changed. */
@@ -17,7 +17,7 @@ type Filled<Body> = {
 };
 
 export async function fillVariables<Body extends VariableUser>(
-  deps: Pick<DeploymentDependencies, 'readDatabaseConnections'>,
+  deps: Pick<DeploymentDeps, 'readDatabaseConnections'>,
   caller: Caller,
   body: Body,
 ): Promise<Filled<Body>> {

@@ -9,7 +9,7 @@ import type { Places } from '../http/places.ts';
 import type { WaitPlaces } from '../http/wait-places.ts';
 import type { Admission } from './policy.ts';
 
-export type DeploymentDependencies = {
+export type DeploymentDeps = {
   readonly requests: RequestStore;
   readonly deadLetters: DeadLetterStore;
   /** The ID of this installation, which the worker writes to the objects that it creates. */

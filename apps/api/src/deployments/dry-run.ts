@@ -13,13 +13,13 @@ import type { Scope } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
 import { dryRunProblemsOf } from '../http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { addressTaken, objectTaken, quotaExceeded } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 /** Tries the planned change in the cluster. */
 export async function dryRunChange(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   operation: Operation,
   planned: Extract<ChangeOutcome, { readonly kind: 'planned' }>,
   readopted?: Adopted,
@@ -50,7 +50,7 @@ export async function dryRunChange(
 }
 
 export async function dryRunCreate(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   input: {
     readonly userId: string;
     readonly scope: Scope;

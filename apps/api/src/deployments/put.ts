@@ -12,7 +12,7 @@ import { respondWithRequest, sendDryRun } from './answer.ts';
 import { admitChange, callOf, dryRunOutcome, noVersion } from './change.ts';
 import { acceptCreation, checkCreation, tryCreation } from './create.ts';
 import { fillVariables } from './database-variables.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken, refusalOf } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
@@ -22,7 +22,7 @@ import type { CreateBody, PutBody } from './schemas/request.ts';
 type Put = { readonly update: PutInput; readonly creation: CreateBody };
 
 export async function putDeployment(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   query: ChangeQuery,
@@ -53,7 +53,7 @@ export async function putDeployment(
 }
 
 async function updateOrCreate(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   { update, creation }: Put,
 ): Promise<PutOutcome | AcceptOutcome> {
@@ -71,7 +71,7 @@ async function updateOrCreate(
 }
 
 async function tryPut(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   { update, creation }: Put,
 ): Promise<DryRun> {
@@ -85,7 +85,7 @@ async function tryPut(
 }
 
 async function updateExisting(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   update: PutInput,
 ): Promise<PutOutcome> {

@@ -19,7 +19,7 @@ import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../http/refusals.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { problemOf, type ShapeCheck } from './patched-spec.ts';
 import { identifierTaken } from './refusals.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
@@ -40,7 +40,7 @@ export type Adoption = {
 
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
 export async function readAdoption(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   request: FastifyRequest,
   { identifier, body }: AdoptCall,
 ): Promise<Result<Adoption, WindlassError>> {
@@ -98,7 +98,7 @@ export async function readAdoption(
 
 /** After an unadoption, the pods no longer count towards a quota. Null if the caller can do this. */
 export function checkUnadoption(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   caller: Caller,
   { namespace, adopted, isCounted }: CurrentRequest,
 ): WindlassError | null {
@@ -112,7 +112,7 @@ export function checkUnadoption(
 
 /** Null if the caller can adopt and unadopt in this namespace. */
 export function checkAdoptionNamespace(
-  { policy }: DeploymentDependencies,
+  { policy }: DeploymentDeps,
   caller: Caller,
   namespace: string,
 ): WindlassError | null {
@@ -123,7 +123,7 @@ export function checkAdoptionNamespace(
 
 /** The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own such a Service. */
 export async function readServiceRequest(
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   { identifier, body }: AdoptCall,
   { uid }: Adopted,
 ): Promise<string | null> {

@@ -13,17 +13,17 @@ import {
   problemThresholds,
 } from '../overview/diagnosis.ts';
 import { readPods } from './cluster.ts';
-import type { DeploymentDependencies } from './dependencies.ts';
+import type { DeploymentDeps } from './dependencies.ts';
 import { diagnoseDeployment } from './diagnose.ts';
 
-type Dependencies = Pick<DeploymentDependencies, 'kube' | 'requests' | 'nowMs'> & {
+type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'nowMs'> & {
   readonly status: StatusStore;
 };
 
 /** The pods only add a detail, so /why doesn't wait long for the cluster. */
 const podsDeadlineMs = 500;
 
-export function deploymentReports(deps: Dependencies): JobReports {
+export function deploymentReports(deps: Deps): JobReports {
   const { status, nowMs } = deps;
   return {
     report: (scope) => report(deps, scope),
@@ -46,7 +46,7 @@ export function deploymentReports(deps: Dependencies): JobReports {
   };
 }
 
-async function report({ status, nowMs }: Dependencies, scope: Scope) {
+async function report({ status, nowMs }: Deps, scope: Scope) {
   const readAtMs = nowMs();
   const [{ byHealth, unreadSince }, unhealthy] = await Promise.all([
     status.countDeployments(scope),
@@ -77,7 +77,7 @@ async function report({ status, nowMs }: Dependencies, scope: Scope) {
 
 /** Null if the cluster doesn't answer in time. The row then says how many pods serve. */
 async function podsOf(
-  deps: Dependencies,
+  deps: Deps,
   deployment: DeploymentRecord | null,
 ): Promise<readonly Pod[] | null> {
   if (deployment === null) return null;

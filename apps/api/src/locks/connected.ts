@@ -15,8 +15,8 @@ import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import { describeLongestContended, diagnoseLock, type ScopedLock } from './contention.ts';
 import {
   forceReleaseAction,
-  type LockDependencies,
-  type LockParts,
+  type LockConnectionDeps,
+  type LockDeps,
   type LocksQuery,
 } from './dependencies.ts';
 import { presentLock } from './lock-view.ts';
@@ -34,11 +34,14 @@ const contendedWaitMs = 400;
 const contendedAgeMsMax = 10_000;
 const scopes = ['REGIONAL', 'GLOBAL'] as const;
 
-type Connection = LockParts & { readonly nodes: LockNodes; readonly cluster: ClusterWatch };
+type Connection = LockConnectionDeps & {
+  readonly nodes: LockNodes;
+  readonly cluster: ClusterWatch;
+};
 
 /** @throws Error if LOCKS_CA_FILE can't be read */
-export function connectLocks(parts: LockParts): LockDependencies {
-  const { settings, scope, log, metrics } = parts;
+export function connectLocks(deps: LockConnectionDeps): LockDeps {
+  const { settings, scope, log, metrics } = deps;
   const { locksCaFile: caFile } = settings;
   const { credentials, stop } = renewedClientCredentials(caFile === null ? null : { caFile }, log);
   const nodes = new LockNodes(settings.locksAddress, { credentials, metrics });
@@ -47,7 +50,7 @@ export function connectLocks(parts: LockParts): LockDependencies {
     nodes.close();
   });
   const cluster = watchCluster(nodes, scope.signal);
-  const connection = { ...parts, nodes, cluster };
+  const connection = { ...deps, nodes, cluster };
   const pages = createSharedCalls<LockList>(systemClock.monotonicMs);
   return {
     isConnected: true,

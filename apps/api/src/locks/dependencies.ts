@@ -16,7 +16,7 @@ export type LocksQuery = {
 };
 
 /** All functions reject with a WindlassError whose detail is a sentence for people. */
-export type LockDependencies = {
+export type LockDeps = {
   /** True if LOCKS_ADDRESS is set, whether or not a node answers. */
   readonly isConnected: boolean;
   /** If the nodes are slow, this is from their last answer. Rejects if none of them answers. */
@@ -28,7 +28,7 @@ export type LockDependencies = {
   readonly forceRelease: (request: ForceRelease, actor: Actor) => Promise<void>;
 };
 
-export type LockParts = {
+export type LockConnectionDeps = {
   readonly settings: Pick<ApiSettings, 'locksAddress' | 'locksToken' | 'locksCaFile'>;
   readonly scope: Scope;
   readonly log: Log;

@@ -51,10 +51,10 @@ const withEu = (available: boolean) =>
 /** The sentences, when the API has seen this state for 14 minutes, since its start. */
 function reported(view: ClusterView) {
   const history = historyWith(historyWith(null, view, 0), view, 14 * minuteMs);
-  const parts = view.scope === 'GLOBAL' ? view.regions : view.nodes;
+  const deps = view.scope === 'GLOBAL' ? view.regions : view.nodes;
   return [
     view.summary,
-    ...parts.map(({ name, summary }) => `${name}: ${summary}`),
+    ...deps.map(({ name, summary }) => `${name}: ${summary}`),
     ...problemsOf(view, history).map(
       ({ severity, name, summary, next }) => `${severity} ${name}: ${summary} ${next.at(-1)?.path}`,
     ),

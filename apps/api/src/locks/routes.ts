@@ -7,7 +7,7 @@ import { pageLimitDefault } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { reference } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import { forceReleaseAction, type LockDependencies } from './dependencies.ts';
+import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
   clusterQuery,
   type ForceRelease,
@@ -18,7 +18,7 @@ import {
 
 export const lockRoutes = [listLocksRoute, lockClusterRoute, forceReleaseRoute];
 
-function listLocksRoute(server: ApiServer, locks: LockDependencies): void {
+function listLocksRoute(server: ApiServer, locks: LockDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/locks',
@@ -42,7 +42,7 @@ function listLocksRoute(server: ApiServer, locks: LockDependencies): void {
   });
 }
 
-function lockClusterRoute(server: ApiServer, locks: LockDependencies): void {
+function lockClusterRoute(server: ApiServer, locks: LockDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/locks/cluster',
@@ -66,7 +66,7 @@ function lockClusterRoute(server: ApiServer, locks: LockDependencies): void {
   });
 }
 
-function forceReleaseRoute(server: ApiServer, locks: LockDependencies): void {
+function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
   server.route({
     method: 'POST',
     url: '/api/v1/locks/force-release',

@@ -1,12 +1,12 @@
 /** Connects to the lock manager, if there is one. Read next: connected.ts. */
 import { WindlassError } from '@windlass/errors';
-import type { LockDependencies, LockParts } from './dependencies.ts';
+import type { LockConnectionDeps, LockDeps } from './dependencies.ts';
 
 /** Doesn't wait for the lock manager. Only loads gRPC if there is one. */
-export async function startLocks(parts: LockParts): Promise<LockDependencies> {
-  if (parts.settings.locksAddress.length > 0) {
+export async function startLocks(deps: LockConnectionDeps): Promise<LockDeps> {
+  if (deps.settings.locksAddress.length > 0) {
     const { connectLocks } = await import('./connected.ts');
-    return connectLocks(parts);
+    return connectLocks(deps);
   }
   const detail =
     'This server is not connected to a lock manager. Set LOCKS_ADDRESS, such as lockmgr.lockmgr-us-east:9090.';

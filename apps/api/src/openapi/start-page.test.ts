@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { serverWithoutParts } from '../generate-openapi.ts';
+import { createServerWithoutDeps } from '../generate-openapi.ts';
 
 it('has a Content-Security-Policy in every answer for browsers', async () => {
-  const server = await serverWithoutParts();
+  const server = await createServerWithoutDeps();
   for (const [url, status] of [
     ['/', 302],
     ['/swagger', 302],
@@ -32,7 +32,7 @@ it('has a Content-Security-Policy in every answer for browsers', async () => {
 }, 120_000);
 
 it('redirects browsers to the console, and shows the addresses to curl', async () => {
-  const server = await serverWithoutParts();
+  const server = await createServerWithoutDeps();
   const start = await server.inject({ url: '/', headers: { host: 'localhost:8000' } });
   expect(start.statusCode).toBe(302);
   expect(start.headers.location).toBe('./console/');

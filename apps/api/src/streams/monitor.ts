@@ -17,7 +17,7 @@ const pingMs = 1_000;
 /** A sender repeats its bad message every few seconds. */
 const warnEachMs = 60_000;
 
-export type StreamDependencies = {
+export type StreamDeps = {
   /** Whether a consumer has been heard of. */
   readonly isConnected: () => boolean;
   readonly read: () => Streams;
@@ -26,7 +26,7 @@ export type StreamDependencies = {
   readonly diagnose: (name: string) => readonly Diagnosis[];
 };
 
-export type StreamMonitor = StreamDependencies & {
+export type StreamMonitor = StreamDeps & {
   /** Call it once, when NATS is first reached. */
   readonly listen: (bus: Bus) => void;
   readonly stop: () => void;

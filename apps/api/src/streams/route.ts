@@ -3,9 +3,9 @@ import { requireRole } from '../auth/roles.ts';
 import type { ApiServer } from '../http/api-server.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import type { StreamDependencies } from './monitor.ts';
+import type { StreamDeps } from './monitor.ts';
 
-export function getStreamsRoute(server: ApiServer, streams: StreamDependencies): void {
+export function getStreamsRoute(server: ApiServer, streams: StreamDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/streams',

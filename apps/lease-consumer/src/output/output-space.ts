@@ -19,7 +19,7 @@ const alarmRatio = 0.8;
 /** The rate of records is measured over this time. */
 const rateMs = 60_000;
 
-export type OutputSpaceParts = {
+export type OutputSpaceDeps = {
   readonly bus: Bus;
   /** Name of the JetStream stream. */
   readonly stream: string;
@@ -33,23 +33,23 @@ export type OutputSpaceParts = {
 };
 
 /** Runs until the signal aborts. */
-export async function keepOutputSpace(parts: OutputSpaceParts): Promise<void> {
-  const { log, metrics, signal, stream } = parts;
+export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
+  const { log, metrics, signal, stream } = deps;
   const bytes = metrics.gauge('stream_output_bytes', 'Size of the JetStream stream, in bytes.');
   const bytesMax = metrics.gauge(
     'stream_output_bytes_max',
     'Maximum size of the JetStream stream, in bytes; 0: no limit.',
   );
-  const foretell = forecaster(parts);
+  const foretell = forecaster(deps);
   let isFilling = false;
   while (!signal.aborted) {
-    const space = await spaceOnceRead(parts);
+    const space = await spaceOnceRead(deps);
     if (space !== null) {
       bytes.set(space.bytes);
       bytesMax.set(space.bytesMax ?? 0);
       foretell(space);
       const usedRatio = usedRatioOf(space);
-      parts.onUsed(usedRatio);
+      deps.onUsed(usedRatio);
       const used = { stream, used_percent: Math.round(100 * usedRatio) };
       if (!isFilling && usedRatio >= alarmRatio) {
         log.error('output_filling', { ...used, hint: hintOf(space) });
@@ -61,7 +61,7 @@ export async function keepOutputSpace(parts: OutputSpaceParts): Promise<void> {
 }
 
 /** Frees space if needed, and returns the resulting state; null: no response from NATS. */
-async function spaceOnceRead({ bus, log, stream }: OutputSpaceParts): Promise<StreamSpace | null> {
+async function spaceOnceRead({ bus, log, stream }: OutputSpaceDeps): Promise<StreamSpace | null> {
   const before = await streamSpace(bus, stream);
   if (!before.ok) return null;
   if (usedRatioOf(before.value) < purgeRatio) return before.value;
@@ -74,7 +74,7 @@ async function spaceOnceRead({ bus, log, stream }: OutputSpaceParts): Promise<St
 }
 
 /** Logs once how long the space lasts, after the first minute with records. */
-function forecaster({ log, maxAgeMs, stream }: OutputSpaceParts): (space: StreamSpace) => void {
+function forecaster({ log, maxAgeMs, stream }: OutputSpaceDeps): (space: StreamSpace) => void {
   let first: { readonly space: StreamSpace; readonly atMs: number } | null = null;
   let isLogged = false;
   return (space) => {

@@ -42,7 +42,7 @@ const versionTooOldStatus: number = status.FAILED_PRECONDITION;
 /** A waiting node logs the reason once in this many rounds. */
 const logEveryRounds = 25;
 
-type BootstrapParts = {
+type BootstrapDeps = {
   readonly self: PeerAddress & { readonly id: number };
   /** Newest version of the lock machine that this program supports. */
   readonly machineVersionMax: number;
@@ -72,42 +72,42 @@ type BootstrapParts = {
  *
  * @throws VersionRejectedError if the cluster runs a version that this program doesn't support
  */
-export async function becomeMember(parts: BootstrapParts): Promise<void> {
-  const { hasState, isMember, log, signal } = parts;
+export async function becomeMember(deps: BootstrapDeps): Promise<void> {
+  const { hasState, isMember, log, signal } = deps;
   let proposal: FormRequest | null = null;
   for (let round = 0; !hasState() && !signal.aborted; round += 1) {
-    const others = await parts.others();
+    const others = await deps.others();
     const shouldLog = round % logEveryRounds === 0;
-    const probed = await probeAll(parts, others, shouldLog);
-    parts.onLeader(
+    const probed = await probeAll(deps, others, shouldLog);
+    deps.onLeader(
       probed.find(({ response }) => response?.leaderAddress)?.response?.leaderAddress ?? '',
     );
-    const step = nextBootstrapStep(parts.self.name, probed);
+    const step = nextBootstrapStep(deps.self.name, probed);
     if (shouldLog) logStep(log, step);
     // A member waits for the others of its cluster. Otherwise, it would create a second cluster.
     if (step.kind === 'form' && !isMember()) {
       // A retry must be for the same cluster, unless a node has lost its disk and has a new ID.
       if (proposal === null || !isOf(proposal, step.others)) {
-        proposal = proposalOf(parts, step.others);
+        proposal = proposalOf(deps, step.others);
       }
-      if (await formWith(parts, others, proposal)) return;
+      if (await formWith(deps, others, proposal)) return;
     } else if (step.kind === 'start-empty') {
       // The cluster that it proposed itself, but the answers came too late. With the first state,
       // this node can become the leader, too.
       if (proposal !== null && Number(proposal.clusterId) === step.clusterId) {
-        await parts.form(proposal);
+        await deps.form(proposal);
         return;
       }
-      await parts.startEmpty(step.clusterId);
-    } else if (step.kind === 'join' && (await join(parts, step, shouldLog))) {
-      await parts.startEmpty(step.clusterId);
+      await deps.startEmpty(step.clusterId);
+    } else if (step.kind === 'join' && (await join(deps, step, shouldLog))) {
+      await deps.startEmpty(step.clusterId);
     }
     await pause(roundMs, signal);
   }
 }
 
 async function probeAll(
-  { calls, log, self }: BootstrapParts,
+  { calls, log, self }: BootstrapDeps,
   others: readonly PeerAddress[],
   shouldLog: boolean,
 ): Promise<readonly ProbedNode[]> {
@@ -140,10 +140,10 @@ async function probeAll(
 }
 
 function proposalOf(
-  parts: BootstrapParts,
+  deps: BootstrapDeps,
   others: readonly { readonly id: number; readonly name: string; readonly address: string }[],
 ): FormRequest {
-  const { newClusterId, nowMs, self } = parts;
+  const { newClusterId, nowMs, self } = deps;
   const members = [self, ...others].toSorted((left, right) => left.id - right.id);
   return create(FormRequestSchema, {
     clusterId: BigInt(newClusterId()),
@@ -161,22 +161,22 @@ function isOf({ configuration }: FormRequest, others: readonly { readonly id: nu
 
 /** Asks the others first. This node only becomes a member after all of them. */
 async function formWith(
-  parts: BootstrapParts,
+  deps: BootstrapDeps,
   others: readonly PeerAddress[],
   proposal: FormRequest,
 ): Promise<boolean> {
-  const { calls, log, signal } = parts;
+  const { calls, log, signal } = deps;
   for (const { address, name } of others) {
     const formed = await calls.form(address, proposal, formDeadlineMs, signal);
     if (formed.ok && formed.value.accepted) continue;
     log.warn('cluster_not_formed', { node: name, accepted: formed.ok });
     return false;
   }
-  return parts.form(proposal);
+  return deps.form(proposal);
 }
 
 async function join(
-  { calls, log, machineVersionMax, self, signal }: BootstrapParts,
+  { calls, log, machineVersionMax, self, signal }: BootstrapDeps,
   step: Extract<BootstrapStep, { kind: 'join' }>,
   shouldLog: boolean,
 ): Promise<boolean> {

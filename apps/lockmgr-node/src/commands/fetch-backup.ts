@@ -30,7 +30,7 @@ import { inspectBackup } from './read-backup.ts';
 /** A state of 1 GiB takes seconds. */
 const backupDeadlineMs = 600_000;
 
-type FetchParts = {
+type FetchOptions = {
   /** host:port of any node. */
   readonly address: string;
   /** The output file; '-' is standard output. */
@@ -46,9 +46,9 @@ type Fetched = SnapshotSummary & { readonly bytes: number };
 type Append = (chunk: Uint8Array) => Promise<void>;
 
 /** Rejects with a GrpcError, or what is wrong with the backup. Deletes incomplete files. */
-export async function fetchBackup(parts: FetchParts): Promise<Fetched> {
-  if (parts.file === '-') return write(parts, print);
-  return writeWhole(parts.file, (append) => write(parts, append));
+export async function fetchBackup(options: FetchOptions): Promise<Fetched> {
+  if (options.file === '-') return write(options, print);
+  return writeWhole(options.file, (append) => write(options, append));
 }
 
 /** Writes a file, which gets its name only when it is complete and durable. */
@@ -81,10 +81,10 @@ export async function writeWhole<Value>(
   }
 }
 
-async function write(parts: FetchParts, append: Append): Promise<Fetched> {
+async function write(options: FetchOptions, append: Append): Promise<Fetched> {
   let bytes = 0;
   async function* written(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunksFrom(parts)) {
+    for await (const chunk of chunksFrom(options)) {
       bytes += chunk.length;
       await append(chunk);
       yield chunk;
@@ -99,7 +99,7 @@ async function* chunksFrom({
   connection,
   scope,
   token,
-}: FetchParts): AsyncGenerator<Uint8Array> {
+}: FetchOptions): AsyncGenerator<Uint8Array> {
   const client = grpcClient(ClusterService, address, connection);
   const metadata = callMetadata({
     ...(token === null ? {} : { authorization: `Bearer ${token}` }),

@@ -70,7 +70,7 @@ async function clientsGaveUp(
   }
 }
 
-type WaitParts = {
+type WaitDeps = {
   readonly status: () => Promise<
     Pick<StatusResponse, 'commitIndex' | 'leaderAddress' | 'leaderId' | 'name'>
   >;
@@ -84,8 +84,8 @@ type WaitParts = {
  * Without a leader, no lock is renewed. So after the longest TTL, no client holds one any more.
  * Returns a problem if there is a leader.
  */
-export async function waitForClients(parts: WaitParts): Promise<string | null> {
-  const { nowMs, print, sleep: pause, status, ttlMaxMs } = parts;
+export async function waitForClients(deps: WaitDeps): Promise<string | null> {
+  const { nowMs, print, sleep: pause, status, ttlMaxMs } = deps;
   let untilMs = nowMs() + ttlMaxMs;
   let known: bigint | null = null;
   for (;;) {

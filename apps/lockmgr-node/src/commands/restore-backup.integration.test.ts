@@ -10,7 +10,7 @@ import { imageOf, tokenFloorAt } from '../bootstrap/first-state.ts';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { backupMark } from '../services/backup.ts';
-import { type RestoreParts, restoreBackup } from './restore.ts';
+import { type RestoreDeps, restoreBackup } from './restore.ts';
 
 const nowMs = Date.UTC(2026, 6, 1);
 const session = 7;
@@ -47,7 +47,7 @@ async function backupOf(machine: LockMachine): Promise<string> {
   return file;
 }
 
-function partsOf(file: string, ids: readonly number[] = [100, 200]): RestoreParts {
+function partsOf(file: string, ids: readonly number[] = [100, 200]): RestoreDeps {
   const left = [...ids];
   return {
     file,
@@ -119,22 +119,22 @@ it('continues with a higher index, so that watches get a gap', async () => {
 });
 
 it("rejects a folder that isn't empty, and doesn't change it", async () => {
-  const parts = partsOf(await backupOf(oldMachine(50)));
-  await mkdir(parts.dataFolder);
-  await writeFile(join(parts.dataFolder, 'candidate-id'), '1\n');
-  const rejected = await restoreBackup(parts);
+  const deps = partsOf(await backupOf(oldMachine(50)));
+  await mkdir(deps.dataFolder);
+  await writeFile(join(deps.dataFolder, 'candidate-id'), '1\n');
+  const rejected = await restoreBackup(deps);
   expect(rejected).toMatchObject({ ok: false, error: expect.stringContaining('(candidate-id)') });
-  expect(await readdir(parts.dataFolder)).toEqual(['candidate-id']);
+  expect(await readdir(deps.dataFolder)).toEqual(['candidate-id']);
 });
 
 it("takes a new volume, and one where a restore was broken off; not a cluster's twice", async () => {
-  const parts = partsOf(await backupOf(oldMachine(50)), [1, 2, 3, 4]);
-  await mkdir(join(parts.dataFolder, 'lost+found'), { recursive: true });
-  await mkdir(join(parts.dataFolder, 'log.restoring'));
-  await writeFile(join(parts.dataFolder, 'log.restoring/mark'), 'half');
-  expect(await restoreBackup(parts)).toMatchObject({ ok: true });
-  expect((await readdir(parts.dataFolder)).toSorted()).toEqual(['log', 'lost+found']);
-  expect(await restoreBackup(parts)).toMatchObject({ ok: false });
+  const deps = partsOf(await backupOf(oldMachine(50)), [1, 2, 3, 4]);
+  await mkdir(join(deps.dataFolder, 'lost+found'), { recursive: true });
+  await mkdir(join(deps.dataFolder, 'log.restoring'));
+  await writeFile(join(deps.dataFolder, 'log.restoring/mark'), 'half');
+  expect(await restoreBackup(deps)).toMatchObject({ ok: true });
+  expect((await readdir(deps.dataFolder)).toSorted()).toEqual(['log', 'lost+found']);
+  expect(await restoreBackup(deps)).toMatchObject({ ok: false });
 });
 
 it('creates one complete log, even if two restores use the same folder', async () => {

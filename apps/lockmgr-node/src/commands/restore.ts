@@ -25,7 +25,7 @@ const unfinishedPrefix = 'log.restoring';
 /** The first term, because the cluster is new. */
 const term = 1;
 
-export type RestoreParts = {
+export type RestoreDeps = {
   /** '-' is standard input. */
   readonly file: string;
   readonly dataFolder: string;
@@ -51,8 +51,8 @@ export type Restored = {
 };
 
 /** Fails if the folder or the backup can't be used. Then nothing is changed. */
-export async function restoreBackup(parts: RestoreParts): Promise<Result<Restored, string>> {
-  const { address, dataFolder, file, newId, nodeName, regionId } = parts;
+export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored, string>> {
+  const { address, dataFolder, file, newId, nodeName, regionId } = deps;
   const found = await namesIn(dataFolder);
   if (found.length > 0) {
     const what = found.slice(0, 5).join(', ');
@@ -69,7 +69,7 @@ export async function restoreBackup(parts: RestoreParts): Promise<Result<Restore
   }
   const before = machine.counts();
   const nodeId = newId();
-  const description = renewed(machine, parts, nodeId);
+  const description = renewed(machine, deps, nodeId);
   const clusterId = newId();
   const attributes = { region: regionId, address };
   const identity = { clusterId, nodeId, name: nodeName, attributes };
@@ -123,7 +123,7 @@ async function writeLog(
 /** Prepares the state of the backup for the new cluster. */
 function renewed(
   machine: LockMachine,
-  { address, nodeName, nowMs }: RestoreParts,
+  { address, nodeName, nowMs }: RestoreDeps,
   nodeId: number,
 ): SnapshotDescription {
   // Clients that watched the old cluster are notified of a gap, because their index is lower.

@@ -33,7 +33,7 @@ export function isFollowed(note: string): boolean {
   return note === followed;
 }
 
-type AnnouncementParts = {
+type AnnouncementDeps = {
   readonly self: Member;
   readonly replica: LockReplica;
   /** Addresses of the nodes in the settings, because all nodes may have moved at once. */
@@ -46,8 +46,8 @@ type AnnouncementParts = {
  * offline. They receive messages from their leader, but can answer only if they know its new
  * address. And without their answers, they don't get the rest of the log.
  */
-export function announceAddress(parts: AnnouncementParts): () => void {
-  const { calls, configured, replica, self } = parts;
+export function announceAddress(deps: AnnouncementDeps): () => void {
+  const { calls, configured, replica, self } = deps;
   const { address, id, name } = self;
   const request = create(ProbeRequestSchema, { name, memberId: BigInt(id), address });
   const announce = () => {

@@ -248,8 +248,8 @@ export class RaftGroup {
     const ids = { clusterId, nodeId: self.id };
     const own = replicaSettings(settings, ids, randomId, () => newSessionId(scope));
     const replica = await openReplica(own, wal, start);
-    const parts = { replica, wal, startEntries: start.entries, log, fail: lifetime.fail };
-    const runner = new ReplicaRunner({ ...ids, ...parts });
+    const deps = { replica, wal, startEntries: start.entries, log, fail: lifetime.fail };
+    const runner = new ReplicaRunner({ ...ids, ...deps });
     const transport = new RaftTransport({ runner, network, log, receive });
     transport.setMembers(replica.raft.status().configuration.members);
     runner.onNotice(({ kind }) => {

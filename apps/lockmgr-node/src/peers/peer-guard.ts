@@ -23,7 +23,7 @@ export type PeerGuardSettings = {
   readonly tlsClientCertificates: boolean;
 };
 
-type PeerGuardParts = {
+type PeerGuardDeps = {
   readonly settings: PeerGuardSettings;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -44,12 +44,7 @@ export type PeerGuard = {
 /** A rejected node tries again 5 to 50 times per second, so not every rejection is logged. */
 const rejectionLogIntervalMs = 10_000;
 
-export function createPeerGuard({
-  log,
-  metrics,
-  monotonicMs,
-  settings,
-}: PeerGuardParts): PeerGuard {
+export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGuardDeps): PeerGuard {
   const { peerNames, peerTokens, tokenSetting } = settings;
   const requiresToken = peerTokens().length > 0;
   const requiresName = hasNodeCertificates(settings);

@@ -38,7 +38,7 @@ const responseKinds: ReadonlySet<MessageKind> = new Set([
   MessageKind.HeartbeatResponse,
 ]);
 
-type TransportParts = {
+type TransportDeps = {
   readonly runner: ReplicaRunner;
   readonly network: PeerNetwork;
   readonly log: Log;
@@ -47,19 +47,19 @@ type TransportParts = {
 };
 
 export class RaftTransport {
-  readonly #parts: TransportParts;
+  readonly #deps: TransportDeps;
   /** The streams that this node has opened. */
   readonly #outbound = new Map<NodeId, PeerLink>();
   /** Sends on the streams that other nodes have opened. */
   readonly #inbound = new Map<NodeId, PeerLink['send']>();
 
-  constructor(parts: TransportParts) {
-    this.#parts = parts;
+  constructor(deps: TransportDeps) {
+    this.#deps = deps;
   }
 
   /** Raft tolerates lost messages, so those that can't be sent now are dropped. */
   readonly send = (messages: readonly Message[]): void => {
-    const { clusterId } = this.#parts.runner;
+    const { clusterId } = this.#deps.runner;
     const byPeer = new Map<NodeId, Message[]>();
     for (const message of messages) {
       const waiting = byPeer.get(message.to);
@@ -85,7 +85,7 @@ export class RaftTransport {
 
   /** Opens and closes links after a change of the members. */
   setMembers(members: readonly Member[]): void {
-    const { log, network, receive, runner } = this.#parts;
+    const { log, network, receive, runner } = this.#deps;
     const peers = members.filter(({ id }) => id !== runner.nodeId);
     for (const [id, link] of this.#outbound) {
       if (peers.some((peer) => peer.id === id && peer.address === link.address)) continue;
@@ -122,13 +122,13 @@ export class RaftTransport {
   }
 
   #reportUnreachable(id: NodeId): void {
-    this.#parts.runner.replica.unreachable(id);
-    this.#parts.runner.wake();
+    this.#deps.runner.replica.unreachable(id);
+    this.#deps.runner.wake();
   }
 
   /** Sends the newest snapshot in the background, and reports the result to the replica. */
   #sendSnapshot(link: PeerLink, message: Message): void {
-    const { log, runner } = this.#parts;
+    const { log, runner } = this.#deps;
     if (!link.isConnected) {
       runner.replica.snapshotSent(message.to, false);
       return;

@@ -28,8 +28,8 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       const name = memberName(region, request.name);
       const names = (await readMembers(global, context)).map((member) => member.name);
       // A new region changes the quorum, so an operator adds it explicitly (docs/regions.md).
-      const takesPart = names.some((each) => each.startsWith(memberName(region, '')));
-      if (!takesPart || names.includes(name)) return added;
+      const isRegionMember = names.some((each) => each.startsWith(memberName(region, '')));
+      if (!isRegionMember || names.includes(name)) return added;
       await global
         .addMember(create(AddMemberRequestSchema, { name }), context)
         .catch(reportHalfDone(`${request.name} has joined its region`));

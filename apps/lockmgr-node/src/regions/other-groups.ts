@@ -40,7 +40,7 @@ export function isRival(own: Claim, other: Claim): boolean {
   return other.peers.includes(own.id) || own.groups.some((id) => other.groups.includes(id));
 }
 
-type OtherGroupsParts = {
+type OtherGroupsDeps = {
   readonly dataFolder: string;
   readonly history: GroupHistory;
   readonly region: Omit<Claim, 'groups'>;
@@ -55,10 +55,10 @@ type OtherGroups = {
   readonly watch: (signal: AbortSignal) => Promise<void>;
 };
 
-export function createOtherGroups(parts: OtherGroupsParts): OtherGroups {
-  const { dataFolder, group, log, region } = parts;
+export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
+  const { dataFolder, group, log, region } = deps;
   const { peerCalls } = group.network;
-  let { history } = parts;
+  let { history } = deps;
   group.suspend(failureOf(history.rivals));
 
   /** Any node of the other region can answer. Without an answer, nothing has changed. */

@@ -21,7 +21,7 @@ import { memberKey, nodesOfRegion, type RegionSettings } from './region-routes.t
 /** Metadata that is forwarded with a call. */
 const keptKeys = [clientKey, operatorKey, operatorTokenKey, 'traceparent'];
 
-type RegionGateParts = {
+type RegionGatewayDeps = {
   readonly settings: RegionSettings;
   /** Accepts callers with REGION_TOKEN or a certificate. */
   readonly guard: PeerGuard;
@@ -30,14 +30,14 @@ type RegionGateParts = {
   readonly connections: LeaderConnections;
 };
 
-export function regionGate(parts: RegionGateParts): readonly ServedService[] {
+export function regionGate(deps: RegionGatewayDeps): readonly ServedService[] {
   return [RaftService, LockService, ClusterService].map((service) =>
-    forwardedService(service, parts),
+    forwardedService(service, deps),
   );
 }
 
-function forwardedService(service: DescService, parts: RegionGateParts): ServedService {
-  const { connections, guard, settings, headers } = parts;
+function forwardedService(service: DescService, deps: RegionGatewayDeps): ServedService {
+  const { connections, guard, settings, headers } = deps;
   const nodes = nodesOfRegion(settings);
   const paths = service.methods.map((method) => [method.localName, pathOf(method)] as const);
   const handle = (path: string) => (stream: ByteStream) => {

@@ -14,7 +14,7 @@ import { memberName, nodesOfRegion, type RegionSettings } from './region-routes.
 /** Enough for distant regions. A running node answers at once. */
 const probeDeadlineMs = 3_000;
 
-type RosterParts = {
+type RosterDeps = {
   readonly settings: RegionSettings;
   readonly calls: Pick<PeerCalls, 'probe'>;
   readonly log: Log;
@@ -28,7 +28,7 @@ export function describeRegion(settings: RegionSettings) {
 }
 
 /** Finds all other members. A region that doesn't answer is one member without an address. */
-export function createRoster({ calls, log, settings }: RosterParts) {
+export function createRoster({ calls, log, settings }: RosterDeps) {
   const own = describeRegion(settings);
   const known = new Map<string, readonly string[]>();
   const logged = new Map<string, string>();

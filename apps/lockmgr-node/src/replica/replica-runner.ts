@@ -44,7 +44,7 @@ type StreamSink = {
   readonly end: (end: StreamEnd) => void;
 };
 
-type RunnerParts = {
+type RunnerDeps = {
   readonly clusterId: number;
   readonly nodeId: number;
   readonly replica: LockReplica;
@@ -83,7 +83,7 @@ export class ReplicaRunner {
   /** For a turn that the replica has asked for. */
   #alarm: NodeJS.Timeout | undefined;
 
-  constructor({ clusterId, fail, log, nodeId, replica, startEntries, wal }: RunnerParts) {
+  constructor({ clusterId, fail, log, nodeId, replica, startEntries, wal }: RunnerDeps) {
     this.clusterId = clusterId;
     this.nodeId = nodeId;
     this.replica = replica;

@@ -47,7 +47,7 @@ export type Snapshots = {
   readonly stop: () => Promise<void>;
 };
 
-type SnapshotParts = {
+type SnapshotDeps = {
   readonly replica: LockReplica;
   readonly images: Images;
   readonly store: SnapshotStore;
@@ -57,8 +57,8 @@ type SnapshotParts = {
   readonly startEntries: readonly Entry[];
 };
 
-export function createSnapshots(parts: SnapshotParts): Snapshots {
-  const { fail, images, log, replica, startEntries, store } = parts;
+export function createSnapshots(deps: SnapshotDeps): Snapshots {
+  const { fail, images, log, replica, startEntries, store } = deps;
   let logBytes = startEntries.reduce((sum, entry) => sum + entryBytes(entry), 0);
   let logEntries = startEntries.length;
   const startIndex = startEntries.at(-1)?.index ?? 0;

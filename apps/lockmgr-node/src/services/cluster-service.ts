@@ -61,7 +61,7 @@ const regionMemberPattern = /^[^/\s]{1,63}\/[^/\s]{1,253}$/;
 const pendingChangeMsMax = 3_000;
 const pendingChangePollMs = 20;
 
-type ClusterServiceParts = {
+type ClusterServiceDeps = {
   readonly access: AccessRules;
   readonly calls: LockCalls;
   readonly catchUp: CatchUp;
@@ -88,57 +88,57 @@ export type MemberCalls = {
   readonly status: UnaryHandler<typeof ClusterService.method.status>;
 };
 
-export function createMemberCalls(parts: ClusterServiceParts): MemberCalls {
-  const { forwarding, log } = parts;
+export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
+  const { forwarding, log } = deps;
   const { method } = ClusterService;
   return {
-    status: (request, context) => statusWithLeader(parts, request, context),
+    status: (request, context) => statusWithLeader(deps, request, context),
     addMember: forwarding.unary(
       method.addMember,
       async (request, context) => {
-        const actor = requireOperator(parts, context);
+        const actor = requireOperator(deps, context);
         log.info('member_add_requested', { actor, name: loggedName(request.name) });
-        return addMember(parts, request, context);
+        return addMember(deps, request, context);
       },
       'operators',
     ),
     removeMember: forwarding.unary(
       method.removeMember,
       async (request, context) => {
-        const actor = requireOperator(parts, context);
+        const actor = requireOperator(deps, context);
         log.info('member_remove_requested', { actor, name: loggedName(request.name) });
-        return removeMember(parts, request, context);
+        return removeMember(deps, request, context);
       },
       'operators',
     ),
   };
 }
 
-export function clusterService(parts: ClusterServiceParts, members: MemberCalls): ServedService {
-  const { forwarding, log } = parts;
+export function clusterService(deps: ClusterServiceDeps, members: MemberCalls): ServedService {
+  const { forwarding, log } = deps;
   return serve(ClusterService, {
     ...members,
     transferLeadership: forwarding.unary(
       ClusterService.method.transferLeadership,
       async (request, context) => {
-        log.info('transfer_requested', { actor: requireOperator(parts, context) });
-        return transferLeadership(parts, request, context);
+        log.info('transfer_requested', { actor: requireOperator(deps, context) });
+        return transferLeadership(deps, request, context);
       },
       'operators',
     ),
     backup: (stream: ServerWritableStream<BackupRequest, BackupResponse>) => {
-      const actor = requireOperator(parts, {
+      const actor = requireOperator(deps, {
         metadata: stream.metadata,
         peer: () => peerOf(stream),
       });
       log.info('backup_requested', { actor });
-      return sendBackup(parts, stream, (chunk) => create(BackupResponseSchema, { chunk }));
+      return sendBackup(deps, stream, (chunk) => create(BackupResponseSchema, { chunk }));
     },
   });
 }
 
 function requireOperator(
-  { access, checks }: ClusterServiceParts,
+  { access, checks }: ClusterServiceDeps,
   context: Pick<UnaryContext, 'metadata' | 'peer'>,
 ) {
   // Otherwise, a node without GLOBAL locks would change or back up its region's own group.
@@ -148,14 +148,14 @@ function requireOperator(
 
 /** Only the leader knows which nodes and regions answer. */
 async function statusWithLeader(
-  parts: ClusterServiceParts,
+  deps: ClusterServiceDeps,
   { withLeader }: StatusRequest,
   context: UnaryContext,
 ): Promise<StatusResponse> {
-  const own = statusOf(parts);
-  const needsLeader = withLeader || parts.group.scope === LockScope.Global;
+  const own = statusOf(deps);
+  const needsLeader = withLeader || deps.group.scope === LockScope.Global;
   if (!needsLeader || own.role === 'leader' || own.leaderAddress === '') return own;
-  const atLeader = parts.forwarding.unary(ClusterService.method.status, () =>
+  const atLeader = deps.forwarding.unary(ClusterService.method.status, () =>
     Promise.reject(new LockFailure(LockCode.NotLeader, 'another node leads')),
   );
   const response = await Promise.race([
@@ -163,11 +163,11 @@ async function statusWithLeader(
     pause(leaderStatusDeadlineMs, context.signal).then(() => null),
   ]);
   // There may have been an election in the meantime.
-  if (response?.role !== 'leader') return statusOf(parts);
+  if (response?.role !== 'leader') return statusOf(deps);
   return { ...own, regions: response.regions, ...(withLeader ? { leader: response } : {}) };
 }
 
-function statusOf({ buildVersion, group, region }: ClusterServiceParts): StatusResponse {
+function statusOf({ buildVersion, group, region }: ClusterServiceDeps): StatusResponse {
   const { foundLeader, isSuspended, runner, self } = group;
   const common = { memberId: BigInt(self.id), name: self.name, region, buildVersion };
   if (runner === null) {
@@ -229,7 +229,7 @@ async function readConfiguration(calls: LockCalls, context: CallContext): Promis
 }
 
 async function addMember(
-  { calls, group, peerCalls, peers }: ClusterServiceParts,
+  { calls, group, peerCalls, peers }: ClusterServiceDeps,
   request: AddMemberRequest,
   context: CallContext,
 ): Promise<AddMemberResponse> {
@@ -269,7 +269,7 @@ async function addMember(
 }
 
 async function removeMember(
-  { calls }: ClusterServiceParts,
+  { calls }: ClusterServiceDeps,
   request: RemoveMemberRequest,
   context: CallContext,
 ): Promise<RemoveMemberResponse> {
@@ -285,7 +285,7 @@ async function removeMember(
 }
 
 async function transferLeadership(
-  { calls }: ClusterServiceParts,
+  { calls }: ClusterServiceDeps,
   request: TransferLeadershipRequest,
   context: CallContext,
 ): Promise<TransferLeadershipResponse> {

@@ -22,7 +22,7 @@ const sessionPath = pathOf(LockService.method.session);
 /** Metadata: `no` if the client can't connect to the leader. */
 const redirectKey = 'windlass-redirect';
 
-export type ForwardedSessionParts = {
+export type ForwardedSessionDeps = {
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
   readonly clientOf: ClientOf;
@@ -38,10 +38,10 @@ export function needsForwarding(scope: LockScope, metadata: Metadata): boolean {
 
 /** Serves the stream if this node is the leader. Otherwise, forwards it to the leader, once. */
 export async function serveOrForwardSession(
-  parts: ForwardedSessionParts,
+  deps: ForwardedSessionDeps,
   stream: ByteStream,
 ): Promise<void> {
-  const { calls, checks, clientOf, connections, findRoute, quota } = parts;
+  const { calls, checks, clientOf, connections, findRoute, quota } = deps;
   stream.pause();
   const cancelled = new AbortController();
   stream.once('cancelled', () => cancelled.abort());

@@ -15,7 +15,7 @@ import { AddressQuota } from './address-quota.ts';
 import type { CatchUp } from './catch-up.ts';
 import type { EventHistory } from './event-history.ts';
 import {
-  type ForwardedSessionParts,
+  type ForwardedSessionDeps,
   needsForwarding,
   serveOrForwardSession,
 } from './forwarded-session.ts';
@@ -28,7 +28,7 @@ import type { TokenAges } from './token-ages.ts';
 import type { UnaryLockCalls } from './unary-calls.ts';
 import { Watches } from './watches.ts';
 
-type LockServiceParts = ForwardedSessionParts & {
+type LockServiceDeps = ForwardedSessionDeps & {
   readonly access: AccessRules;
   readonly ages: TokenAges;
   readonly catchUp: CatchUp;
@@ -40,13 +40,13 @@ type LockServiceParts = ForwardedSessionParts & {
   readonly sessionsMax: number;
 };
 
-export function lockService(parts: LockServiceParts): ServedService {
-  const { access, calls, catchUp, checks, clientOf, forwarding, history, locks } = parts;
-  const { quota, sessionsMax } = parts;
+export function lockService(deps: LockServiceDeps): ServedService {
+  const { access, calls, catchUp, checks, clientOf, forwarding, history, locks } = deps;
+  const { quota, sessionsMax } = deps;
   const { method } = LockService;
   const watches = new Watches(calls, history);
   const watchQuota = new AddressQuota('watches', sessionsMax);
-  const listLocks = createListing(calls, parts.ages);
+  const listLocks = createListing(calls, deps.ages);
   const { unary } = forwarding;
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
   const showsSessions = (metadata: Metadata, peer: PeerIdentity) =>
@@ -61,8 +61,7 @@ export function lockService(parts: LockServiceParts): ServedService {
     LockService,
     {
       session: (stream) => {
-        if (needsForwarding(parts.scope, stream.metadata))
-          void serveOrForwardSession(parts, stream);
+        if (needsForwarding(deps.scope, stream.metadata)) void serveOrForwardSession(deps, stream);
         else {
           const client = clientOf(stream.metadata, peerOf(stream));
           serveSession({ runner: calls.runner(), checks, client, quota }, stream);

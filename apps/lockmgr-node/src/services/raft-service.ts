@@ -32,7 +32,7 @@ import { bufferedBytesMax } from '../peers/peer-link.ts';
 import { PendingBytes } from '../peers/pending-bytes.ts';
 import { receiveSnapshot } from '../peers/snapshot-transfer.ts';
 
-type RaftServiceParts = {
+type RaftServiceDeps = {
   readonly group: RaftGroup;
   readonly log: Log;
   /** Only for the group over all regions; otherwise null. */
@@ -41,8 +41,8 @@ type RaftServiceParts = {
   readonly fail: (error: unknown) => void;
 };
 
-export function raftService(parts: RaftServiceParts): ServedService {
-  const { group } = parts;
+export function raftService(deps: RaftServiceDeps): ServedService {
+  const { group } = deps;
   const { guard } = group.network;
   const { method } = RaftService;
   return serve(
@@ -54,14 +54,14 @@ export function raftService(parts: RaftServiceParts): ServedService {
       },
       installSnapshot: (stream) => {
         guard.require(stream.metadata, peerOf(stream));
-        return receiveSnapshot(group.runner, stream, parts);
+        return receiveSnapshot(group.runner, stream, deps);
       },
-      probe: guarded(group, method.probe, (request) => probe(parts, request)),
+      probe: guarded(group, method.probe, (request) => probe(deps, request)),
       form: guarded(group, method.form, async (request) =>
         create(FormResponseSchema, { accepted: await group.form(request) }),
       ),
       join: guarded(group, method.join, async (request, context) => {
-        await join(parts, request, context);
+        await join(deps, request, context);
         return create(JoinResponseSchema);
       }),
     },
@@ -122,7 +122,7 @@ function decoded<Schema extends DescMessage>(schema: Schema, bytes: Buffer): Mes
   }
 }
 
-function probe({ describeRegion, group }: RaftServiceParts, request: ProbeRequest): ProbeResponse {
+function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest): ProbeResponse {
   const { deps, runner, scope, self } = group;
   // In the group over all regions, the name is the address.
   const advertised = scope === LockScope.Regional ? deps.settings.advertisedAddress : null;
@@ -162,7 +162,7 @@ async function updateAddress(group: RaftGroup, replica: LockReplica, id: number,
 
 /** A node can only join by itself if it replaces a member with the same name. */
 async function join(
-  { group, log }: RaftServiceParts,
+  { group, log }: RaftServiceDeps,
   request: JoinRequest,
   context: CallContext,
 ): Promise<void> {

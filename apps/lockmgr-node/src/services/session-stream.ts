@@ -30,7 +30,7 @@ const unreadBytesMax = 8 * 1024 * 1024;
 type SessionStream = Pick<Readable, 'emit' | 'on'> &
   MessageStream & { readonly end: () => unknown };
 
-type SessionStreamParts = {
+type SessionStreamDeps = {
   readonly runner: ReplicaRunner;
   readonly checks: RequestChecks;
   readonly quota: SessionQuota;
@@ -45,7 +45,7 @@ type SessionStreamParts = {
  * leader, or only end the stream
  */
 export function serveSession(
-  { checks, client, runner, quota }: SessionStreamParts,
+  { checks, client, runner, quota }: SessionStreamDeps,
   call: SessionStream,
   afterLoss: 'redirect' | 'end' = 'redirect',
 ): void {

@@ -19,7 +19,7 @@ const startupMsMax = 60_000;
 const catchUpDeadlineMs = 3_000;
 const retryMs = 100;
 
-type StartupParts = {
+type StartupDeps = {
   readonly group: Pick<RaftGroup, 'isSuspended' | 'runner' | 'self'>;
   readonly catchUp: CatchUp;
   readonly log: Log;
@@ -27,7 +27,7 @@ type StartupParts = {
 };
 
 /** Resolves when this node has caught up with the group, or when there is no use in waiting. */
-export async function awaitStartup({ catchUp, group, log, signal }: StartupParts): Promise<void> {
+export async function awaitStartup({ catchUp, group, log, signal }: StartupDeps): Promise<void> {
   const startedMs = performance.now();
   let untilMs = startedMs + leaderWaitMs;
   while (performance.now() < untilMs && !group.isSuspended) {

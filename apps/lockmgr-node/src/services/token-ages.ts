@@ -64,7 +64,7 @@ export class TokenAges {
   }
 }
 
-type NotingParts = {
+type SamplingDeps = {
   readonly ages: TokenAges;
   readonly runner: ReplicaRunner;
   readonly catchUp: CatchUp;
@@ -76,7 +76,7 @@ type NotingParts = {
  * Takes notes until the signal aborts. Catches up before each one: a node that replays its log or
  * was cut off would otherwise take old holds for new ones.
  */
-export async function noteTokens({ ages, runner, catchUp, log, signal }: NotingParts) {
+export async function noteTokens({ ages, runner, catchUp, log, signal }: SamplingDeps) {
   while (!signal.aborted) {
     const requestedMs = systemClock.monotonicMs();
     const context = ownContext(catchUpDeadlineMs);

@@ -79,7 +79,7 @@ const reasonBytesMax = 1_024;
 /** A call whose client is known. */
 type ClientContext = CallContext & Pick<UnaryContext, 'metadata' | 'peer'>;
 
-type UnaryLockCallsParts = {
+type UnaryLockCallsDeps = {
   readonly ages: TokenAges;
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
@@ -97,7 +97,7 @@ export class UnaryLockCalls {
   readonly #quota: SessionQuota;
   readonly #orphanedGrants: OrphanedGrants;
 
-  constructor({ ages, calls, checks, clientOf, history, quota }: UnaryLockCallsParts) {
+  constructor({ ages, calls, checks, clientOf, history, quota }: UnaryLockCallsDeps) {
     this.#ages = ages;
     this.#calls = calls;
     this.#checks = checks;

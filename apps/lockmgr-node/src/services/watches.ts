@@ -80,7 +80,7 @@ export class Watches {
       index = Math.max(index, events.index);
       const matching = events.events.filter(({ key }) => key.startsWith(prefix));
       const shown = showsSessions ? matching : matching.map((each) => ({ ...each, sessionId: 0 }));
-      if (shown.length > 0) write(inParts(events.index, shown), isPast);
+      if (shown.length > 0) write(splitIntoResponses(events.index, shown), isPast);
     };
     if (index === 0) index = appliedIndex;
     let isClosed = false;
@@ -211,19 +211,22 @@ function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unk
  * Splits events into responses. Only the last one has the new index. If the stream breaks before
  * that, the client gets all of them again.
  */
-function inParts(index: number, events: IndexedEvents['events']): readonly WatchResponse[] {
-  const parts: WatchResponse[] = [];
+function splitIntoResponses(
+  index: number,
+  events: IndexedEvents['events'],
+): readonly WatchResponse[] {
+  const responses: WatchResponse[] = [];
   let first = 0;
   let bytes = 0;
   for (const [place, event] of events.entries()) {
     bytes += eventBytes(event);
     if (bytes <= partBytesMax || place === first) continue;
-    parts.push(responseOf(index - 1, events.slice(first, place), false));
+    responses.push(responseOf(index - 1, events.slice(first, place), false));
     first = place;
     bytes = eventBytes(event);
   }
-  parts.push(responseOf(index, first === 0 ? events : events.slice(first), false));
-  return parts;
+  responses.push(responseOf(index, first === 0 ? events : events.slice(first), false));
+  return responses;
 }
 
 function responseOf(index: number, events: IndexedEvents['events'], gap: boolean): WatchResponse {

@@ -2,12 +2,13 @@
  * Runs the fault tests by hand, with any number of seeds:
  * `node apps/lockmgr-node/src/testing/check-faults.ts <processes|network|all|regions> <seconds> <seed>...`
  */
-import { hurtCluster, hurtParts } from './faulty-cluster.ts';
+import { faultTargets, hurtCluster } from './faulty-cluster.ts';
 import { hurtRegions } from './faulty-regions.ts';
 
 const [part = 'processes', seconds = '20', ...seeds] = process.argv.slice(2);
-const hurt = hurtParts.find((each) => each === part);
-if (hurt === undefined && part !== 'regions') throw new Error(`${hurtParts.join(', ')} or regions`);
+const hurt = faultTargets.find((each) => each === part);
+if (hurt === undefined && part !== 'regions')
+  throw new Error(`${faultTargets.join(', ')} or regions`);
 for (const seed of seeds.map(Number)) {
   const options = { seed, durationMs: Number(seconds) * 1_000 };
   const run = await (hurt === undefined ? hurtRegions(options) : hurtCluster({ ...options, hurt }));

@@ -10,10 +10,10 @@ import { openNetwork } from './one-way-network.ts';
 import { processFaults } from './process-faults.ts';
 
 /** Where the faults are: in the processes, in the network between them, or both. */
-export const hurtParts = ['processes', 'network', 'all'] as const;
+export const faultTargets = ['processes', 'network', 'all'] as const;
 
 export type FaultyClusterOptions = {
-  readonly hurt: (typeof hurtParts)[number];
+  readonly hurt: (typeof faultTargets)[number];
   readonly seed: number;
   readonly durationMs: number;
   /** A bundle to run instead of the app's source. */

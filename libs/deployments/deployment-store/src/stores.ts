@@ -3,7 +3,7 @@ import type { Postgres } from '@windlass/postgres';
 import {
   binding,
   convertingErrors,
-  deploymentsPart,
+  deploymentsReadingKey,
   recordClusterReading,
 } from '@windlass/postgres/sql';
 import { countOpen } from './dead-letters/count-open.ts';
@@ -95,7 +95,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       recordObserved: convertingErrors(createRecordObserved(postgres)),
       recordAbsent: bound(recordAbsent),
       recordReading: convertingErrors((validMs) =>
-        recordClusterReading(postgres, deploymentsPart, validMs),
+        recordClusterReading(postgres, deploymentsReadingKey, validMs),
       ),
       holderOf: bound(holderOf),
       takeDueRechecks: bound(takeDueRechecks),

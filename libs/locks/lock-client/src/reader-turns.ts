@@ -8,7 +8,7 @@ import type { LocalQueue } from './local-queue.ts';
 import { nestedReaderTurns, readersTurnMs } from './session/limits.ts';
 import type { Surroundings } from './surroundings.ts';
 
-export type ReaderTurnsParts = {
+export type ReaderTurnsDeps = {
   readonly queue: LocalQueue;
   /** Whether anybody waits for the lock at the lock manager. */
   readonly isAwaited: (key: string) => Promise<boolean>;
@@ -18,12 +18,12 @@ export type ReaderTurnsParts = {
 };
 
 export class ReaderTurns {
-  readonly #parts: ReaderTurnsParts;
+  readonly #deps: ReaderTurnsDeps;
   /** For each key: stops the timer for the next question. */
   readonly #timers = new Map<string, () => void>();
 
-  constructor(parts: ReaderTurnsParts) {
-    this.#parts = parts;
+  constructor(deps: ReaderTurnsDeps) {
+    this.#deps = deps;
   }
 
   /** A reader has joined others. */
@@ -38,12 +38,12 @@ export class ReaderTurns {
 
   /** @param turns for how many turns the current readers have kept others waiting */
   #scheduleCheck(key: string, turns: number): void {
-    const stop = this.#parts.after(readersTurnMs, () => void this.#check(key, turns));
+    const stop = this.#deps.after(readersTurnMs, () => void this.#check(key, turns));
     this.#timers.set(key, stop);
   }
 
   async #check(key: string, turns: number): Promise<void> {
-    const { mayNest, queue } = this.#parts;
+    const { mayNest, queue } = this.#deps;
     const isAwaited = queue.isShared(key) && (await this.#isAwaited(key));
     if (!this.#timers.has(key)) return;
     const turnsOver = queue.isTurnOver(key) ? turns : 0;
@@ -57,7 +57,7 @@ export class ReaderTurns {
   /** Without an answer, the readers go on. The next one that joins leads to another question. */
   async #isAwaited(key: string): Promise<boolean> {
     try {
-      return await this.#parts.isAwaited(key);
+      return await this.#deps.isAwaited(key);
     } catch {
       return false;
     }

@@ -7,12 +7,12 @@ import {
   type SessionRequestFrame,
 } from '@windlass/lock-wire';
 import type { Batch, OpenWaiter, ReadWaiter } from './batch.ts';
-import type { Leader, LeaderParts } from './leader.ts';
+import type { Leader, LeaderDeps } from './leader.ts';
 import { explained } from './limit-texts.ts';
 import type { StreamState } from './routes.ts';
 
 /** Input and output for the answers of one turn. */
-export type ResultContext = LeaderParts & {
+export type ResultContext = LeaderDeps & {
   readonly leader: Leader;
   readonly machine: LockMachine;
   /** Awake time. */

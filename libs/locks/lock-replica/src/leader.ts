@@ -62,7 +62,7 @@ export type LeaderTimer =
   /** End of the grace period for a session that had lost its stream or its leader. */
   | { readonly kind: 'grace'; readonly sessionId: number; readonly endsMs: number };
 
-export type LeaderParts = {
+export type LeaderDeps = {
   readonly raft: Raft;
   readonly routes: Routes;
   readonly outbox: Outbox;
@@ -79,7 +79,7 @@ export class Leader {
   readonly reads = new Map<number, readonly ReadWaiter[]>();
   /** Membership changes in progress. Answered when a configuration at or after `index` is final. */
   readonly membershipCalls: { readonly call: CallId; readonly index: number }[] = [];
-  readonly #parts: LeaderParts;
+  readonly #deps: LeaderDeps;
   readonly #machine: LockMachine;
   readonly #collected: Collected;
   readonly #graces = new Graces();
@@ -88,10 +88,10 @@ export class Leader {
   #anonymous = 0;
   #machineVersion: number;
 
-  constructor(parts: LeaderParts, machine: LockMachine, term: number, nowMs: number) {
-    this.#parts = parts;
+  constructor(deps: LeaderDeps, machine: LockMachine, term: number, nowMs: number) {
+    this.#deps = deps;
     this.#machine = machine;
-    this.#collected = new Collected(parts.settings.expiryPace);
+    this.#collected = new Collected(deps.settings.expiryPace);
     this.term = term;
     this.#machineVersion = machine.counts().version;
     this.clock.begin(machine.sessions(), nowMs);
@@ -107,7 +107,7 @@ export class Leader {
     const { sessionId } = stream;
     if (sessionId === 0) {
       const message = 'hello: the first frame must have one';
-      this.#parts.outbox.end(stream.id, LockCode.Invalid, message);
+      this.#deps.outbox.end(stream.id, LockCode.Invalid, message);
       return;
     }
     if (hello === null || hello.sessionId !== 0) {
@@ -141,7 +141,7 @@ export class Leader {
   call(call: CallId, request: CallRequest, nowMs: number): void {
     switch (request.kind) {
       case 'open': {
-        const sessionId = this.#parts.settings.newSessionId();
+        const sessionId = this.#deps.settings.newSessionId();
         const { ttlMs, clientName } = request;
         this.#open(sessionId, ttlMs, clientName, { kind: 'call', call });
         return;
@@ -182,15 +182,15 @@ export class Leader {
         this.#addMember(call, request);
         return;
       case 'remove-member':
-        if (isNeeded(request.id, this.#parts.raft.status())) {
-          this.#parts.outbox.answer(call, { kind: 'not-now', message: neededMessage });
+        if (isNeeded(request.id, this.#deps.raft.status())) {
+          this.#deps.outbox.answer(call, { kind: 'not-now', message: neededMessage });
         } else this.#changeMembers(call, request, [{ kind: 'remove', id: request.id }]);
         return;
       case 'transfer': {
-        const target = this.#parts.raft.transferLeadership(request.to);
+        const target = this.#deps.raft.transferLeadership(request.to);
         if (target.ok) {
-          this.#parts.outbox.answer(call, { kind: 'transferring', to: target.value });
-        } else this.#parts.outbox.answer(call, refusalOf(request, target.error));
+          this.#deps.outbox.answer(call, { kind: 'transferring', to: target.value });
+        } else this.#deps.outbox.answer(call, refusalOf(request, target.error));
         return;
       }
       default:
@@ -269,7 +269,7 @@ export class Leader {
     if (this.waitMs(nowMs) === null) this.#propose(nowMs);
     const reads = this.#collected.readsWithoutCommands;
     if (reads.length === 0) return;
-    const readId = this.#parts.raft.readIndex();
+    const readId = this.#deps.raft.readIndex();
     if (!readId.ok) return;
     this.reads.set(readId.value, reads);
     this.#collected.readsTaken();
@@ -299,7 +299,7 @@ export class Leader {
     const batches = this.#collected.toPropose(nowMs);
     if (batches.length === 0) return;
     const entries = batches.map(({ commands }) => encodeCommands(commands));
-    const proposed = this.#parts.raft.propose(entries);
+    const proposed = this.#deps.raft.propose(entries);
     if (!proposed.ok) return;
     batches.forEach((each, at) => {
       this.#proposed.set(proposed.value.firstIndex + at, each);
@@ -309,7 +309,7 @@ export class Leader {
 
   /** Returns false if the rest of the frame must be ignored. */
   #greet(stream: StreamState, hello: Hello): boolean {
-    const { outbox, routes, settings } = this.#parts;
+    const { outbox, routes, settings } = this.#deps;
     if (stream.sessionId !== 0) {
       outbox.end(stream.id, LockCode.Invalid, 'hello: only the first frame may have one');
       return false;
@@ -333,7 +333,7 @@ export class Leader {
   /** Rejects a member that doesn't know the current version, because its process would exit. */
   #addMember(call: CallId, request: MemberRequest<'add-member'>): void {
     const { machineVersionMax, member } = request;
-    const { outbox, raft } = this.#parts;
+    const { outbox, raft } = this.#deps;
     const machineVersion = this.machineVersion;
     if (machineVersionMax < machineVersion) {
       outbox.answer(call, { kind: 'program-too-old', machineVersion });
@@ -349,9 +349,9 @@ export class Leader {
     request: MemberRequest,
     changes: readonly ConfigurationChange[],
   ): void {
-    const proposed = this.#parts.raft.proposeConfiguration(changes);
+    const proposed = this.#deps.raft.proposeConfiguration(changes);
     if (proposed.ok) this.membershipCalls.push({ call, index: proposed.value.index });
-    else this.#parts.outbox.answer(call, refusalOf(request, proposed.error));
+    else this.#deps.outbox.answer(call, refusalOf(request, proposed.error));
   }
 
   #open(sessionId: number, ttlMs: number, clientName: string, waiter: OpenWaiter): void {
@@ -377,7 +377,7 @@ export class Leader {
   }
 
   #callOperation(call: CallId, sessionId: number, operation: Operation, nowMs: number): void {
-    const { outbox, routes } = this.#parts;
+    const { outbox, routes } = this.#deps;
     if (this.#isFull()) {
       outbox.reject(call, LockCode.ResourceExhausted, inflightMessage);
       return;
@@ -398,7 +398,7 @@ export class Leader {
 
   #fire(timer: LeaderTimer, nowMs: number): void {
     const machine = this.#machine;
-    const { routes } = this.#parts;
+    const { routes } = this.#deps;
     switch (timer.kind) {
       case 'wait': {
         const { deadlineMs, sequence, sessionId } = timer.wait;
@@ -436,13 +436,13 @@ export class Leader {
   }
 
   #isAttended(sessionId: number, sequence: number): boolean {
-    const { routes } = this.#parts;
+    const { routes } = this.#deps;
     return routes.callOf(sessionId, sequence) !== null || routes.streamOf(sessionId) !== null;
   }
 
   /** True if a unary call waits there, or did a moment ago. */
   #isWaitOfCall(sessionId: number, sequence: number): boolean {
-    const isCalled = this.#parts.routes.callOf(sessionId, sequence) !== null;
+    const isCalled = this.#deps.routes.callOf(sessionId, sequence) !== null;
     return isCalled || this.#graces.has(waitKeyOf(sessionId, sequence));
   }
 
@@ -456,7 +456,7 @@ export class Leader {
   }
 
   #isFull(): boolean {
-    return this.#inflight >= this.#parts.settings.inflightOperationsMax;
+    return this.#inflight >= this.#deps.settings.inflightOperationsMax;
   }
 
   #rejectOperation(stream: StreamState, operation: Operation): void {
@@ -469,11 +469,11 @@ export class Leader {
       position: 0,
       message: inflightMessage,
     });
-    this.#parts.routes.touch(stream);
+    this.#deps.routes.touch(stream);
   }
 
   #ttl(ttlMs: number): number {
-    return ttlMs === 0 ? this.#parts.settings.ttlDefaultMs : ttlMs;
+    return ttlMs === 0 ? this.#deps.settings.ttlDefaultMs : ttlMs;
   }
 
   /** Differs from the sequences of earlier leaders, whose waits can still be in a queue. */

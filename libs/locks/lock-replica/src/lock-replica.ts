@@ -415,13 +415,13 @@ export class LockReplica {
 
   /** Starts to serve clients. All entries up to the first one of this leadership are applied. */
   #serve(): void {
-    const parts = {
+    const deps = {
       raft: this.#raft,
       routes: this.#routes,
       outbox: this.#outbox,
       settings: this.#settings,
     };
-    const leader = new Leader(parts, this.#machine, this.#leadTerm, this.#time.awakeMs);
+    const leader = new Leader(deps, this.#machine, this.#leadTerm, this.#time.awakeMs);
     this.#leader = leader;
     this.#upkeepAtMs = this.#time.awakeMs;
     this.#outbox.notice({ kind: 'leadership-acquired', term: this.#leadTerm });

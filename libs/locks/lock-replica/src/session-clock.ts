@@ -11,7 +11,7 @@ import type { SessionView } from '@windlass/lock-machine';
 import { Deadlines } from './deadlines.ts';
 
 /** The silence of a session is logged after each quarter of its TTL. */
-const partsPerTtl = 4;
+const checkpointsPerTtl = 4;
 
 type ClockedSession = {
   readonly sessionId: number;
@@ -120,7 +120,7 @@ export class SessionClock {
         findings.push({ kind: 'expire', sessionId: session.sessionId });
         continue;
       }
-      if (silentMs >= session.ttlMs / partsPerTtl) {
+      if (silentMs >= session.ttlMs / checkpointsPerTtl) {
         session.silent = true;
         session.leftMs = remainingMs;
         session.heardMs = nowMs;
@@ -152,7 +152,7 @@ export class SessionClock {
 
   /** Schedules the next check: after a quarter of the TTL, or at its end if that is sooner. */
   #watch(session: ClockedSession): void {
-    const aheadMs = Math.min(session.leftMs, session.ttlMs / partsPerTtl);
+    const aheadMs = Math.min(session.leftMs, session.ttlMs / checkpointsPerTtl);
     this.#deadlines.add(session.heardMs + aheadMs, session);
   }
 }

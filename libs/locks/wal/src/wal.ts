@@ -54,7 +54,7 @@ export type LogEnd = {
   readonly hardState: HardState;
 };
 
-export type WalParts = {
+export type WalDeps = {
   readonly files: WalFiles;
   readonly folder: string;
   readonly logId: Buffer;
@@ -77,7 +77,7 @@ export type WalParts = {
 const initialBufferBytes = 16 * 1024;
 
 export class WriteAheadLog implements Wal {
-  readonly #parts: WalParts;
+  readonly #deps: WalDeps;
   readonly #seed: number;
   readonly #segments: Segment[];
   #current: CurrentSegment | null;
@@ -92,25 +92,25 @@ export class WriteAheadLog implements Wal {
   #syncs = 0;
   #writes = 0;
 
-  constructor(parts: WalParts) {
-    this.#parts = parts;
-    this.#seed = recordSeed(parts.logId);
-    this.#segments = [...parts.segments];
-    this.#current = parts.current;
-    this.#end = parts.end;
-    this.#floorIndex = parts.floorIndex;
-    this.#hasIdentity = parts.hasIdentity;
+  constructor(deps: WalDeps) {
+    this.#deps = deps;
+    this.#seed = recordSeed(deps.logId);
+    this.#segments = [...deps.segments];
+    this.#current = deps.current;
+    this.#end = deps.end;
+    this.#floorIndex = deps.floorIndex;
+    this.#hasIdentity = deps.hasIdentity;
   }
 
   async setIdentity(identity: Identity): Promise<void> {
     assert(!this.#isClosed, 'the log is open');
-    const { files, folder, logId, latch } = this.#parts;
+    const { files, folder, logId, latch } = this.#deps;
     await latch.guard(() => writeIdentity(files, folder, identity, logId));
     this.#hasIdentity = true;
   }
 
   append(batch: WalBatch): Promise<void> {
-    const { error } = this.#parts.latch;
+    const { error } = this.#deps.latch;
     if (error !== null) return Promise.reject(error);
     if (batch.hardState === null && batch.entries.length === 0) return Promise.resolve();
     assertFollows(batch.entries, this.#floorIndex, this.#end.last.index);
@@ -119,7 +119,7 @@ export class WriteAheadLog implements Wal {
 
   saveSnapshot(description: SnapshotDescription, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     assert(!this.#isClosed, 'the log is open');
-    return this.#parts.snapshots.save(description, chunks);
+    return this.#deps.snapshots.save(description, chunks);
   }
 
   receiveSnapshot(
@@ -127,11 +127,11 @@ export class WriteAheadLog implements Wal {
     chunks: AsyncIterable<Uint8Array>,
   ): Promise<void> {
     assert(!this.#isClosed, 'the log is open');
-    return this.#parts.snapshots.receive(description, chunks);
+    return this.#deps.snapshots.receive(description, chunks);
   }
 
   async installSnapshot(batch: InstallBatch): Promise<void> {
-    const { snapshots, latch } = this.#parts;
+    const { snapshots, latch } = this.#deps;
     const { snapshot } = batch;
     latch.check();
     assert(snapshots.hasReceived(snapshot), 'the snapshot was received');
@@ -152,17 +152,17 @@ export class WriteAheadLog implements Wal {
   }
 
   openSnapshot(): SavedSnapshot | null {
-    return this.#parts.snapshots.newest();
+    return this.#deps.snapshots.newest();
   }
 
   async compact(index: number): Promise<void> {
     assert(!this.#isClosed, 'the log is open');
-    assert(index <= this.#parts.snapshots.newestIndex, 'a snapshot includes the compacted entries');
+    assert(index <= this.#deps.snapshots.newestIndex, 'a snapshot includes the compacted entries');
     await this.#dropSegments(index);
   }
 
   stats(): WalStats {
-    const { pool, snapshots, mark, segmentBytes } = this.#parts;
+    const { pool, snapshots, mark, segmentBytes } = this.#deps;
     const inUse = this.#current === null ? this.#segments : [...this.#segments, this.#current];
     const inUseBytes = inUse.reduce((sum, segment) => sum + segment.fileBytes, 0);
     return {
@@ -181,7 +181,7 @@ export class WriteAheadLog implements Wal {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    const { pool, snapshots, mark, release } = this.#parts;
+    const { pool, snapshots, mark, release } = this.#deps;
     try {
       // The caller of append() gets the error.
       await this.#writing?.catch(() => null);
@@ -197,7 +197,7 @@ export class WriteAheadLog implements Wal {
     assert(!this.#isClosed, 'the log is open');
     assert(this.#writing === null, 'one batch is written at a time');
     assert(this.#hasIdentity, 'a node has an identity before it has a log');
-    const { latch } = this.#parts;
+    const { latch } = this.#deps;
     this.#writing = latch.guard(() => this.#writeRecords(content));
     return this.#writing.finally(() => {
       this.#writing = null;
@@ -206,7 +206,7 @@ export class WriteAheadLog implements Wal {
 
   /** Writes one record. If it doesn't fit into a segment, several, each durable before the next. */
   async #writeRecords(content: RecordContent): Promise<void> {
-    const roomBytes = this.#parts.segmentBytes - segmentHeaderBytes - recordHeaderBytes;
+    const roomBytes = this.#deps.segmentBytes - segmentHeaderBytes - recordHeaderBytes;
     const { entries } = content;
     let rest = content;
     for (let from = 0, isFirst = true; isFirst || from < entries.length; isFirst = false) {
@@ -288,7 +288,7 @@ export class WriteAheadLog implements Wal {
 
   /** Starts the next segment, and writes its header before the record in the buffer. */
   async #begin(): Promise<CurrentSegment> {
-    const { pool, files, folder, segmentBytes, logId } = this.#parts;
+    const { pool, files, folder, segmentBytes, logId } = this.#deps;
     const number = await pool.take();
     const file = await files.open(`${folder}/${segmentName(number)}`, 'write');
     const { sequence, checksum, last, hardState } = this.#end;
@@ -313,7 +313,7 @@ export class WriteAheadLog implements Wal {
 
   /** Writes the buffer to the segment. Resolves when it is synced and the mark is written. */
   #commit(segment: CurrentSegment, start: number, lengthBytes: number, end: LogEnd): Promise<void> {
-    const { mark, observer } = this.#parts;
+    const { mark, observer } = this.#deps;
     const begunMs = performance.now();
     return new Promise((resolve, reject) => {
       const synced = (error: Error | null) => {
@@ -357,7 +357,7 @@ export class WriteAheadLog implements Wal {
     const dropped = this.#segments.splice(0, kept === -1 ? this.#segments.length : kept);
     const first = this.#segments[0] ?? this.#current;
     this.#floorIndex = Math.max(this.#floorIndex, first?.beforeIndex ?? 0);
-    const { latch, pool } = this.#parts;
+    const { latch, pool } = this.#deps;
     await latch.guard(() => pool.recycle(dropped));
   }
 }

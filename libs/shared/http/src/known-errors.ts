@@ -2,7 +2,7 @@
 import { type ErrorCode, isTransient, WindlassError } from '@windlass/errors';
 import type { FastifyError, FastifyRequest } from 'fastify';
 import type { HttpLimits } from './limits.ts';
-import { invalidParts, invalidRequest } from './request-problems.ts';
+import { invalidRequest, listSchemaProblems } from './request-problems.ts';
 
 /** Default of Retry-After. */
 export const retryAfterMsDefault = 1_000;
@@ -54,7 +54,7 @@ export function knownError(
   if (error instanceof WindlassError) return error;
   if (isFastifyError(error)) {
     if (error.validation !== undefined && request !== null) {
-      return invalidRequest(invalidParts(request, limits), limits);
+      return invalidRequest(listSchemaProblems(request, limits), limits);
     }
     const limited = limitError(error, limits);
     if (limited !== null) return limited;

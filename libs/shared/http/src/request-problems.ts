@@ -3,7 +3,7 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { fieldProblems, type RequestPart, requestParts } from './field-problems.ts';
 import type { HttpLimits } from './limits.ts';
-import { isTooDeep, unsafeParts } from './unsafe-parts.ts';
+import { findUnsafeValues, isTooDeep } from './unsafe-parts.ts';
 
 /**
  * Problems that don't depend on a schema, because no route accepts such values. If there are any,
@@ -14,19 +14,22 @@ import { isTooDeep, unsafeParts } from './unsafe-parts.ts';
 export function unsafeRequest(request: FastifyRequest, limits: HttpLimits): WindlassError | null {
   const { jsonDepthMax, fieldProblemsMax } = limits;
   const unsafe = [
-    ...unsafeParts(request.params, requestParts.params, jsonDepthMax, fieldProblemsMax),
-    ...unsafeParts(request.body, requestParts.body, jsonDepthMax, fieldProblemsMax),
-    ...unsafeParts(request.query, requestParts.querystring, jsonDepthMax, fieldProblemsMax),
+    ...findUnsafeValues(request.params, requestParts.params, jsonDepthMax, fieldProblemsMax),
+    ...findUnsafeValues(request.body, requestParts.body, jsonDepthMax, fieldProblemsMax),
+    ...findUnsafeValues(request.query, requestParts.querystring, jsonDepthMax, fieldProblemsMax),
   ];
   if (unsafe.length === 0) return null;
   // Validators are recursive, so values that are nested too deep must not reach them.
-  const invalid = unsafe.some(isTooDeep) ? [] : invalidParts(request, limits);
+  const invalid = unsafe.some(isTooDeep) ? [] : listSchemaProblems(request, limits);
   const named = new Set(unsafe.map(({ field }) => field));
   return invalidRequest([...unsafe, ...invalid.filter(({ field }) => !named.has(field))], limits);
 }
 
 /** The problems of all parts that have a schema. Fastify would stop at the first invalid part. */
-export function invalidParts(request: FastifyRequest, limits: HttpLimits): readonly FieldProblem[] {
+export function listSchemaProblems(
+  request: FastifyRequest,
+  limits: HttpLimits,
+): readonly FieldProblem[] {
   const values: Readonly<Record<RequestPart, unknown>> = {
     params: request.params,
     body: request.body,

@@ -8,7 +8,7 @@ import { childPath } from './field-path.ts';
 
 const tooDeepMessage = 'is nested too deep';
 
-type Part = { readonly value: unknown; readonly path: string; readonly depth: number };
+type PendingValue = { readonly value: unknown; readonly path: string; readonly depth: number };
 
 /**
  * Searches without recursion.
@@ -17,17 +17,17 @@ type Part = { readonly value: unknown; readonly path: string; readonly depth: nu
  * @param depthMax maximum nesting, at least 1
  * @param problemsMax the search stops after this many
  */
-export function unsafeParts(
+export function findUnsafeValues(
   root: unknown,
   rootPath: string,
   depthMax: number,
   problemsMax: number,
 ): readonly FieldProblem[] {
   const problems: FieldProblem[] = [];
-  const open: Part[] = [{ value: root, path: rootPath, depth: 0 }];
-  for (let part = open.pop(); part !== undefined; part = open.pop()) {
+  const open: PendingValue[] = [{ value: root, path: rootPath, depth: 0 }];
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
     if (problems.length >= problemsMax) return problems;
-    const { value, path, depth } = part;
+    const { value, path, depth } = next;
     const field = path === '' ? 'body' : path;
     const message = unsafeValue(value);
     if (message !== null) problems.push({ field, message });

@@ -30,15 +30,18 @@ function enterPod(host: string | undefined, port: string | undefined): void {
   vi.stubEnv('KUBERNETES_SERVICE_PORT', port);
 }
 
-type Parts = {
+type KubeconfigOverrides = {
   readonly user?: object;
   readonly cluster?: object;
   readonly contexts?: readonly string[];
   readonly current?: string;
 };
 
-async function writeConfig(parts: Parts = {}, name = 'kubeconfig'): Promise<string> {
-  const contexts = parts.contexts ?? ['one'];
+async function writeConfig(
+  overrides: KubeconfigOverrides = {},
+  name = 'kubeconfig',
+): Promise<string> {
+  const contexts = overrides.contexts ?? ['one'];
   const file = path.join(folder, name);
   await writeFile(
     file,
@@ -47,14 +50,14 @@ async function writeConfig(parts: Parts = {}, name = 'kubeconfig'): Promise<stri
       kind: 'Config',
       clusters: contexts.map((context) => ({
         name: context,
-        cluster: { server: `https://${context}.example:6443`, ...parts.cluster },
+        cluster: { server: `https://${context}.example:6443`, ...overrides.cluster },
       })),
-      users: [{ name: 'user', user: parts.user ?? { token: 'secret' } }],
+      users: [{ name: 'user', user: overrides.user ?? { token: 'secret' } }],
       contexts: contexts.map((context) => ({
         name: context,
         context: { cluster: context, user: 'user' },
       })),
-      'current-context': parts.current ?? contexts[0],
+      'current-context': overrides.current ?? contexts[0],
     }),
   );
   return file;

@@ -33,7 +33,7 @@ export type Health = {
    */
   readonly starting: () => () => void;
   /** For a part that may end before the process. `remove` removes all checks of the part. */
-  readonly forPart: () => { readonly health: Health; readonly remove: () => void };
+  readonly forComponent: () => { readonly health: Health; readonly remove: () => void };
   readonly live: () => Promise<HealthReport>;
   readonly ready: () => Promise<HealthReport>;
 };
@@ -69,7 +69,7 @@ function healthOver(
     readiness: (name, check) => void add(readiness, name, check, false),
     optional: (name, check) => void add(readiness, name, check, true),
     starting: () => add(readiness, startName, stillStarting, false),
-    forPart: () => {
+    forComponent: () => {
       const removes: (() => void)[] = [];
       const health = healthOver(liveness, readiness, (remove) => removes.push(remove));
       return { health, remove: () => removes.forEach((remove) => remove()) };

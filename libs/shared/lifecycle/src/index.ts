@@ -7,7 +7,7 @@ export {
   type Health,
   type HealthReport,
 } from './health.ts';
-export { startPart } from './part.ts';
+export { startComponent } from './part.ts';
 
 export type { Scope, StopHook } from './scope.ts';
 export { superviseLoop } from './supervise.ts';

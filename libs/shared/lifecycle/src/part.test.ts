@@ -1,7 +1,7 @@
 import { createLog } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createHealth } from './health.ts';
-import { startPart } from './part.ts';
+import { startComponent } from './part.ts';
 import type { Scope } from './scope.ts';
 
 const log = createLog({
@@ -34,7 +34,7 @@ function processScope() {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-describe('startPart', () => {
+describe('startComponent', () => {
   it('shuts down a failed part in order, and restarts only this part', async () => {
     const { scope, stop } = processScope();
     const health = createHealth();
@@ -42,7 +42,7 @@ describe('startPart', () => {
     const seen: string[] = [];
     let fail: Scope['fail'] = () => undefined;
     let life = 0;
-    startPart({
+    startComponent({
       name: 'worker',
       scope,
       health,
@@ -81,7 +81,7 @@ describe('startPart', () => {
     const health = createHealth();
     const stopped: number[] = [];
     let life = 0;
-    startPart({
+    startComponent({
       name: 'worker',
       scope,
       health,
@@ -105,7 +105,7 @@ describe('startPart', () => {
   it('stops with the process even during its start', async () => {
     const { scope, stop } = processScope();
     const stopped: string[] = [];
-    startPart({
+    startComponent({
       name: 'worker',
       scope,
       health: createHealth(),

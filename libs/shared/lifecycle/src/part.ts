@@ -12,7 +12,7 @@ import type { Health } from './health.ts';
 import { createStopHooks, type Scope } from './scope.ts';
 import { superviseLoop } from './supervise.ts';
 
-export type PartOptions = {
+export type ComponentOptions = {
   /** The name in logs and in the liveness report. Unique in the process. */
   readonly name: string;
   /** The scope of the process. */
@@ -33,7 +33,7 @@ const backoff: BackoffPolicy = { initialMs: 500, maxMs: 30_000 };
  * Keeps a part running until the process stops. If the part fails, liveness fails too, until the
  * part has restarted.
  */
-export function startPart({ name, scope, health, log, start }: PartOptions): void {
+export function startComponent({ name, scope, health, log, start }: ComponentOptions): void {
   let failure: unknown = null;
   health.liveness(name, () => {
     if (failure !== null) throw failure;
@@ -42,7 +42,7 @@ export function startPart({ name, scope, health, log, start }: PartOptions): voi
     name,
     async (signal) => {
       try {
-        await runPart({ signal, health, log, start, onStarted: () => (failure = null) });
+        await runComponent({ signal, health, log, start, onStarted: () => (failure = null) });
       } catch (error) {
         failure = error;
         throw error;
@@ -54,8 +54,8 @@ export function startPart({ name, scope, health, log, start }: PartOptions): voi
 }
 
 /** Runs the part once. Rejects with the reason for its end, after everything in it has stopped. */
-async function runPart(
-  options: Pick<PartOptions, 'health' | 'log' | 'start'> & {
+async function runComponent(
+  options: Pick<ComponentOptions, 'health' | 'log' | 'start'> & {
     readonly signal: AbortSignal;
     readonly onStarted: () => void;
   },
@@ -68,15 +68,15 @@ async function runPart(
   const signal = AbortSignal.any([options.signal, stopping.signal]);
   signal.addEventListener('abort', () => stopped.resolve());
   const hooks = createStopHooks();
-  const part = options.health.forPart();
+  const component = options.health.forComponent();
   const scope: Scope = { signal, onStop: hooks.add, fail: (error) => stopped.reject(error) };
   try {
-    await options.start(scope, part.health);
+    await options.start(scope, component.health);
     options.onStarted();
     await stopped.promise;
   } finally {
     stopping.abort();
     await hooks.run(options.log);
-    part.remove();
+    component.remove();
   }
 }

@@ -5,22 +5,22 @@
 import type { Postgres } from './connect.ts';
 
 /** What is read together: all databases of an engine and operator, or all deployments. */
-export type ClusterPart = readonly [engine: string, operator: string];
+export type ReadingKey = readonly [engine: string, operator: string];
 
 export async function recordClusterReading(
   { prisma }: Postgres,
-  part: ClusterPart,
+  key: ReadingKey,
   validMs: number,
 ): Promise<void> {
-  await prisma.$executeRawUnsafe(recordStatement, ...part, validMs);
+  await prisma.$executeRawUnsafe(recordStatement, ...key, validMs);
 }
 
-export const deploymentsPart: ClusterPart = ['deployment', 'kubernetes'];
+export const deploymentsReadingKey: ReadingKey = ['deployment', 'kubernetes'];
 
 /** SQL: the time of the last reading of deployments if it is outdated, or else null. */
 export const deploymentsUnreadSince = `(
   SELECT read_at FROM cluster_readings
-   WHERE engine = '${deploymentsPart[0]}' AND operator = '${deploymentsPart[1]}'
+   WHERE engine = '${deploymentsReadingKey[0]}' AND operator = '${deploymentsReadingKey[1]}'
      AND read_at < now() - valid_ms * interval '1 millisecond')`;
 
 const recordStatement = `

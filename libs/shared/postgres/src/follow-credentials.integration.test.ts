@@ -14,8 +14,8 @@ it('opens new connections with a rotated URL, and then closes the old ones', asy
     databaseTlsCertFile: null,
     databaseTlsKeyFile: null,
   };
-  const parts = { log: quietLog, metrics: createMetrics('test') };
-  const { pool, close } = await connectPostgres({ ...postgresOptionsOf(settings), ...parts });
+  const deps = { log: quietLog, metrics: createMetrics('test') };
+  const { pool, close } = await connectPostgres({ ...postgresOptionsOf(settings), ...deps });
   onTestFinished(() => close().then(server.drop));
   const old = await pool.connect();
   await old.query("CREATE ROLE rotated LOGIN PASSWORD 'new'");

@@ -91,19 +91,21 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const inNamespaces = (names: string) => `
     SELECT found.* FROM unnest(${names}) AS place,
            LATERAL ${keysWith('namespace', 'place')} found`;
-  const scopeParts = () =>
+  const scopeSubqueries = () =>
     places === null || (list.lacksNamespaceIndex && places.namespaces.length > 0)
       ? [`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`]
       : [
           ...(places.ownRows ? [keysWith('user_id', '$1')] : []),
           inNamespaces(hidden(places.namespaces, 'text[]')),
         ];
-  const parts =
-    indexed === undefined ? scopeParts() : [keysWith(indexed.column, parameter(indexed.value))];
+  const subqueries =
+    indexed === undefined
+      ? scopeSubqueries()
+      : [keysWith(indexed.column, parameter(indexed.value))];
   const text = `
 ${list.select}
  WHERE ${key} = ANY(ARRAY(
-   SELECT DISTINCT ${list.key} FROM (${parts.join(' UNION ALL ')}) parts
+   SELECT DISTINCT ${list.key} FROM (${subqueries.join(' UNION ALL ')}) parts
     ORDER BY ${list.key} ${order} LIMIT ${limit}))
  ORDER BY ${key} ${order}`;
   return { text, values };

@@ -2,7 +2,7 @@
 export { createStatementBatcher, fewItems } from './batches.ts';
 export { binding, convertingErrors } from './bind.ts';
 export {
-  deploymentsPart,
+  deploymentsReadingKey,
   deploymentsUnreadSince,
   recordClusterReading,
 } from './cluster-readings.ts';

@@ -37,7 +37,7 @@ type StreamConsumerOptions = {
 };
 
 /** Each part only uses those that are created before it. */
-function createParts({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
+function createComponents({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
   const { failoverMs, maxLeases, renewal, worker } = settings;
   const reachability = new Reachability({ ports: given, failoverMs });
   const ports = { ...given, shards: reachability.watched(given.shards) };
@@ -61,7 +61,7 @@ function createParts({ ports: given, settings }: StreamConsumerOptions, leaving:
 }
 
 export class StreamConsumer {
-  readonly #parts: ReturnType<typeof createParts>;
+  readonly #deps: ReturnType<typeof createComponents>;
   readonly #failed: (error: unknown) => void;
   /** Aborts when the worker starts to stop. It takes no more leases then. */
   readonly #leaving = new AbortController();
@@ -74,28 +74,28 @@ export class StreamConsumer {
   #hasJoined = false;
 
   constructor(options: StreamConsumerOptions) {
-    this.#parts = createParts(options, this.#leaving.signal);
+    this.#deps = createComponents(options, this.#leaving.signal);
     this.#failed = options.failed;
   }
 
   /** True once the worker's own row is saved. */
   get isReady(): boolean {
-    return this.#hasJoined && this.#parts.heartbeat.state === 'active';
+    return this.#hasJoined && this.#deps.heartbeat.state === 'active';
   }
 
   /** What this worker reads now. */
   get holdings(): readonly Holding[] {
-    return this.#parts.heldLeases.all();
+    return this.#deps.heldLeases.all();
   }
 
   /** Who reads which shard, as this worker last saw it. null before its first scan. */
   get survey(): LeaseSurvey | null {
-    return this.#parts.rebalancer.survey;
+    return this.#deps.rebalancer.survey;
   }
 
   /** The maximum that the workers have agreed on. null before the first time. */
   get maxLeasesPerWorker(): number | null {
-    return this.#parts.coordinator.current?.maxLeasesPerWorker ?? null;
+    return this.#deps.coordinator.current?.maxLeasesPerWorker ?? null;
   }
 
   /**
@@ -122,7 +122,7 @@ export class StreamConsumer {
   }
 
   async #start(): Promise<void> {
-    const { leaving, ports, rebalanceWake } = this.#parts;
+    const { leaving, ports, rebalanceWake } = this.#deps;
     for (let attempts = 1; !leaving.aborted; attempts += 1) {
       if (await this.#join()) break;
       await ports.time.sleep(backoffDelayMs(attempts, startBackoff, ports.random), leaving);
@@ -138,7 +138,7 @@ export class StreamConsumer {
 
   /** Returns false if the stream or a table didn't answer. */
   async #join(): Promise<boolean> {
-    const { heartbeat, ports, rebalancer, shardSync, view } = this.#parts;
+    const { heartbeat, ports, rebalancer, shardSync, view } = this.#deps;
     if (!(await shardSync.list())) return false;
     const claimed = await ports.claim();
     if (!claimed.ok) {
@@ -156,7 +156,7 @@ export class StreamConsumer {
   }
 
   #startLoops(): void {
-    const { duties, heartbeat, heldLeases, leaving, ports, rebalancer, settings } = this.#parts;
+    const { duties, heartbeat, heldLeases, leaving, ports, rebalancer, settings } = this.#deps;
     const ended = this.#stopped.signal;
     const heartbeatMs = settings.failoverMs / heartbeatsPerFailover;
     const every = (ms: number, until: AbortSignal, step: () => Promise<void> | void) =>
@@ -177,7 +177,7 @@ export class StreamConsumer {
   }
 
   async #stop(): Promise<void> {
-    const { heartbeat, heldLeases, ports, settings } = this.#parts;
+    const { heartbeat, heldLeases, ports, settings } = this.#deps;
     const stepMs = shutdownStepMsOf(settings);
     this.#leaving.abort();
     heldLeases.close();
@@ -185,7 +185,7 @@ export class StreamConsumer {
     await within(ports.time, stepMs, Promise.allSettled([this.#starting]));
     // The row may have been saved even if the worker never became ready.
     if (heartbeat.mayHaveRow) {
-      await leave({ ...this.#parts, rebalancing: this.#rebalancing, ended: this.#stopped.signal });
+      await leave({ ...this.#deps, rebalancing: this.#rebalancing, ended: this.#stopped.signal });
     }
     heartbeat.stop();
     const work = heldLeases.all().map(({ over }) => over);

@@ -14,7 +14,7 @@ import type { ConsumerSettings } from './settings.ts';
 /** Retry soon after a failed heartbeat: the worker's leases may depend on the next one. */
 const retryMs = 500;
 
-type HeartbeatParts = {
+type HeartbeatDeps = {
   readonly ports: Pick<ConsumerPorts, 'fleet' | 'observe' | 'time'>;
   readonly settings: ConsumerSettings;
   /** Aborts when the worker starts to stop. */
@@ -31,13 +31,13 @@ type HeartbeatParts = {
 type HeartbeatState = 'active' | 'replaced' | 'stopped';
 
 export class Heartbeat {
-  readonly #parts: HeartbeatParts;
+  readonly #deps: HeartbeatDeps;
   #state: HeartbeatState = 'active';
   #lastWrite: Promise<unknown> = Promise.resolve();
   #lastSent: WorkerStatus | null = null;
 
-  constructor(parts: HeartbeatParts) {
-    this.#parts = parts;
+  constructor(deps: HeartbeatDeps) {
+    this.#deps = deps;
   }
 
   get state(): HeartbeatState {
@@ -55,7 +55,7 @@ export class Heartbeat {
    * @throws if another process has the same name
    */
   async send(): Promise<boolean> {
-    const { heldLeases, ports, settings } = this.#parts;
+    const { heldLeases, ports, settings } = this.#deps;
     const sentMs = ports.time.monotonicMs();
     const saved = await this.saveRow();
     if (!saved.ok) {
@@ -66,18 +66,18 @@ export class Heartbeat {
   }
 
   async sendUntilSaved(signal: AbortSignal): Promise<void> {
-    const { time } = this.#parts.ports;
+    const { time } = this.#deps.ports;
     while (!(await this.send()) && !signal.aborted) await time.sleep(retryMs, signal);
   }
 
   /** If the result has changed, sends a heartbeat at once, because other workers wait for it. */
   async checkReachability(): Promise<void> {
-    if (await this.#parts.reachability.check()) await this.send();
+    if (await this.#deps.reachability.check()) await this.send();
   }
 
   /** One write after the other, so that a late one can't overwrite a newer one. */
   saveRow(): ReturnType<FleetTable['saveWorker']> {
-    const { leaving, ports } = this.#parts;
+    const { leaving, ports } = this.#deps;
     const isLeaving = leaving.aborted;
     const saved = this.#lastWrite.then(() => {
       if (this.#state === 'stopped') return ok('saved' as const);
@@ -90,7 +90,7 @@ export class Heartbeat {
 
   /** Gives up all leases without a write, because they now belong to the newer process. */
   failAsReplaced(): never {
-    const { heldLeases, settings } = this.#parts;
+    const { heldLeases, settings } = this.#deps;
     this.#state = 'replaced';
     heldLeases.close();
     heldLeases.loseAll('another process has this name');
@@ -103,14 +103,14 @@ export class Heartbeat {
 
   /** Stops, waits for a write in flight, and deletes the row. Each call may take `callMsMax`. */
   async deleteRow(callMsMax: number): Promise<void> {
-    const { fleet, time } = this.#parts.ports;
+    const { fleet, time } = this.#deps.ports;
     this.stop();
     await within(time, callMsMax, this.#lastWrite);
     if (this.#lastSent !== null) await within(time, callMsMax, fleet.removeWorker(this.#lastSent));
   }
 
   #nextStatus(isLeaving: boolean): WorkerStatus {
-    const { coordinator, heldLeases, reachability, settings } = this.#parts;
+    const { coordinator, heldLeases, reachability, settings } = this.#deps;
     const agreed = coordinator.current;
     const ability = reachability.isAble ? 'live' : 'unable';
     return {

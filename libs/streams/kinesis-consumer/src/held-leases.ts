@@ -61,7 +61,7 @@ export type Holding = {
   isGiving: boolean;
 };
 
-type HeldLeasesParts = {
+type HeldLeasesDeps = {
   readonly ports: ConsumerPorts;
   readonly settings: ConsumerSettings;
   readonly view: FleetView;
@@ -72,7 +72,7 @@ type HeldLeasesParts = {
 };
 
 export class HeldLeases {
-  readonly #parts: HeldLeasesParts;
+  readonly #deps: HeldLeasesDeps;
   readonly #budget: BytesBudget;
   readonly #holdings = new Map<string, Holding>();
   /** Progress on lost leases that couldn't be written, in case this worker gets them back. */
@@ -82,13 +82,9 @@ export class HeldLeases {
   >();
   #isClosed = false;
 
-  constructor(parts: HeldLeasesParts) {
-    this.#parts = parts;
-    this.#budget = new BytesBudget(
-      parts.settings.bufferBytesMax,
-      parts.ports.time,
-      () => this.size,
-    );
+  constructor(deps: HeldLeasesDeps) {
+    this.#deps = deps;
+    this.#budget = new BytesBudget(deps.settings.bufferBytesMax, deps.ports.time, () => this.size);
   }
 
   get size(): number {
@@ -123,13 +119,13 @@ export class HeldLeases {
 
   /** Takes a lease that has no owner, or whose owner is dead. */
   take(lease: Lease, reason: string): Promise<boolean> {
-    const { leases } = this.#parts.ports;
-    return this.#acquire(lease, reason, () => leases.take(lease, this.#parts.settings.worker));
+    const { leases } = this.#deps.ports;
+    return this.#acquire(lease, reason, () => leases.take(lease, this.#deps.settings.worker));
   }
 
   /** Leases that name this worker, but that it doesn't read yet: after a handover or a restart. */
   notYetAdopted(leases: readonly Lease[]): readonly Lease[] {
-    const { worker } = this.#parts.settings;
+    const { worker } = this.#deps.settings;
     return leases.filter(
       ({ checkpointOwner, leaseKey, owner }) =>
         owner === worker && checkpointOwner === null && !this.has(leaseKey),
@@ -138,7 +134,7 @@ export class HeldLeases {
 
   /** Renews the leases that aren't adopted yet, and starts to read their shards. */
   adopt(leases: readonly Lease[]): Promise<void> {
-    const table = this.#parts.ports.leases;
+    const table = this.#deps.ports.leases;
     return forEachConcurrently(this.notYetAdopted(leases), (lease) =>
       this.#acquire(lease, 'adopted', () => table.renew(lease, nothingNew)),
     );
@@ -146,7 +142,7 @@ export class HeldLeases {
 
   /** Hands over the leases for which KCL's leader has chosen another owner. */
   acceptHandoverRequests(leases: readonly Lease[]): Promise<void> {
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     const requested = leases.filter(({ checkpointOwner }) => checkpointOwner === settings.worker);
     return forEachConcurrently(requested, async (lease) => {
       const { leaseKey, owner } = lease;
@@ -158,7 +154,7 @@ export class HeldLeases {
   }
 
   async #acquire(lease: Lease, reason: string, write: () => Promise<LeaseWrite>): Promise<boolean> {
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     const { random, time } = ports;
     if (this.#isClosed || this.#holdings.has(lease.leaseKey)) return false;
     const sentMs = time.monotonicMs();
@@ -171,15 +167,15 @@ export class HeldLeases {
     const validMs = settings.failoverMs - safetyMsOf(settings);
     // The process may have been paused. Another worker may have the lease by now.
     if (time.monotonicMs() >= sentMs + validMs) return false;
-    const parts = { worker: settings.worker, time, random, table: ports.leases, validMs };
-    const held = new HeldLease(parts, outcome.lease, sentMs);
+    const deps = { worker: settings.worker, time, random, table: ports.leases, validMs };
+    const held = new HeldLease(deps, outcome.lease, sentMs);
     const work = new ShardWork({
       ...ports,
       ...settings,
       held,
       from: this.#findUnsaved(outcome.lease) ?? outcome.lease.checkpoint,
       budget: this.#budget,
-      beganMs: this.#parts.coordinator.createdMs,
+      beganMs: this.#deps.coordinator.createdMs,
     });
     const from = currentOwner(lease);
     ports.observe({ kind: 'lease-taken', shardId: lease.leaseKey, from, reason });
@@ -225,13 +221,13 @@ export class HeldLeases {
     if (this.#holdings.get(leaseKey) !== holding) return;
     this.#holdings.delete(leaseKey);
     this.#unsaved.set(leaseKey, { saved: row.checkpoint, processed: holding.work.processed });
-    this.#parts.ports.observe({ kind: 'lease-lost', shardId: leaseKey, reason: lostReason });
+    this.#deps.ports.observe({ kind: 'lease-lost', shardId: leaseKey, reason: lostReason });
   }
 
   /** Gives up expired leases, checks for stuck processors, and writes the leases that are due. */
   renewDue(): void {
-    const { presence, settings } = this.#parts;
-    const nowMs = this.#parts.ports.time.monotonicMs();
+    const { presence, settings } = this.#deps;
+    const nowMs = this.#deps.ports.time.monotonicMs();
     // KCL workers don't know our heartbeats, so they need each lease to be renewed.
     const renewsEach = settings.renewal === 'lease' || presence.isLive;
     for (const holding of this.#holdings.values()) {
@@ -254,7 +250,7 @@ export class HeldLeases {
   /** A checkpoint also renews the lease. */
   async #renew(holding: Holding, hasProgress: boolean): Promise<void> {
     const { held, work } = holding;
-    const { observe, time } = this.#parts.ports;
+    const { observe, time } = this.#deps.ports;
     holding.isRenewing = true;
     holding.writtenMs = time.monotonicMs();
     const checkpoint = work.processed;
@@ -264,7 +260,7 @@ export class HeldLeases {
     if (written === 'written' && hasProgress) {
       observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
     }
-    const namesUs = held.row.checkpointOwner === this.#parts.settings.worker;
+    const namesUs = held.row.checkpointOwner === this.#deps.settings.worker;
     const isRequested = written === 'handover' || (written === 'written' && namesUs);
     if (isRequested && this.#mayGiveTo(held.row.owner)) {
       await this.handOver(held.leaseKey, held.row.owner, 'asked');
@@ -272,13 +268,13 @@ export class HeldLeases {
   }
 
   #mayGiveTo(worker: string | null): boolean {
-    return this.#parts.presence.mayGiveTo(worker, this.#parts.ports.time.monotonicMs());
+    return this.#deps.presence.mayGiveTo(worker, this.#deps.ports.time.monotonicMs());
   }
 
   /** Other workers wait for this change of the table. */
   #announceChange(): void {
-    this.#parts.ports.hints.send();
-    this.#parts.rebalanceWake.now();
+    this.#deps.ports.hints.send();
+    this.#deps.rebalanceWake.now();
   }
 
   /**
@@ -286,7 +282,7 @@ export class HeldLeases {
    * renewed. `sentMs` is when it was sent.
    */
   renewedByHeartbeat(sentMs: number): void {
-    if (this.#parts.presence.isLive) return;
+    if (this.#deps.presence.isLive) return;
     for (const { held } of this.#holdings.values()) held.validFrom(sentMs);
   }
 
@@ -295,7 +291,7 @@ export class HeldLeases {
    * write would notice it. With renewal by heartbeats, there may be no such write.
    */
   dropLost(scanned: readonly Lease[]): void {
-    const { worker } = this.#parts.settings;
+    const { worker } = this.#deps.settings;
     const byKey = new Map(scanned.map((lease) => [lease.leaseKey, lease]));
     for (const leaseKey of this.#unsaved.keys()) {
       const lease = byKey.get(leaseKey);
@@ -320,7 +316,7 @@ export class HeldLeases {
   handOver(leaseKey: string, to: string | null, reason: string): Promise<void> {
     const holding = this.#holdings.get(leaseKey);
     if (holding === undefined) return Promise.resolve();
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     const runningMs = reason === 'unable' ? settings.failoverMs : balanceDrainMs;
     const untilMs = ports.time.monotonicMs() + (this.#isClosed ? settings.drainMs : runningMs);
     holding.drainUntilMs = Math.min(holding.drainUntilMs, untilMs);
@@ -329,7 +325,7 @@ export class HeldLeases {
   }
 
   async #handOver(holding: Holding, to: string | null, reason: string): Promise<void> {
-    const { ports } = this.#parts;
+    const { ports } = this.#deps;
     const { leaseKey } = holding.held;
     const startedMs = ports.time.monotonicMs();
     const end = await this.#drain(holding);
@@ -355,7 +351,7 @@ export class HeldLeases {
 
   /** Returns null if the processor hasn't returned in time. */
   async #drain(holding: Holding): Promise<WorkEnd | null> {
-    const { time } = this.#parts.ports;
+    const { time } = this.#deps.ports;
     holding.work.drain();
     for (;;) {
       const leftMs = holding.drainUntilMs - time.monotonicMs();
@@ -370,18 +366,18 @@ export class HeldLeases {
   async #saveProgress({ held, work: { processed: checkpoint } }: Holding): Promise<void> {
     if (compareCheckpoints(checkpoint, held.row.checkpoint) <= 0) return;
     if ((await held.checkpoint(checkpoint, nothingNew)) !== 'written') return;
-    this.#parts.ports.observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
+    this.#deps.ports.observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
   }
 
   async #give({ held, work }: Holding, to: string | null): Promise<HeldWrite> {
-    const isRequested = held.row.checkpointOwner === this.#parts.settings.worker;
+    const isRequested = held.row.checkpointOwner === this.#deps.settings.worker;
     const given = isRequested ? 'handover' : await held.giveTo(to, work.processed);
     return given === 'handover' ? held.completeHandover(work.processed) : given;
   }
 
   /** Retries until the list of shards includes the end of this one. False if the lease was lost. */
   async #finish({ held, work }: Holding, childShardIds: readonly string[]): Promise<boolean> {
-    const { ports, settings, view } = this.#parts;
+    const { ports, settings, view } = this.#deps;
     const { initialPosition } = settings;
     for (let attempts = 1; !held.signal.aborted; attempts += 1) {
       const listed = await ports.shards.list();

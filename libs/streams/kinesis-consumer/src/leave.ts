@@ -13,7 +13,7 @@ import type { ConsumerPorts } from './ports/index.ts';
 import type { Rebalancer } from './rebalance.ts';
 import { type ConsumerSettings, shutdownStepMsOf } from './settings.ts';
 
-type LeaveParts = {
+type LeaveDeps = {
   readonly ports: ConsumerPorts;
   readonly settings: ConsumerSettings;
   readonly view: FleetView;
@@ -29,19 +29,19 @@ type LeaveParts = {
 };
 
 /** Storing the records doesn't use up the time for the tables: at least `handoverMs` is left. */
-export async function leave(parts: LeaveParts): Promise<void> {
-  const { heldLeases, ports, settings } = parts;
+export async function leave(deps: LeaveDeps): Promise<void> {
+  const { heldLeases, ports, settings } = deps;
   const { drainMs, handoverMs } = settings;
   const { time } = ports;
   const stepMs = shutdownStepMsOf(settings);
   const deadlineMs = time.monotonicMs() + stepMs + handoverMs;
-  const left = leaveFleet(parts, stepMs);
+  const left = leaveFleet(deps, stepMs);
   await within(time, stepMs + drainMs, Promise.race([left, heldLeases.drained()]));
   await within(time, Math.max(handoverMs, deadlineMs - time.monotonicMs()), left);
 }
 
-async function leaveFleet(parts: LeaveParts, stepMs: number): Promise<void> {
-  const { duties, ended, heartbeat, ports, rebalancing } = parts;
+async function leaveFleet(deps: LeaveDeps, stepMs: number): Promise<void> {
+  const { duties, ended, heartbeat, ports, rebalancing } = deps;
   const { hints, time } = ports;
   const [saved] = await Promise.all([
     within(time, stepMs, heartbeat.saveRow()),
@@ -50,16 +50,16 @@ async function leaveFleet(parts: LeaveParts, stepMs: number): Promise<void> {
   ]);
   if (saved?.ok === true && saved.value === 'replaced') return;
   // If the last heartbeat got no answer, this read won't either. Hand over the leases instead.
-  if (saved?.ok === true) await within(time, stepMs, readWorkers(parts));
-  await handOverAll(parts);
-  await releaseLateLeases(parts);
+  if (saved?.ok === true) await within(time, stepMs, readWorkers(deps));
+  await handOverAll(deps);
+  await releaseLateLeases(deps);
   if (ended.aborted) return;
   await heartbeat.deleteRow(stepMs);
   hints.send();
 }
 
 /** Workers that have started to stop since the last read get no more leases. */
-async function readWorkers({ ports, view }: LeaveParts): Promise<void> {
+async function readWorkers({ ports, view }: LeaveDeps): Promise<void> {
   const fleet = await ports.fleet.read();
   if (fleet.ok) view.sawWorkers(fleet.value.workers, ports.time.monotonicMs());
 }
@@ -71,8 +71,8 @@ async function readWorkers({ ports, view }: LeaveParts): Promise<void> {
  * For 2.x workers, the leases are released instead. They take a lease without an owner at their
  * next scan, but wait for the failover time if the owner has gone.
  */
-async function handOverAll(parts: LeaveParts): Promise<void> {
-  const { heldLeases, ports, presence, rebalancer, settings } = parts;
+async function handOverAll(deps: LeaveDeps): Promise<void> {
+  const { heldLeases, ports, presence, rebalancer, settings } = deps;
   const nextOwners = rebalancer.planNextOwners();
   await Promise.all(
     heldLeases.all().map(async ({ held: { leaseKey }, over }, index) => {
@@ -86,7 +86,7 @@ async function handOverAll(parts: LeaveParts): Promise<void> {
 }
 
 /** Releases leases that this worker got while stopping, so that they don't have to expire. */
-async function releaseLateLeases({ heldLeases, ports }: LeaveParts): Promise<void> {
+async function releaseLateLeases({ heldLeases, ports }: LeaveDeps): Promise<void> {
   const scanned = await ports.leases.scan();
   if (!scanned.ok) return;
   const late = heldLeases.notYetAdopted(runnable(scanned.value.leases));

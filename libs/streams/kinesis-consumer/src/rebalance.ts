@@ -46,7 +46,7 @@ export type LeaseSurvey = {
   readonly shards: readonly { readonly shardId: string; readonly owner: string | null }[];
 };
 
-type RebalancerParts = {
+type RebalancerDeps = {
   readonly ports: ConsumerPorts;
   readonly settings: ConsumerSettings;
   /** Aborts when the worker starts to stop. */
@@ -64,7 +64,7 @@ type RebalancerParts = {
 };
 
 export class Rebalancer {
-  readonly #parts: RebalancerParts;
+  readonly #deps: RebalancerDeps;
   readonly #loads = new LoadWatch();
   /** Starts the next list of the shards early. */
   readonly #listWake: Wake;
@@ -78,15 +78,15 @@ export class Rebalancer {
   #reportedWorkers = '';
   #reportedAlerts = '';
 
-  constructor(parts: RebalancerParts) {
-    this.#parts = parts;
-    this.#listWake = new Wake(parts.ports.time);
+  constructor(deps: RebalancerDeps) {
+    this.#deps = deps;
+    this.#listWake = new Wake(deps.ports.time);
   }
 
   /** null before the first scan. */
   get survey(): LeaseSurvey | null {
     if (!this.#hasRead) return null;
-    const { view } = this.#parts;
+    const { view } = this.#deps;
     const readMs = this.#readMs;
     const shards = view.readable.map((lease) => ({
       shardId: lease.leaseKey,
@@ -97,7 +97,7 @@ export class Rebalancer {
 
   /** @throws if a table was deleted, or another process has this worker's name */
   async rebalanceAndPause(): Promise<void> {
-    const { leaving, ports, rebalanceWake } = this.#parts;
+    const { leaving, ports, rebalanceWake } = this.#deps;
     await this.#rebalance();
     await ports.time.sleep(pauseMsMin, leaving);
     await rebalanceWake.sleep(this.#pauseMs() - pauseMsMin, leaving);
@@ -105,7 +105,7 @@ export class Rebalancer {
 
   /** The next round creates missing leases. It starts at once if the number of shards is new. */
   async listShardsAndPause(): Promise<void> {
-    const { leaving, rebalanceWake, settings, shardSync } = this.#parts;
+    const { leaving, rebalanceWake, settings, shardSync } = this.#deps;
     const before = shardSync.openCount;
     if ((await shardSync.list()) && before !== shardSync.openCount) rebalanceWake.now();
     await this.#listWake.sleep(settings.shardSyncMs, leaving);
@@ -116,7 +116,7 @@ export class Rebalancer {
    * @param row the coordinator row, just read
    */
   async agree(row: Coordination | null): Promise<'changed' | 'unchanged' | 'failed'> {
-    const { coordinator, ports, shardSync } = this.#parts;
+    const { coordinator, ports, shardSync } = this.#deps;
     const shardCount = required(shardSync.openCount, 'a list of the shards');
     const before = coordinator.current;
     const agreed = await coordinator.agree(
@@ -136,7 +136,7 @@ export class Rebalancer {
 
   /** Who should get the leases of this worker when it stops, by lease key. */
   planNextOwners(): ReadonlyMap<string, string> {
-    const { heldLeases, settings, view } = this.#parts;
+    const { heldLeases, settings, view } = this.#deps;
     const { leases, replicas, workers } = this.#planView(view.readable, this.#replicas(null));
     const withoutThisWorker = {
       replicas,
@@ -150,7 +150,7 @@ export class Rebalancer {
   }
 
   async #rebalance(): Promise<void> {
-    const { coordinator, heartbeat, leaving, shardSync } = this.#parts;
+    const { coordinator, heartbeat, leaving, shardSync } = this.#deps;
     // Leases may only be compared with a list of shards that is older than their read.
     const { listCount } = shardSync;
     const read = await this.#readTables();
@@ -173,7 +173,7 @@ export class Rebalancer {
    * scans if nothing has changed for five minutes, and even fewer while the tables refuse them.
    */
   #pauseMs(): number {
-    const { settings, view } = this.#parts;
+    const { settings, view } = this.#deps;
     const { failoverMs, surveyMs } = settings;
     const longestMs = Math.max(surveyMs, failoverMs / roundsPerFailoverMin);
     if (this.#failures > 0) return Math.min(longestMs, surveyMs * 2 ** Math.min(this.#failures, 8));
@@ -183,7 +183,7 @@ export class Rebalancer {
 
   /** Passes the rows to the parts that follow them. Returns null if a table didn't answer. */
   async #readTables(): Promise<{ readonly coordinator: Coordination | null } | null> {
-    const { duties, heartbeat, heldLeases, ports, presence, settings, view } = this.#parts;
+    const { duties, heartbeat, heldLeases, ports, presence, settings, view } = this.#deps;
     const sentMs = ports.time.monotonicMs();
     const [table, fleet] = await Promise.all([ports.leases.scan(), ports.fleet.read()]);
     if (!table.ok) return this.#readFailed(table.error);
@@ -208,14 +208,14 @@ export class Rebalancer {
 
   /** @throws if a table was deleted: only a new start creates it */
   #readFailed({ isMissing, reason }: Unavailable): null {
-    this.#parts.ports.observe({ kind: 'unavailable', what: 'tables', reason });
+    this.#deps.ports.observe({ kind: 'unavailable', what: 'tables', reason });
     if (isMissing === true) throw new Error(`a table was deleted: ${reason}`);
     this.#failures += 1;
     return null;
   }
 
   async #moveLeases(replicas: number): Promise<void> {
-    const { heldLeases, presence, reachability, view } = this.#parts;
+    const { heldLeases, presence, reachability, view } = this.#deps;
     const leases = view.readable;
     await heldLeases.adopt(leases);
     await heldLeases.acceptHandoverRequests(leases);
@@ -242,7 +242,7 @@ export class Rebalancer {
    * leader can't know that this worker is unable to read.
    */
   #startHandovers({ moves, unassigned }: LeasePlan): void {
-    const { heldLeases, presence, reachability, settings } = this.#parts;
+    const { heldLeases, presence, reachability, settings } = this.#deps;
     for (const { from, leaseKey, reason, to } of moves) {
       if (from !== settings.worker || isTake(reason)) continue;
       const mayMove = reason === 'unable' ? reachability.mustHandOver : !presence.isLive;
@@ -256,7 +256,7 @@ export class Rebalancer {
   }
 
   async #take({ moves }: LeasePlan, leases: readonly Lease[]): Promise<void> {
-    const { duties, heldLeases, presence, settings, view } = this.#parts;
+    const { duties, heldLeases, presence, settings, view } = this.#deps;
     const readMs = this.#readMs;
     const byKey = new Map(leases.map((lease) => [lease.leaseKey, lease]));
     const takes = moves
@@ -274,7 +274,7 @@ export class Rebalancer {
 
   /** Creates the leases of new shards, and deletes those that are no longer needed. */
   async #syncLeases(): Promise<void> {
-    const { ports, presence, rebalanceWake, settings, shardSync, view } = this.#parts;
+    const { ports, presence, rebalanceWake, settings, shardSync, view } = this.#deps;
     const nowMs = ports.time.monotonicMs();
     // Keep a finished lease for the failover time. If its last owner got no answer, it may repeat
     // the end of the shard, and create the leases of the children again. A lease can't be
@@ -286,14 +286,14 @@ export class Rebalancer {
   }
 
   async #deleteCrashedWorkers(): Promise<void> {
-    const { ports, view } = this.#parts;
+    const { ports, view } = this.#deps;
     for (const row of view.listAbandonedWorkers(ports.time.monotonicMs())) {
       if (!(await ports.fleet.removeWorker(row)).ok) return;
     }
   }
 
   #rank(): number {
-    return this.#parts.view.rank(this.#parts.ports.time.monotonicMs());
+    return this.#deps.view.rank(this.#deps.ports.time.monotonicMs());
   }
 
   /**
@@ -301,13 +301,13 @@ export class Rebalancer {
    * starting process doesn't change it. If the number in the settings is greater, that one counts.
    */
   #replicas(row: Coordination | null): number {
-    const { coordinator, ports } = this.#parts;
+    const { coordinator, ports } = this.#deps;
     const agreed = row ?? coordinator.current;
     return ports.replicas.current() ?? Math.max(agreed?.workerCount ?? 0, ports.replicas.fallback);
   }
 
   #planView(leases: readonly Lease[], replicas: number): PlanView {
-    const { ports, presence, view } = this.#parts;
+    const { ports, presence, view } = this.#deps;
     const kclWorkers = new Set<string | null>(presence.workers);
     const views = leases.map((lease) => ({
       leaseKey: lease.leaseKey,
@@ -331,7 +331,7 @@ export class Rebalancer {
   }
 
   #policy(): PlanPolicy {
-    const { presence, settings } = this.#parts;
+    const { presence, settings } = this.#deps;
     const { maxLeases, policy, swapHotShards } = settings;
     const maySwap = swapHotShards && !presence.isLive && this.#loads.isCalm(this.#readMs);
     return {
@@ -342,7 +342,7 @@ export class Rebalancer {
   }
 
   #reportWorkers(nowMs: number): void {
-    const { ports, view } = this.#parts;
+    const { ports, view } = this.#deps;
     const workers = view.liveWorkers(nowMs).map(({ workerId }) => workerId);
     const text = workers.join(' ');
     if (text === this.#reportedWorkers) return;
@@ -355,7 +355,7 @@ export class Rebalancer {
     const text = alerts.length === 0 ? '' : JSON.stringify([over, unassigned.length]);
     if (text === this.#reportedAlerts) return;
     this.#reportedAlerts = text;
-    this.#parts.ports.observe({
+    this.#deps.ports.observe({
       kind: 'over-capacity',
       leasesOver: over === undefined ? 0 : over.leases - over.capacity,
       recommendedReplicas: alerts.length === 0 ? 0 : recommendedReplicas,

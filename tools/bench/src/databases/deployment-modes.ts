@@ -11,7 +11,7 @@ import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const idleMs = 30_000;
 /** Size of the warm-up, as a part of the burst. New processes still compile their code. */
-const warmUpPart = 0.25;
+const warmUpFraction = 0.25;
 /** The modes take turns, because the speed of the machine changes from minute to minute. */
 const roundsOfEach = 2;
 
@@ -79,7 +79,7 @@ async function drain(
     await acceptBurst(url, name, requests);
     await untilSucceeded(database, name, requests);
   };
-  await run(`warm-${prefix}`, Math.ceil(count * warmUpPart));
+  await run(`warm-${prefix}`, Math.ceil(count * warmUpFraction));
   const cpuBefore = cpuSeconds(pids);
   const startedMs = performance.now();
   await run(prefix, count);

@@ -1,6 +1,6 @@
 /** The value that the given part (0 to 1) of the values is below. The values can have any order. */
-export function percentile(values: readonly number[], part: number): number {
+export function percentile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((left, right) => left - right);
-  const index = Math.min(sorted.length - 1, Math.floor(sorted.length * part));
+  const index = Math.min(sorted.length - 1, Math.floor(sorted.length * fraction));
   return sorted[index] ?? Number.NaN;
 }

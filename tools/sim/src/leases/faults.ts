@@ -26,7 +26,7 @@ type FaultKind = (typeof kinds)[number] | typeof laterKind;
 /** Twice the longest failover time: some faults end before a lease expires, some after. */
 const faultMsMax = 20_000;
 
-export type FaultParts = {
+export type FaultDeps = {
   readonly fleet: FleetModel;
   readonly pods: StatefulSet;
   readonly random: Random;
@@ -35,13 +35,13 @@ export type FaultParts = {
 };
 
 export class Faults {
-  readonly #parts: FaultParts;
+  readonly #deps: FaultDeps;
   readonly #kinds: readonly FaultKind[];
   readonly #everyMs: number;
   #isOver = false;
 
-  constructor(parts: FaultParts) {
-    this.#parts = parts;
+  constructor(parts: FaultDeps) {
+    this.#deps = parts;
     const random = parts.random.child('shape');
     const chosen = kinds.filter(() => random.chance(0.4));
     const first = chosen.length > 0 ? chosen : kinds;
@@ -50,7 +50,7 @@ export class Faults {
   }
 
   start(): void {
-    const { fleet, random } = this.#parts;
+    const { fleet, random } = this.#deps;
     fleet.time.after(this.#everyMs * 2 * random.next(), () => {
       if (this.#isOver) return;
       this.#strike(random.pick(this.#kinds));
@@ -61,7 +61,7 @@ export class Faults {
   /** Ends all faults. No new ones start. */
   heal(): void {
     this.#isOver = true;
-    const { fleet, pods } = this.#parts;
+    const { fleet, pods } = this.#deps;
     pods.endDoubles();
     for (const worker of fleet.workers.values()) {
       worker.process.resume();
@@ -74,7 +74,7 @@ export class Faults {
   }
 
   #strike(kind: FaultKind): void {
-    const { count, fleet, note, pods, random } = this.#parts;
+    const { count, fleet, note, pods, random } = this.#deps;
     const { running } = pods;
     if (running.length === 0) return;
     const worker = random.pick(running);
@@ -142,7 +142,7 @@ export class Faults {
   }
 
   #later(ms: number, heal: () => void): void {
-    this.#parts.fleet.time.after(ms, () => {
+    this.#deps.fleet.time.after(ms, () => {
       if (!this.#isOver) heal();
     });
   }

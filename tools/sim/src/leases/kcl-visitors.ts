@@ -4,7 +4,7 @@ import type { FleetModel, KclVersion, KclWorkerModel } from '@windlass/kinesis-c
 
 const workersMax = 3;
 
-export type KclVisitorParts = {
+export type KclVisitorDeps = {
   readonly fleet: FleetModel;
   readonly random: Random;
   /** One version per run: 3.x acts like 2.x until all workers run 3.x. Null: no KCL workers. */
@@ -16,7 +16,7 @@ export type KclVisitorParts = {
 };
 
 export class KclVisitors {
-  readonly #parts: KclVisitorParts;
+  readonly #deps: KclVisitorDeps;
   readonly #everyMs: number;
   #workers: readonly KclWorkerModel[] = [];
   #number = 0;
@@ -24,19 +24,19 @@ export class KclVisitors {
   /** Since when at least one KCL worker has been running. Null: none is running. */
   #sinceMs: number | null = null;
 
-  constructor(parts: KclVisitorParts) {
-    this.#parts = parts;
+  constructor(parts: KclVisitorDeps) {
+    this.#deps = parts;
     this.#everyMs = parts.random.child('shape').pick([8_000, 20_000, 40_000]);
   }
 
   /** For how long at least one KCL worker has been running without a break. */
   get liveMs(): number {
-    return this.#sinceMs === null ? 0 : this.#parts.fleet.time.nowMs - this.#sinceMs;
+    return this.#sinceMs === null ? 0 : this.#deps.fleet.time.nowMs - this.#sinceMs;
   }
 
   /** Some runs start with KCL workers, like a fleet that migrates from KCL to Windlass. */
   start(): void {
-    const { random, version } = this.#parts;
+    const { random, version } = this.#deps;
     if (version === null) return;
     const first = random.integer(0, workersMax);
     for (let at = 0; at < first; at += 1) this.#join(version);
@@ -50,7 +50,7 @@ export class KclVisitors {
   }
 
   #go(version: KclVersion): void {
-    const { fleet, random } = this.#parts;
+    const { fleet, random } = this.#deps;
     fleet.time.after(this.#everyMs * (0.2 + 1.6 * random.next()), () => {
       if (this.#isOver) return;
       const room = workersMax - this.#workers.length;
@@ -61,7 +61,7 @@ export class KclVisitors {
   }
 
   #join(version: KclVersion): void {
-    const { count, fleet, note } = this.#parts;
+    const { count, fleet, note } = this.#deps;
     this.#number += 1;
     const worker = fleet.startKcl(`kcl-${this.#number}`, version);
     this.#workers = [...this.#workers, worker];
@@ -71,7 +71,7 @@ export class KclVisitors {
   }
 
   #leave(worker: KclWorkerModel): void {
-    const { isCalm, note, random } = this.#parts;
+    const { isCalm, note, random } = this.#deps;
     const isKilled = !isCalm && random.chance(0.5);
     note(worker.name, isKilled ? 'is killed' : 'stops', worker.holdings);
     if (isKilled) worker.kill();

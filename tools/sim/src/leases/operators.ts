@@ -10,7 +10,7 @@ const openMax = 28;
 /** Interval between two checks for shards that have reached the end of their retention. */
 const expireEveryMs = 1_000;
 
-export type OperatorParts = {
+export type OperatorDeps = {
   readonly fleet: FleetModel;
   readonly pods: StatefulSet;
   readonly random: Random;
@@ -21,7 +21,7 @@ export type OperatorParts = {
 };
 
 export class Operators {
-  readonly #parts: OperatorParts;
+  readonly #deps: OperatorDeps;
   readonly #putEveryMs: number;
   readonly #reshardEveryMs: number;
   readonly #scaleEveryMs: number;
@@ -30,8 +30,8 @@ export class Operators {
   #isOver = false;
   #records = 0;
 
-  constructor(parts: OperatorParts) {
-    this.#parts = parts;
+  constructor(parts: OperatorDeps) {
+    this.#deps = parts;
     const random = parts.random.child('shape');
     this.#putEveryMs = random.pick([20, 50, 200]);
     this.#reshardEveryMs = random.pick([2_000, 6_000, 15_000]);
@@ -45,7 +45,7 @@ export class Operators {
   }
 
   start(): void {
-    const random = this.#parts.random;
+    const random = this.#deps.random;
     this.#every(this.#putEveryMs, random.child('put'), (drawn) => this.#put(drawn));
     this.#every(this.#reshardEveryMs, random.child('reshard'), (drawn) => this.#reshard(drawn));
     this.#every(this.#scaleEveryMs, random.child('scale'), (drawn) => this.#operate(drawn));
@@ -59,7 +59,7 @@ export class Operators {
   }
 
   #every(meanMs: number, random: Random, act: (random: Random) => void): void {
-    this.#parts.fleet.time.after(meanMs * (0.2 + 1.6 * random.next()), () => {
+    this.#deps.fleet.time.after(meanMs * (0.2 + 1.6 * random.next()), () => {
       if (this.#isOver) return;
       act(random);
       this.#every(meanMs, random, act);
@@ -71,12 +71,12 @@ export class Operators {
     for (let each = 0; each < count; each += 1) {
       const key = (hashKeyMax / 65_536n) * BigInt(random.integer(0, 65_535));
       this.#records += 1;
-      this.#parts.fleet.stream.put(key, String(this.#records));
+      this.#deps.fleet.stream.put(key, String(this.#records));
     }
   }
 
   #expire(retentionMs: number): void {
-    const { count, fleet, note } = this.#parts;
+    const { count, fleet, note } = this.#deps;
     for (const shardId of fleet.stream.expire(retentionMs)) {
       const unread =
         fleet.stream.recordsOf(shardId).length - fleet.output.entriesOf(shardId).length;
@@ -86,7 +86,7 @@ export class Operators {
   }
 
   #reshard(random: Random): void {
-    const { count, fleet, note } = this.#parts;
+    const { count, fleet, note } = this.#deps;
     const open = fleet.stream.open.toSorted((left, right) =>
       BigInt(left.startingHashKey) < BigInt(right.startingHashKey) ? -1 : 1,
     );
@@ -117,7 +117,7 @@ export class Operators {
   }
 
   #operate(random: Random): void {
-    const { count, fleet, note, pods } = this.#parts;
+    const { count, fleet, note, pods } = this.#deps;
     if (random.chance(0.5)) {
       const replicas = random.integer(1, 6);
       note('scale to', replicas);

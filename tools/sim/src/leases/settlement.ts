@@ -21,7 +21,7 @@ const kclGoneMs = 100_000;
 /** After that, no lease may move for this long. */
 const restMs = 15_000;
 
-export type SettlementParts = {
+export type SettlementDeps = {
   readonly fleet: FleetModel;
   readonly pods: StatefulSet;
   readonly settings: Pick<ConsumerSettings, 'maxLeases' | 'policy'>;
@@ -31,14 +31,14 @@ export type SettlementParts = {
 };
 
 /** @returns how long it took, in virtual milliseconds. @throws InvariantBroken */
-export async function mustSettle(parts: SettlementParts): Promise<number> {
-  const { fleet, step } = parts;
+export async function mustSettle(deps: SettlementDeps): Promise<number> {
+  const { fleet, step } = deps;
   const startedMs = fleet.time.nowMs;
-  const msMax = settleMsMax + (parts.hadKcl ? kclGoneMs : 0);
-  let problem = problemOf(parts);
+  const msMax = settleMsMax + (deps.hadKcl ? kclGoneMs : 0);
+  let problem = problemOf(deps);
   while (problem !== null && fleet.time.nowMs - startedMs < msMax) {
     await step();
-    problem = problemOf(parts);
+    problem = problemOf(deps);
   }
   mustHold(problem === null, `6, 7 settled within ${msMax} ms`, () => problem ?? '');
   const tookMs = fleet.time.nowMs - startedMs;
@@ -47,27 +47,27 @@ export async function mustSettle(parts: SettlementParts): Promise<number> {
   mustHold(ownersText(fleet) === before, '7 no moves at rest', () => {
     return `${before}\nthen ${ownersText(fleet)}`;
   });
-  problem = problemOf(parts);
+  problem = problemOf(deps);
   mustHold(problem === null, '6, 7 stays settled', () => problem ?? '');
-  if (parts.isCalm) {
+  if (deps.isCalm) {
     const twice = [...fleet.handed].find(([, count]) => count > 1);
     mustHold(twice === undefined, '5 planned handovers cause no duplicates', () => String(twice));
   }
   return tookMs;
 }
 
-function problemOf(parts: SettlementParts): string | null {
-  const { fleet, pods } = parts;
+function problemOf(deps: SettlementDeps): string | null {
+  const { fleet, pods } = deps;
   const names = pods.running.map(({ name }) => name).toSorted();
   if (names.length !== fleet.replicas || fleet.workers.size !== fleet.replicas) {
     return `${names.join(' ')} of ${fleet.replicas} pods run`;
   }
   const leases = runnable([...fleet.tables.leases.values()]);
-  return shareProblemOf(parts, names, leases) ?? readingProblemOf(fleet, names, leases);
+  return shareProblemOf(deps, names, leases) ?? readingProblemOf(fleet, names, leases);
 }
 
 function shareProblemOf(
-  { fleet, settings }: SettlementParts,
+  { fleet, settings }: SettlementDeps,
   names: readonly string[],
   leases: readonly Lease[],
 ): string | null {

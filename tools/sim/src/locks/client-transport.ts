@@ -25,7 +25,7 @@ const { closeSession, get, validate } = LockService.method;
 /** The status of gRPC for a broken connection, and for a node that doesn't lead. */
 const unavailable = { code: 14, details: 'unavailable' };
 
-export type ClientParts = {
+export type ClientDeps = {
   readonly endpoint: number;
   readonly world: World;
   readonly connections: Connections;
@@ -37,22 +37,22 @@ export type ClientParts = {
 export class ClientTransport implements Transport {
   readonly log: SessionLog;
   readonly #host: Host;
-  readonly #parts: ClientParts;
+  readonly #deps: ClientDeps;
   readonly #random: Random;
   /** The client has one stream at a time. */
   #stream: { readonly id: number; readonly listener: StreamListener } | null = null;
   #isOver = false;
 
-  constructor(client: { name: string; host: Host }, parts: ClientParts, random: Random) {
-    this.log = new SessionLog(client, parts.history, parts.world);
+  constructor(client: { name: string; host: Host }, deps: ClientDeps, random: Random) {
+    this.log = new SessionLog(client, deps.history, deps.world);
     this.#host = client.host;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#random = random;
   }
 
   /** Like older nodes, these don't forward a session. */
   open({ address }: Parameters<Transport['open']>[0], listener: StreamListener): SessionStream {
-    const { connections, endpoint } = this.#parts;
+    const { connections, endpoint } = this.#deps;
     const id = connections.open(this.#resolve(address), {
       endpoint,
       frame: (frame) => this.#reach(id, () => this.log.heard(frame, () => listener.frame(frame))),
@@ -69,7 +69,7 @@ export class ClientTransport implements Transport {
 
   /** Nodes forward a call to the leader, once. This is simulated by a second call. */
   call(address: string, path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    const { connections, endpoint } = this.#parts;
+    const { connections, endpoint } = this.#deps;
     const decoded = requestOf(path, request);
     return new Promise((resolve, reject) => {
       const settle = (response: CallResponse | null) => {
@@ -119,11 +119,11 @@ export class ClientTransport implements Transport {
 
   /** The name of the service leads to any node. */
   #resolve(address: string): number {
-    return placeOf(address) || this.#random.pick(this.#parts.places());
+    return placeOf(address) || this.#random.pick(this.#deps.places());
   }
 
   #close(id: number, isLost = false): void {
-    this.#parts.connections.close(id, isLost);
+    this.#deps.connections.close(id, isLost);
     if (this.#stream?.id === id) this.#stream = null;
   }
 

@@ -34,7 +34,7 @@ export class Joining {
 
   constructor(
     node: SimulatedNode,
-    parts: {
+    deps: {
       readonly world: World;
       readonly cluster: LockCluster;
       readonly connections: Connections;
@@ -43,10 +43,10 @@ export class Joining {
   ) {
     this.#node = node;
     this.#id = node.id;
-    this.#world = parts.world;
-    this.#cluster = parts.cluster;
-    this.#connections = parts.connections;
-    this.#tooOld = parts.tooOld;
+    this.#world = deps.world;
+    this.#cluster = deps.cluster;
+    this.#connections = deps.connections;
+    this.#tooOld = deps.tooOld;
   }
 
   /** Asks all other nodes and acts on each answer, until the node has the cluster's state. */
@@ -77,7 +77,7 @@ export class Joining {
   #heard({ leaderAddress, listsCaller }: ProbeResponse): void {
     if (this.#isOver) return;
     if (listsCaller) {
-      this.#node.takePart();
+      this.#node.startAsMember();
       return;
     }
     // A removed node that is still running doesn't know a leader any more.
@@ -96,6 +96,6 @@ export class Joining {
     this.#pendingUntilMs = 0;
     if (this.#isOver) return;
     if (kind === 'program-too-old') this.#tooOld(this.#node);
-    if (kind === 'members') this.#node.takePart();
+    if (kind === 'members') this.#node.startAsMember();
   }
 }

@@ -7,7 +7,7 @@ import { type Lock, LockError, type LockErrorCode } from '@windlass/lock-client'
 import { assembleClient } from '@windlass/lock-client/testing';
 import { LockMode } from '@windlass/lock-wire';
 import { Host } from '../world/host.ts';
-import { type ClientParts, ClientTransport } from './client-transport.ts';
+import { type ClientDeps, ClientTransport } from './client-transport.ts';
 import { addressOf } from './joining.ts';
 import type { Belief } from './lock-checker.ts';
 import { driftMax } from './lock-node.ts';
@@ -54,18 +54,18 @@ export class LockClient {
   completed = 0;
   /** If true, the client only releases what it holds. */
   isStopping = false;
-  readonly #parts: ClientParts;
+  readonly #deps: ClientDeps;
   readonly #random: Random;
   #process: Process;
   /** The last lock that was acquired. */
   #last: Lock | null = null;
 
-  constructor(parts: ClientParts) {
-    this.endpoint = parts.endpoint;
-    this.name = `client ${parts.endpoint}`;
-    this.#parts = parts;
-    this.#random = parts.world.random.child(this.name);
-    this.host = new Host(parts.world.scheduler, this.#random.child('host'), driftMax);
+  constructor(deps: ClientDeps) {
+    this.endpoint = deps.endpoint;
+    this.name = `client ${deps.endpoint}`;
+    this.#deps = deps;
+    this.#random = deps.world.random.child(this.name);
+    this.host = new Host(deps.world.scheduler, this.#random.child('host'), driftMax);
     this.#process = this.#newProcess();
   }
 
@@ -74,13 +74,13 @@ export class LockClient {
     void this.#use(this.#process);
     this.host.after(this.#random.integer(1, lifeMsMax), () => {
       // An event of its own, so that nothing of the old process still continues after it.
-      if (!this.isStopping) this.#parts.world.scheduler.after(0, () => this.crash());
+      if (!this.isStopping) this.#deps.world.scheduler.after(0, () => this.crash());
     });
   }
 
   /** The process ends without notice, and a new one starts. */
   crash(): void {
-    this.#parts.world.trace.add(this.name, 'crashes');
+    this.#deps.world.trace.add(this.name, 'crashes');
     // Either the process crashes, or the whole machine.
     this.#process.transport.end(this.#random.chance(0.5));
     this.host.crash();
@@ -124,9 +124,9 @@ export class LockClient {
   }
 
   #newProcess(): Process {
-    const transport = new ClientTransport(this, this.#parts, this.#random);
+    const transport = new ClientTransport(this, this.#deps, this.#random);
     const options = {
-      addresses: [serviceAddress, ...this.#parts.places().map(addressOf)],
+      addresses: [serviceAddress, ...this.#deps.places().map(addressOf)],
       clientName: this.name,
       ttlMs: this.#random.pick([1_000, 2_000, 4_000]),
       retryAcquires: this.#random.chance(0.7),
@@ -153,7 +153,7 @@ export class LockClient {
       await this.#work(process);
     } catch (error) {
       if (error instanceof LockError && error.code === 'Closed') return;
-      this.#parts.world.scheduler.after(0, () => {
+      this.#deps.world.scheduler.after(0, () => {
         throw error;
       });
     }
@@ -212,7 +212,7 @@ export class LockClient {
 
   /** Reads a lock, or checks a token that may be old. */
   async #read({ library }: Process): Promise<void> {
-    const { history } = this.#parts;
+    const { history } = this.#deps;
     try {
       if (this.#last === null || this.#random.chance(0.5)) {
         const key = this.#random.pick(keys);

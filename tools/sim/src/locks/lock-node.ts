@@ -39,7 +39,7 @@ const snapshotDeadlineMs = 1_000;
 /** Short, so that versions can change between faults. In production, the leader asks every 5 s. */
 const versionsIntervalMs = 300;
 
-export type LockNodeParts = {
+export type LockNodeDeps = {
   /** Number of the place, from 1. The address is derived from it. */
   readonly place: number;
   /** Name of the member that this node is or replaces. */
@@ -66,7 +66,7 @@ export class LockNode implements SimulatedNode {
   readonly place: number;
   readonly name: string;
   readonly host: Host;
-  readonly #parts: LockNodeParts;
+  readonly #deps: LockNodeDeps;
   #id: NodeId;
   #program: number;
   #disk: Disk<Image>;
@@ -81,13 +81,13 @@ export class LockNode implements SimulatedNode {
   /** Images from a leader, by index. The machine continues to run while they are written. */
   #received = new Map<number, Image>();
 
-  constructor(parts: LockNodeParts) {
-    const { bugs, configuration, id, name, place, program, world } = parts;
+  constructor(deps: LockNodeDeps) {
+    const { bugs, configuration, id, name, place, program, world } = deps;
     this.place = place;
     this.name = name;
     this.#id = id;
     this.#program = program;
-    this.#parts = parts;
+    this.#deps = deps;
     this.host = new Host(world.scheduler, world.random.child(`host-${place}`), driftMax);
     this.#disk = this.#newDisk();
     this.#isMember = configuration !== null;
@@ -140,29 +140,29 @@ export class LockNode implements SimulatedNode {
     this.#starts += 1;
     this.host.start();
     if (this.#isMember) this.#run();
-    if (!this.hasState) new Joining(this, this.#parts).round();
+    if (!this.hasState) new Joining(this, this.#deps).round();
   }
 
   crash(): void {
     if (!this.host.isUp) return;
-    this.#parts.world.trace.add('node', this.id, 'crashes');
+    this.#deps.world.trace.add('node', this.id, 'crashes');
     this.host.crash();
     this.disk.crash();
     this.#replica = null;
-    this.#parts.connections.nodeCrashed(this.place);
+    this.#deps.connections.nodeCrashed(this.place);
   }
 
   /** Stops the node, and changes its program. */
   upgrade(program: number): void {
     this.crash();
     this.#program = program;
-    this.#parts.cluster.upgraded(this.id, program);
-    this.#parts.world.trace.add('node', this.id, 'gets program', program);
+    this.#deps.cluster.upgraded(this.id, program);
+    this.#deps.world.trace.add('node', this.id, 'gets program', program);
   }
 
   /** Stops the node, and deletes its disk. The node gets a new ID. */
   wipe(): void {
-    const { bugs, cluster, world } = this.#parts;
+    const { bugs, cluster, world } = this.#deps;
     this.crash();
     const before = this.#id;
     if (bugs.sameIdAfterWipe !== true) {
@@ -180,7 +180,7 @@ export class LockNode implements SimulatedNode {
   }
 
   /** Starts as a member of the cluster, and gets its state from the leader. */
-  takePart(): void {
+  startAsMember(): void {
     if (this.#replica !== null) return;
     this.#isMember = true;
     this.#run();
@@ -200,7 +200,7 @@ export class LockNode implements SimulatedNode {
       const { configuration } = replica;
       const { members } = configuration;
       if (members.some(({ id }) => id === member.id)) {
-        this.#parts.connections.respond(this.place, call, { kind: 'members', configuration });
+        this.#deps.connections.respond(this.place, call, { kind: 'members', configuration });
       } else if (members.some(({ name }) => name === member.name)) {
         replica.call(call, { kind: 'add-member', member, machineVersionMax });
       }
@@ -244,19 +244,19 @@ export class LockNode implements SimulatedNode {
   }
 
   #newDisk(): Disk<Image> {
-    const { random, scheduler } = this.#parts.world;
+    const { random, scheduler } = this.#deps.world;
     const disk = new Disk<Image>({
       scheduler,
       random: random.child(`disk-${this.id}`),
       host: this.host,
       onFailedWrite: () => this.crash(),
     });
-    this.#parts.cluster.enrol(this.id, disk, this.program);
+    this.#deps.cluster.enrol(this.id, disk, this.program);
     return disk;
   }
 
   #run(): void {
-    const { bugs, learnsVersions, world } = this.#parts;
+    const { bugs, learnsVersions, world } = this.#deps;
     const random = world.random.child(`replica-${this.id}-${this.#starts}`);
     const start = this.disk.start();
     const { snapshot } = this.disk;
@@ -278,7 +278,7 @@ export class LockNode implements SimulatedNode {
   #learnVersions(): void {
     this.host.after(versionsIntervalMs, () => {
       this.#learnVersions();
-      probeVersions(this.#parts, this, (id, program) => {
+      probeVersions(this.#deps, this, (id, program) => {
         this.#act((replica) => replica.peerVersion(id, program));
       });
     });
@@ -306,7 +306,7 @@ export class LockNode implements SimulatedNode {
   #turn(replica: LockReplica): void {
     this.#isTurnDue = false;
     const output = replica.turn(this.host.clockMs);
-    this.#parts.watch(this);
+    this.#deps.watch(this);
     for (const message of output.messages) this.#send(message);
     const { persist } = output;
     if (persist !== null) {
@@ -315,8 +315,8 @@ export class LockNode implements SimulatedNode {
       // The disk was full, which has ended the process.
       if (this.#replica !== replica) return;
     }
-    this.#parts.cluster.applied(replica);
-    this.#parts.checker.turned(this, replica, output);
+    this.#deps.cluster.applied(replica);
+    this.#deps.checker.turned(this, replica, output);
     this.#handOut(output);
     this.#maySnapshot(replica);
     if (output.nextTurnMs !== null) this.host.after(output.nextTurnMs, () => this.#act(() => {}));
@@ -330,7 +330,7 @@ export class LockNode implements SimulatedNode {
   }
 
   #handOut({ answers, ends, frames, notices }: ReplicaOutput): void {
-    const { connections, world } = this.#parts;
+    const { connections, world } = this.#deps;
     for (const { frame, stream } of frames) connections.toClient(this.place, stream, frame);
     for (const end of ends) connections.endedByNode(this.place, end);
     for (const { answer, call } of answers) connections.respond(this.place, call, answer);
@@ -355,7 +355,7 @@ export class LockNode implements SimulatedNode {
   }
 
   #send(message: Message): void {
-    const { cluster, world } = this.#parts;
+    const { cluster, world } = this.#deps;
     const target = cluster.withId(message.to);
     // The member has lost its disk, so no node has this ID any more.
     if (target === undefined) return;
@@ -369,7 +369,7 @@ export class LockNode implements SimulatedNode {
   }
 
   #sendSnapshot(target: SimulatedNode, message: Message): void {
-    const { bugs, world } = this.#parts;
+    const { bugs, world } = this.#deps;
     const { snapshot } = this.disk;
     const index = message.snapshot?.index ?? 0;
     let isDone = false;

@@ -17,7 +17,7 @@ import { History } from './history.ts';
 import { addressOf } from './joining.ts';
 import { LockChecker } from './lock-checker.ts';
 import { keys, LockClient } from './lock-client.ts';
-import { LockNode, type LockNodeParts } from './lock-node.ts';
+import { LockNode, type LockNodeDeps } from './lock-node.ts';
 import { drawOperations, type OperationKinds, Operations } from './operations.ts';
 import { PlainClient } from './plain-client.ts';
 import { oldProgram } from './programs.ts';
@@ -160,13 +160,13 @@ export class LockRun {
 
   /** Adds a node at a new place. By default, it is named after the place. */
   #addNode(
-    parts: Pick<LockNodeParts, 'bugs' | 'configuration' | 'id' | 'name' | 'program'>,
+    deps: Pick<LockNodeDeps, 'bugs' | 'configuration' | 'id' | 'name' | 'program'>,
   ): LockNode {
     const place = this.#cluster.nodes.length + 1;
     const node = new LockNode({
-      ...parts,
+      ...deps,
       place,
-      name: parts.name || this.#nameAt(place),
+      name: deps.name || this.#nameAt(place),
       world: this.#world,
       cluster: this.#cluster,
       checker: this.#checker,

@@ -61,7 +61,7 @@ export class MembershipOperator {
   #removed = 0;
   #replaced = 0;
 
-  constructor(parts: {
+  constructor(deps: {
     readonly world: World;
     readonly cluster: LockCluster;
     readonly connections: Connections;
@@ -76,16 +76,16 @@ export class MembershipOperator {
     /** Called if a new node can't join because its program is too old. */
     readonly tooOld: (node: SimulatedNode) => void;
   }) {
-    this.#world = parts.world;
-    this.#cluster = parts.cluster;
-    this.#connections = parts.connections;
-    this.#random = parts.random;
-    this.#endpoint = parts.endpoint;
-    this.#newNode = parts.newNode;
-    this.#mayRemove = parts.mayRemove;
-    this.#isWhole = parts.isWhole;
-    this.#tooOld = parts.tooOld;
-    this.#onlyReplaces = parts.random.child('only-replaces').chance(0.4);
+    this.#world = deps.world;
+    this.#cluster = deps.cluster;
+    this.#connections = deps.connections;
+    this.#random = deps.random;
+    this.#endpoint = deps.endpoint;
+    this.#newNode = deps.newNode;
+    this.#mayRemove = deps.mayRemove;
+    this.#isWhole = deps.isWhole;
+    this.#tooOld = deps.tooOld;
+    this.#onlyReplaces = deps.random.child('only-replaces').chance(0.4);
   }
 
   get figures(): { readonly added: number; readonly removed: number; readonly replaced: number } {
@@ -139,7 +139,8 @@ export class MembershipOperator {
     });
     if (moved.length < 2 || this.#random.chance(0.2)) return;
     const side = newMajoritysSide(before, after, id, this.#random);
-    if (side !== null) this.#part(this.#cluster.nodes.filter((each) => side.includes(each.id)));
+    if (side !== null)
+      this.#partition(this.#cluster.nodes.filter((each) => side.includes(each.id)));
   }
 
   #begin(task: Task): void {
@@ -157,13 +158,13 @@ export class MembershipOperator {
   #cutOff(companion: SimulatedNode): void {
     const leader = this.#leader;
     if (leader === undefined || this.#isOver) return;
-    this.#part([leader, companion]);
+    this.#partition([leader, companion]);
   }
 
-  #part(side: readonly SimulatedNode[]): void {
+  #partition(side: readonly SimulatedNode[]): void {
     const { network, scheduler, trace } = this.#world;
     const rest = this.#cluster.nodes.filter((each) => !side.includes(each));
-    const heal = network.part(side.map(placeOf), rest.map(placeOf));
+    const heal = network.partition(side.map(placeOf), rest.map(placeOf));
     trace.add('nodes', side.map(({ id }) => id).join(' '), 'are cut off from the rest');
     const lastsMs = this.#random.integer(cutMsMin, cutMsMax);
     this.#partedUntilMs = scheduler.nowMs + lastsMs;

@@ -36,7 +36,7 @@ export type SimulatedNode = {
   readonly wipe: () => void;
   readonly retire: () => void;
   readonly handOver: () => void;
-  readonly takePart: () => void;
+  readonly startAsMember: () => void;
   readonly probe: (caller: NodeId) => ProbeResponse | null;
   readonly join: (call: number, member: Member, machineVersionMax: number) => void;
 

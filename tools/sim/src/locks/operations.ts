@@ -55,7 +55,7 @@ export class Operations {
   /** The program of new nodes. */
   #program = oldProgram;
 
-  constructor(parts: {
+  constructor(deps: {
     readonly world: World;
     readonly cluster: LockCluster;
     readonly connections: Connections;
@@ -66,23 +66,23 @@ export class Operations {
     readonly random: Random;
     readonly kinds: OperationKinds;
   }) {
-    this.#world = parts.world;
-    this.#cluster = parts.cluster;
-    const { newNode, ...rest } = parts;
+    this.#world = deps.world;
+    this.#cluster = deps.cluster;
+    const { newNode, ...rest } = deps;
     this.#operator = new MembershipOperator({
       ...rest,
-      random: parts.random.child('operator'),
+      random: deps.random.child('operator'),
       newNode: (name) => newNode(this.#program, name),
       tooOld: (node) => this.tooOld(node),
       mayRemove: () => this.#isReplaced(),
       isWhole: (node) => this.#isReplaced() || !this.#wiped.includes(node),
     });
-    this.#random = parts.random;
-    this.#kinds = parts.kinds;
-    this.#meanMs = parts.random.pick([200, 600, 1_500]);
-    this.#rolloutMs = parts.random.pick([100, 500, 2_000]);
-    this.#finishesUpgrade = parts.random.chance(0.7);
-    this.#createsOld = parts.random.child('creates-old').chance(0.5);
+    this.#random = deps.random;
+    this.#kinds = deps.kinds;
+    this.#meanMs = deps.random.pick([200, 600, 1_500]);
+    this.#rolloutMs = deps.random.pick([100, 500, 2_000]);
+    this.#finishesUpgrade = deps.random.chance(0.7);
+    this.#createsOld = deps.random.child('creates-old').chance(0.5);
   }
 
   get figures(): Readonly<Record<string, number>> {

@@ -68,23 +68,23 @@ export class PlainClient {
   #renewedMs = Number.NEGATIVE_INFINITY;
   #tasks: Task[] = [];
 
-  constructor(parts: {
+  constructor(deps: {
     readonly endpoint: number;
     readonly world: World;
     readonly connections: Connections;
     readonly history: History;
     readonly places: () => readonly number[];
   }) {
-    this.endpoint = parts.endpoint;
-    this.name = `plain client ${parts.endpoint}`;
-    this.#world = parts.world;
-    this.#connections = parts.connections;
-    this.#history = parts.history;
-    this.#random = parts.world.random.child(this.name);
-    this.host = new Host(parts.world.scheduler, this.#random.child('host'), driftMax);
-    this.#places = parts.places;
+    this.endpoint = deps.endpoint;
+    this.name = `plain client ${deps.endpoint}`;
+    this.#world = deps.world;
+    this.#connections = deps.connections;
+    this.#history = deps.history;
+    this.#random = deps.world.random.child(this.name);
+    this.host = new Host(deps.world.scheduler, this.#random.child('host'), driftMax);
+    this.#places = deps.places;
     this.#renews = this.#random.chance(0.6);
-    this.#target = this.#random.pick(parts.places());
+    this.#target = this.#random.pick(deps.places());
   }
 
   start(): void {

@@ -27,7 +27,7 @@ const snapshotDeadlineMs = 1_000;
 /** Hash of all entries up to the snapshot. */
 export type Image = number;
 
-export type RaftNodeParts = {
+export type RaftNodeDeps = {
   readonly id: number;
   readonly world: World;
   readonly checker: RaftChecker;
@@ -48,18 +48,18 @@ export class RaftNode {
   applied = 0;
   appliedTerm = 0;
   hash: Image = 0;
-  readonly #parts: RaftNodeParts;
+  readonly #deps: RaftNodeDeps;
   #raft: Raft | null = null;
   #starts = 0;
   /** Images from Snapshot messages, by index. */
   #received = new Map<number, Image>();
   #snapshotAt = 0;
 
-  constructor(parts: RaftNodeParts) {
-    const { configuration, id, world } = parts;
+  constructor(deps: RaftNodeDeps) {
+    const { configuration, id, world } = deps;
     const { random, scheduler } = world;
     this.id = id;
-    this.#parts = parts;
+    this.#deps = deps;
     this.host = new Host(scheduler, random.child(`host-${id}`), driftMax);
     this.disk = new Disk({
       scheduler,
@@ -81,7 +81,7 @@ export class RaftNode {
 
   start(): void {
     if (this.host.isUp) return;
-    const { bugs, settings, world } = this.#parts;
+    const { bugs, settings, world } = this.#deps;
     this.#starts += 1;
     this.host.start();
     const start = this.disk.start();
@@ -93,18 +93,18 @@ export class RaftNode {
     this.hash = snapshot?.image ?? 0;
     this.#snapshotAt = this.applied;
     this.#received = new Map();
-    this.#parts.checker.started(this);
+    this.#deps.checker.started(this);
     world.trace.add('node', this.id, 'starts at', start.applied, '+', start.entries.length);
     this.#scheduleTick();
   }
 
   crash(): void {
     if (!this.host.isUp) return;
-    this.#parts.world.trace.add('node', this.id, 'crashes');
+    this.#deps.world.trace.add('node', this.id, 'crashes');
     this.host.crash();
     this.disk.crash();
     this.#raft = null;
-    this.#parts.checker.crashed(this);
+    this.#deps.checker.crashed(this);
   }
 
   /** Calls the engine, and handles its output. */
@@ -123,9 +123,9 @@ export class RaftNode {
   }
 
   #turn(): void {
-    this.#parts.watch(this);
+    this.#deps.watch(this);
     for (let raft = this.#raft; raft?.hasReady() === true; raft = this.#raft) {
-      const { checker } = this.#parts;
+      const { checker } = this.#deps;
       const { committed, messages, persist, reads, readsLost } = raft.ready();
       for (const message of messages) this.#send(message);
       if (persist !== null) {
@@ -142,7 +142,7 @@ export class RaftNode {
         this.appliedTerm = entry.term;
         checker.applied(this, entry);
       }
-      if (committed.length > 0) checker.checkDurable(this, raft, this.#parts.nodeOf);
+      if (committed.length > 0) checker.checkDurable(this, raft, this.#deps.nodeOf);
       for (const { index, readId } of reads) checker.readCompleted(this, readId, index);
       for (const readId of readsLost) checker.readLost(this, readId);
       checker.observe(this, raft);
@@ -157,7 +157,7 @@ export class RaftNode {
     this.applied = index;
     this.appliedTerm = term;
     this.#snapshotAt = index;
-    this.#parts.checker.adopted(this);
+    this.#deps.checker.adopted(this);
     return image;
   }
 
@@ -178,7 +178,7 @@ export class RaftNode {
   }
 
   #send(message: Message): void {
-    const { nodeOf, world } = this.#parts;
+    const { nodeOf, world } = this.#deps;
     const target = nodeOf(message.to);
     if (target === undefined) return;
     if (message.kind === MessageKind.Snapshot) {
@@ -189,7 +189,7 @@ export class RaftNode {
   }
 
   #sendSnapshot(target: RaftNode, message: Message): void {
-    const { network, scheduler, trace } = this.#parts.world;
+    const { network, scheduler, trace } = this.#deps.world;
     const { snapshot } = this.disk;
     const index = message.snapshot?.index ?? 0;
     let isDone = false;

@@ -116,7 +116,7 @@ export class ShortReigns {
     const side = [leader.id, ...company];
     const rest = this.#nodes.map(({ id }) => id).filter((id) => !side.includes(id));
     const before = this.#heal;
-    const heal = this.#world.network.part(side, rest);
+    const heal = this.#world.network.partition(side, rest);
     this.#heal = () => {
       heal();
       before();

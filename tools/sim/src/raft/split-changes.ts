@@ -87,7 +87,7 @@ export class SplitChanges {
     const rest = this.#nodes.filter(({ id }) => !side.includes(id)).map(({ id }) => id);
     trace.add('change', JSON.stringify(changes), 'with', side.join(' '), 'cut off from the rest');
     this.#strikes += 1;
-    const heal = network.part(side, rest);
+    const heal = network.partition(side, rest);
     let isProposed = false;
     leader.act((raft: Raft) => {
       isProposed = raft.proposeConfiguration(changes).ok;

@@ -48,16 +48,16 @@ export class Disk<Image> {
   #writing: Write<Image> | null = null;
   #savings = 0;
 
-  constructor(parts: {
+  constructor(deps: {
     readonly scheduler: Scheduler;
     readonly random: Random;
     readonly host: Host;
     readonly onFailedWrite: () => void;
   }) {
-    this.#scheduler = parts.scheduler;
-    this.#random = parts.random;
-    this.#host = parts.host;
-    this.#onFailedWrite = parts.onFailedWrite;
+    this.#scheduler = deps.scheduler;
+    this.#random = deps.random;
+    this.#host = deps.host;
+    this.#onFailedWrite = deps.onFailedWrite;
   }
 
   get snapshot(): StoredSnapshot<Image> | null {

@@ -62,7 +62,7 @@ export class Network {
   }
 
   /** Cuts all links between two sides, both ways. @returns a function that restores them */
-  part(inside: readonly Endpoint[], outside: readonly Endpoint[]): () => void {
+  partition(inside: readonly Endpoint[], outside: readonly Endpoint[]): () => void {
     for (const near of inside) {
       for (const far of outside) {
         this.cut(near, far);

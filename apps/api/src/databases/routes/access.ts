@@ -14,13 +14,13 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
 export const accessRoutes = [connectionRoute, credentialsRoute];
 
-function connectionRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/connection`,
@@ -47,7 +47,7 @@ function connectionRoute(server: ApiServer, deps: DatabaseDependencies): void {
   });
 }
 
-function credentialsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function credentialsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/credentials`,

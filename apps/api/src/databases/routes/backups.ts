@@ -10,13 +10,13 @@ import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import { backupsOf } from '../backups.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
 export const backupRoutes = [listBackupsRoute];
 
-function listBackupsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/backups`,

@@ -9,7 +9,7 @@ import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import { acceptOperation, ifVersionOf } from '../change.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { plannedDeletion } from '../plan.ts';
 import { noDatabase } from '../refusals.ts';
 import { changeDatabaseReference, databaseTag, presentDatabase } from '../schemas/database.ts';
@@ -30,7 +30,7 @@ const deletionQuery = Type.Object(
   { additionalProperties: false },
 );
 
-function patchDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'PATCH',
     url: `${databasesPath}/:id`,
@@ -73,7 +73,7 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void
   });
 }
 
-function deleteDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function deleteDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'DELETE',
     url: `${databasesPath}/:id`,

@@ -4,11 +4,11 @@ import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import { createDatabase } from '../create.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { createDatabaseReference } from '../schemas/database.ts';
 import { operationWaitQuery } from '../schemas/parameters.ts';
 
-export function createDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
+export function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'POST',
     url: databasesPath,

@@ -18,14 +18,14 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
 import { adviseRecreate } from '../refusals.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
 export const driftRoutes = [driftRoute];
 
-function driftRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/drift`,

@@ -14,7 +14,7 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { findRunning } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
@@ -22,7 +22,7 @@ export const observeDatabaseRoutes = [databasePodsRoute, databaseEventsRoute, da
 
 const tailLinesDefault = 500;
 
-function databasePodsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/pods`,
@@ -51,7 +51,7 @@ function databasePodsRoute(server: ApiServer, deps: DatabaseDependencies): void 
   });
 }
 
-function databaseEventsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/events`,
@@ -84,7 +84,7 @@ function databaseEventsRoute(server: ApiServer, deps: DatabaseDependencies): voi
   });
 }
 
-function databaseLogsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/logs`,

@@ -12,7 +12,7 @@ import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts'
 import { databasesPath, operationsPath } from '../answer.ts';
 import { findOffer } from '../catalogue.ts';
 import { acceptOperation } from '../change.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase, requireOperation } from '../find.ts';
 import { plannedDeletion, plannedOperation } from '../plan.ts';
 import { noOperation } from '../refusals.ts';
@@ -54,7 +54,7 @@ const listQuerySchema = listQuery({
   type: Type.Optional(oneOf('Only operations of this type.', Object.values(OperationType))),
 });
 
-function startOperationRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'POST',
     url: `${databasesPath}/:id/operations`,
@@ -88,7 +88,7 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDependencies): voi
   });
 }
 
-function listOperationsRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function listOperationsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id/operations`,
@@ -117,7 +117,7 @@ function listOperationsRoute(server: ApiServer, deps: DatabaseDependencies): voi
   });
 }
 
-function getOperationRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function getOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${operationsPath}/:id`,
@@ -143,7 +143,7 @@ function getOperationRoute(server: ApiServer, deps: DatabaseDependencies): void 
   });
 }
 
-function cancelOperationRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'POST',
     url: `${operationsPath}/:id/cancel`,
@@ -187,7 +187,7 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDependencies): vo
   });
 }
 
-function retryOperationRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function retryOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'POST',
     url: `${operationsPath}/:id/retry`,
@@ -257,7 +257,7 @@ function changeOf({ type, ...given }: StartOperationBody): SpecChange {
   return given;
 }
 
-async function offersFor({ kube }: DatabaseDependencies, database: DatabaseRecord) {
+async function offersFor({ kube }: DatabaseDeps, database: DatabaseRecord) {
   return (await findOffer(kube, database))?.offers ?? null;
 }
 

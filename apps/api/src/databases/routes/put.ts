@@ -2,7 +2,7 @@
 import type { ApiServer } from '../../http/api-server.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { putDatabase } from '../put.ts';
 import { putDatabaseReference, putHeaders, putParams, putQuery } from '../schemas/put.ts';
 
@@ -16,7 +16,7 @@ const unchangedOrDryRun = {
   },
 };
 
-export function putDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
+export function putDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'PUT',
     url: `${databasesPath}/:id`,

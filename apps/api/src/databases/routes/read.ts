@@ -22,7 +22,7 @@ import {
 } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import { readCatalogue } from '../catalogue.ts';
-import type { DatabaseDependencies } from '../dependencies.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import { databaseTag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams } from '../schemas/parameters.ts';
@@ -38,7 +38,7 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listDatabasesRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function listDatabasesRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: databasesPath,
@@ -59,7 +59,7 @@ function listDatabasesRoute(server: ApiServer, deps: DatabaseDependencies): void
   });
 }
 
-function listEnginesRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function listEnginesRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/engines`,
@@ -85,7 +85,7 @@ function listEnginesRoute(server: ApiServer, deps: DatabaseDependencies): void {
   });
 }
 
-function getDatabaseRoute(server: ApiServer, deps: DatabaseDependencies): void {
+function getDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
     method: 'GET',
     url: `${databasesPath}/:id`,

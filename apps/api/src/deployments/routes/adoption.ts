@@ -8,7 +8,7 @@ import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/sch
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { adoptDeployment } from '../adopt.ts';
 import { carryOutChange } from '../change.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { checkUnadoption } from '../read-adoption.ts';
 import { adoptBodyReference } from '../schemas/adoption.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
@@ -20,7 +20,7 @@ export const adoptionRoutes = [
   listUnknownObjectsRoute,
 ];
 
-function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'POST',
     url: '/api/v1/deployments/:id/adopt',
@@ -61,7 +61,7 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
   });
 }
 
-function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'POST',
     url: '/api/v1/deployments/:id/unadopt',
@@ -92,7 +92,7 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
   });
 }
 
-function listUnknownObjectsRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function listUnknownObjectsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/unknown-objects',

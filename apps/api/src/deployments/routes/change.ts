@@ -7,7 +7,7 @@ import { changeHeaders } from '../../http/schemas/parameters.ts';
 import { requestsPath } from '../answer.ts';
 import { type Change, carryOutChange } from '../change.ts';
 import { fillVariables } from '../database-variables.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { patchedSpec } from '../patched-spec.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
 import { patchBodyReference } from '../schemas/request.ts';
@@ -22,7 +22,7 @@ export const changeDeploymentRoutes = [
 
 const patchMediaType = /^application\/merge-patch\+json\b/i;
 
-function patchRequestRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'PATCH',
     url: `${requestsPath}/:id`,
@@ -75,7 +75,7 @@ function readMergePatchAsJson(
   done();
 }
 
-function deleteRequestRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function deleteRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'DELETE',
     url: `${requestsPath}/:id`,
@@ -99,7 +99,7 @@ function deleteRequestRoute(server: ApiServer, deps: DeploymentDependencies): vo
   });
 }
 
-function deleteDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function deleteDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'DELETE',
     url: '/api/v1/deployments/:id',

@@ -4,12 +4,12 @@ import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { requestsPath } from '../answer.ts';
 import { createDeployment } from '../create.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery } from '../schemas/parameters.ts';
 import { createBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
 
-export function createRequestRoute(server: ApiServer, deps: DeploymentDependencies): void {
+export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'POST',
     url: `${requestsPath}/create`,

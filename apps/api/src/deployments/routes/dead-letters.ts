@@ -11,7 +11,7 @@ import { text } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { sendRequest } from '../answer.ts';
 import { admitChange } from '../change.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { checkAdoptionNamespace, checkUnadoption } from '../read-adoption.ts';
 import { presentDeadLetter, type ReplayCounts } from '../schemas/dead-letter.ts';
 import { deadLetterParams } from '../schemas/parameters.ts';
@@ -32,7 +32,7 @@ const listQuerySchema = listQuery({
   reason: Type.Optional(text('Only reasons that contain this text, in any case.', 200)),
 });
 
-function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDependencies): void {
+function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/dead-letters',
@@ -53,7 +53,7 @@ function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDepe
   });
 }
 
-function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDependencies): void {
+function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/dead-letters/:id',
@@ -77,7 +77,7 @@ function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDepend
   });
 }
 
-function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'POST',
     url: '/api/v1/dead-letters/:id/replay',
@@ -130,7 +130,7 @@ function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDependencies):
 }
 
 /** The policy may have changed since, and the caller may have fewer rights than who made the change. */
-function replay(deps: DeploymentDependencies, caller: Caller, id: string): Promise<ReplayOutcome> {
+function replay(deps: DeploymentDeps, caller: Caller, id: string): Promise<ReplayOutcome> {
   const admit: AdmitReplay = async (current, change, transaction) => {
     const { operation, namespace } = current;
     if (operation === Operation.Delete) return null;
@@ -168,7 +168,7 @@ const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({
   examples: [{ limit: 100 }],
 });
 
-function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
   const { deadLetters } = deps;
   server.route({
     method: 'POST',
@@ -228,7 +228,7 @@ const countOf = {
   'not-replayable': 'notReplayable',
 } as const;
 
-function dropDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDependencies): void {
+function dropDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
   server.route({
     method: 'DELETE',
     url: '/api/v1/dead-letters/:id',

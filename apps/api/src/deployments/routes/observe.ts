@@ -7,8 +7,8 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { scopeOf } from '../../http/caller.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { listClusterEvents, readParts, readPods } from '../cluster.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { requireDeployment } from '../find.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 
@@ -18,7 +18,7 @@ export const observeDeploymentRoutes = [
   deploymentEventsRoute,
 ];
 
-function deploymentPodsRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments/:id/pods',
@@ -48,7 +48,7 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDependencies): v
 
 const tailLinesDefault = 200;
 
-function deploymentLogsRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments/:id/logs',
@@ -69,7 +69,7 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDependencies): v
       const record = await requireDeployment(deps.requests, scopeOf(caller), id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'deployment.logs', id, record.namespace);
-      const { pods, container } = await readParts(deps, record);
+      const { pods, container } = await readDeploymentObjects(deps, record);
       return sendLogs(deps.logStreams, reply, query, {
         kube,
         namespace: record.namespace,
@@ -82,7 +82,7 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDependencies): v
   });
 }
 
-function deploymentEventsRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function deploymentEventsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments/:id/events',
@@ -106,8 +106,8 @@ function deploymentEventsRoute(server: ApiServer, deps: DeploymentDependencies):
         scopeOf(request.caller),
         request.params.id,
       );
-      const parts = await readParts(deps, record);
-      const items = await listClusterEvents(requireKube(deps.kube), record.namespace, parts);
+      const objects = await readDeploymentObjects(deps, record);
+      const items = await listClusterEvents(requireKube(deps.kube), record.namespace, objects);
       return reply.send({ items: [...items], nextCursor: null });
     },
   });

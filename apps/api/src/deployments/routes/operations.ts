@@ -10,7 +10,7 @@ import { type TUnsafe, Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { changeHeaders, emptyBody } from '../../http/schemas/parameters.ts';
 import { type Change, carryOutChange } from '../change.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { changeResponses } from '../schemas/responses.ts';
 import { replicasSchema } from '../schemas/spec.ts';
@@ -30,7 +30,7 @@ const scaleBody = Type.Unsafe<{ replicas: number }>(
   ),
 );
 
-function scaleDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function scaleDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   addOperation(server, deps, {
     operation: Operation.Scale,
     summary: 'Set the number of replicas',
@@ -42,7 +42,7 @@ function scaleDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
   });
 }
 
-function restartDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function restartDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   addOperation(server, deps, {
     operation: Operation.Restart,
     summary: 'Restart the pods',
@@ -55,7 +55,7 @@ function restartDeploymentRoute(server: ApiServer, deps: DeploymentDependencies)
   });
 }
 
-function pauseDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function pauseDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   addOperation(server, deps, {
     operation: Operation.Pause,
     summary: 'Pause the rollout',
@@ -66,7 +66,7 @@ function pauseDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): 
   });
 }
 
-function resumeDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function resumeDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   addOperation(server, deps, {
     operation: Operation.Resume,
     summary: 'Resume the rollout',
@@ -89,7 +89,7 @@ const rollbackBody = Type.Unsafe<{ revision?: number } | null>({
   examples: [{ revision: 3 }],
 });
 
-function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   addOperation(server, deps, {
     operation: Operation.Rollback,
     summary: 'Roll back to an earlier revision',
@@ -138,7 +138,7 @@ type OperationRoute<Body> = {
 /** The name of the operation is used in the path, the audit trail and the operationId. */
 function addOperation<Body>(
   server: ApiServer,
-  deps: DeploymentDependencies,
+  deps: DeploymentDeps,
   { operation, summary, description, body, change }: OperationRoute<Body>,
 ): void {
   const verb = operation.toLowerCase();

@@ -3,7 +3,7 @@ import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { changeHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { putDeployment } from '../put.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { putBodyReference } from '../schemas/request.ts';
@@ -19,7 +19,7 @@ const putHeaders = Type.Object({
   ),
 });
 
-export function putDeploymentRoute(server: ApiServer, deps: DeploymentDependencies): void {
+export function putDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'PUT',
     url: '/api/v1/deployments/:id',

@@ -9,7 +9,7 @@ import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { requestsPath, respondWithRequest, sendRequest } from '../answer.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { requireRequest } from '../find.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
 import { identifierSchema, presentRequest } from '../schemas/request.ts';
@@ -26,7 +26,7 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listRequestsRoute(server: ApiServer, { requests }: DeploymentDependencies): void {
+function listRequestsRoute(server: ApiServer, { requests }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: requestsPath,
@@ -46,7 +46,7 @@ function listRequestsRoute(server: ApiServer, { requests }: DeploymentDependenci
   });
 }
 
-function getRequestRoute(server: ApiServer, deps: DeploymentDependencies): void {
+function getRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: `${requestsPath}/:id`,

@@ -19,7 +19,7 @@ import {
   problemResponses,
   tagHeader,
 } from '../../http/schemas/responses.ts';
-import type { DeploymentDependencies } from '../dependencies.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
 import { requireDeployment, requireRequest } from '../find.ts';
 import { deploymentTag, presentDeployment, presentRevision } from '../schemas/deployment.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
@@ -38,7 +38,7 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listDeploymentsRoute(server: ApiServer, { requests }: DeploymentDependencies): void {
+function listDeploymentsRoute(server: ApiServer, { requests }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments',
@@ -59,7 +59,7 @@ function listDeploymentsRoute(server: ApiServer, { requests }: DeploymentDepende
   });
 }
 
-function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDependencies): void {
+function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments/:id',
@@ -91,7 +91,7 @@ function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDependenc
   });
 }
 
-function deploymentHistoryRoute(server: ApiServer, { requests }: DeploymentDependencies): void {
+function deploymentHistoryRoute(server: ApiServer, { requests }: DeploymentDeps): void {
   server.route({
     method: 'GET',
     url: '/api/v1/deployments/:id/history',

@@ -22,7 +22,7 @@ import {
 import { claimAddress } from './addresses.ts';
 import { adopterOf, creatorOf } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-refusal.ts';
-import { type QuotaPart, quotaColumns, quotaWithin } from './quotas.ts';
+import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
 
 /** The stored row, or null if there was a conflict. */
@@ -113,7 +113,7 @@ function firstOfEach(items: readonly Item[]): readonly Item[] {
   });
 }
 
-type InputRow = QuotaPart & Readonly<Record<string, unknown>>;
+type InputRow = QuotaColumns & Readonly<Record<string, unknown>>;
 
 function inputRow(input: AcceptInput): InputRow {
   return {

@@ -8,7 +8,7 @@ import type { Postgres } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { Quota } from './requests.ts';
 
-export type QuotaPart = {
+export type QuotaColumns = {
   readonly deployments_max: number;
   readonly replicas_max: number;
 };

@@ -135,8 +135,8 @@ type Initialisation = {
  * Initialises in a temporary folder and renames it. An interrupted initdb would leave a PG_VERSION
  * without a database.
  */
-async function initialise(parts: Initialisation): Promise<void> {
-  const { options, user, dataDir, passwordFile } = parts;
+async function initialise(initialisation: Initialisation): Promise<void> {
+  const { options, user, dataDir, passwordFile } = initialisation;
   const newDir = `${dataDir}.new`;
   rmSync(newDir, { recursive: true, force: true });
   mkdirSync(newDir, { mode: 0o700 });
@@ -144,7 +144,7 @@ async function initialise(parts: Initialisation): Promise<void> {
   writeFileSync(passwordFile, `${randomBytes(18).toString('hex')}\n`, { mode: 0o600 });
   giveTo(user, passwordFile);
   const logOffset = logSize(options.logFile);
-  const initdb = await launch('initdb', parts.programs.initdb, options, user, [
+  const initdb = await launch('initdb', initialisation.programs.initdb, options, user, [
     `--pgdata=${newDir}`,
     `--username=${postgresUserName}`,
     `--pwfile=${passwordFile}`,

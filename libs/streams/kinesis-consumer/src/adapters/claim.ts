@@ -13,7 +13,7 @@ import { isShardId } from './lease-table-port.ts';
 /** DescribeStreamSummary allows 20 calls/s per account, and all workers may start at once. */
 const describeDeadlineMs = 30_000;
 
-type ClaimParts = {
+type ClaimDeps = {
   readonly directory: Pick<StreamDirectory, 'describe' | 'streamName'>;
   readonly leases: Pick<LeaseTable, 'scan' | 'tableName'>;
   /** When the lease table was created. null if unknown. */
@@ -24,10 +24,10 @@ type ClaimParts = {
   readonly signal: AbortSignal;
 };
 
-export function tableClaim(parts: ClaimParts): Claim {
-  const { leases, leasesSince, metadata } = parts;
+export function tableClaim(deps: ClaimDeps): Claim {
+  const { leases, leasesSince, metadata } = deps;
   return async () => {
-    const own = await identify(parts);
+    const own = await identify(deps);
     if (!own.ok) return own;
     const scanned = await catchFailures(() => leases.scan());
     if (scanned.kind !== 'read') return fail(scanned);
@@ -48,8 +48,8 @@ export function tableClaim(parts: ClaimParts): Claim {
 
 const otherName = 'use another application name';
 
-async function identify(parts: ClaimParts): Promise<Result<StreamIdentity, Unavailable>> {
-  const { directory, notDescribed, signal } = parts;
+async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavailable>> {
+  const { directory, notDescribed, signal } = deps;
   const described = await directory.describe({ deadlineMs: describeDeadlineMs, signal });
   if (described.ok) {
     const { createdMs, streamArn } = described.value;

@@ -5,7 +5,7 @@ import type { KinesisFailure, StreamDirectory, Timing } from '@windlass/kinesis'
 const refreshMs = 300_000;
 const responseDeadlineMs = 30_000;
 
-type RetentionParts = {
+type RetentionDeps = {
   readonly directory: Pick<StreamDirectory, 'describe'>;
   readonly timing: Pick<Timing, 'sleep'>;
   readonly signal: AbortSignal;
@@ -15,8 +15,8 @@ type RetentionParts = {
 };
 
 /** Runs until the signal aborts, and retries after all errors: permissions may be granted later. */
-export async function followRetention(parts: RetentionParts): Promise<void> {
-  const { directory, onFailure, signal, timing, onRetention } = parts;
+export async function followRetention(deps: RetentionDeps): Promise<void> {
+  const { directory, onFailure, signal, timing, onRetention } = deps;
   let lastFailure = '';
   while (!signal.aborted) {
     const described = await directory.describe({ deadlineMs: responseDeadlineMs, signal });

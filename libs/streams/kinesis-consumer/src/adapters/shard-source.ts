@@ -35,7 +35,7 @@ export type Retrieval =
       readonly consumerArn?: string;
     };
 
-type RetrievalParts = {
+type RetrievalDeps = {
   readonly application: string;
   readonly retrieval: Retrieval;
   /** Aborts when no more shards are read. */
@@ -45,11 +45,11 @@ type RetrievalParts = {
 export function shardSource(
   connection: KinesisConnection,
   directory: StreamDirectory,
-  parts: RetrievalParts,
+  deps: RetrievalDeps,
 ): ShardSource {
-  const { signal } = parts;
+  const { signal } = deps;
   return {
-    ...readersOf(connection, directory, parts),
+    ...readersOf(connection, directory, deps),
     serviceMs: connection.serviceMs,
     list: oneAtATime(async () => {
       const listed = await directory.listShards({ deadlineMs: listDeadlineMs, signal });
@@ -64,7 +64,7 @@ export function shardSource(
 function readersOf(
   connection: KinesisConnection,
   directory: StreamDirectory,
-  { application, retrieval, signal }: RetrievalParts,
+  { application, retrieval, signal }: RetrievalDeps,
 ): Pick<ShardSource, 'firstReadBytes' | 'open'> {
   switch (retrieval.mode) {
     case 'polling': {

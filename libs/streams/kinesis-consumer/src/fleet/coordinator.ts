@@ -15,7 +15,7 @@ import type { FleetTable, Time, Unavailable } from '../ports/index.ts';
 /** Other workers see a change of shards or replicas within two reads. */
 const disagreementMs = 5_000;
 
-type CoordinatorParts = {
+type CoordinatorDeps = {
   readonly worker: string;
   readonly time: Time;
   /** The clock of Kinesis, which also sets the timestamps of the records. */
@@ -26,13 +26,13 @@ type CoordinatorParts = {
 };
 
 export class Coordinator {
-  readonly #parts: CoordinatorParts;
+  readonly #deps: CoordinatorDeps;
   #seen: FleetCounts | null = null;
   #disagreesSinceMs: number | null = null;
   #current: Coordination | null = null;
 
-  constructor(parts: CoordinatorParts) {
-    this.#parts = parts;
+  constructor(deps: CoordinatorDeps) {
+    this.#deps = deps;
   }
 
   /** The values that were last agreed on. null before the first time. */
@@ -57,7 +57,7 @@ export class Coordinator {
     workerCount: number,
     isFirst: boolean,
   ): Promise<Result<Coordination, Unavailable>> {
-    const { maxLeases, serviceMs, table, time, worker } = this.#parts;
+    const { maxLeases, serviceMs, table, time, worker } = this.#deps;
     const counts: FleetCounts = {
       shardCount,
       workerCount,

@@ -5,7 +5,7 @@
 import { within } from '../concurrency.ts';
 import type { ConsumerPorts, ShardSource } from '../ports/index.ts';
 
-type ReachabilityParts = {
+type ReachabilityDeps = {
   readonly ports: Pick<ConsumerPorts, 'observe' | 'reachesOutput' | 'time'>;
   readonly failoverMs: number;
 };
@@ -29,23 +29,23 @@ type Outage = {
 };
 
 export class Reachability {
-  readonly #parts: ReachabilityParts;
+  readonly #deps: ReachabilityDeps;
   /** By name of the service: `stream` or `output`. */
   readonly #outages = new Map<string, Outage>();
   #reported = '';
 
-  constructor(parts: ReachabilityParts) {
-    this.#parts = parts;
+  constructor(deps: ReachabilityDeps) {
+    this.#deps = deps;
   }
 
   /** Both the stream and the output have answered within the failover time. */
   get isAble(): boolean {
-    return this.#unreachableFor(this.#parts.failoverMs).length === 0;
+    return this.#unreachableFor(this.#deps.failoverMs).length === 0;
   }
 
   /** Time to hand over the leases to workers that can read the shards. */
   get mustHandOver(): boolean {
-    return this.#unreachableFor((1 + handoverDelay) * this.#parts.failoverMs).length > 0;
+    return this.#unreachableFor((1 + handoverDelay) * this.#deps.failoverMs).length > 0;
   }
 
   /** Returns the same source. Each list() also checks whether the stream can be reached. */
@@ -55,7 +55,7 @@ export class Reachability {
 
   /** Checks the output. Returns true if there is a change in what this worker can reach. */
   async check(): Promise<boolean> {
-    const { failoverMs, ports } = this.#parts;
+    const { failoverMs, ports } = this.#deps;
     // The user's function may throw, or never return.
     const reaches = async () => within(ports.time, failoverMs, ports.reachesOutput());
     await this.#call('output', () => reaches().catch(() => false), Boolean);
@@ -71,7 +71,7 @@ export class Reachability {
     request: () => Promise<Answer>,
     isSuccess: (result: Answer) => boolean,
   ): Promise<Answer> {
-    const { time } = this.#parts.ports;
+    const { time } = this.#deps.ports;
     const sentMs = time.monotonicMs();
     const { failedMs, sinceMs } = this.#outages.get(what) ?? {
       failedMs: sentMs,
@@ -86,7 +86,7 @@ export class Reachability {
 
   /** Services without an answer for `ms`, as of the last call. They may be back by now. Sorted. */
   #unreachableFor(ms: number): readonly string[] {
-    const { failoverMs, ports } = this.#parts;
+    const { failoverMs, ports } = this.#deps;
     const nowMs = ports.time.monotonicMs();
     const isUnreachable = ({ sentMs, failedMs, sinceMs }: Outage) => {
       const isWaiting = sentMs !== null && nowMs - sentMs >= responseShare * failoverMs;

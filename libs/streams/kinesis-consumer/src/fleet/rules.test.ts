@@ -108,10 +108,10 @@ describe('a deleted coordinator row', () => {
   it('gets the same start time again, because LATEST refers to it', async () => {
     const time = new VirtualTime();
     const self = { worker: 'me', maxLeases: 'dynamic' } as const;
-    const parts = { ...self, time: time.process().time, serviceMs };
+    const deps = { ...self, time: time.process().time, serviceMs };
     const coordinate: FleetTable['coordinate'] = (_before, after) => Promise.resolve(ok(after));
     const table = { ...new FleetModel(1, 1).tables.fleetTable(linkOf()), coordinate };
-    const coordinator = new Coordinator({ ...parts, table });
+    const coordinator = new Coordinator({ ...deps, table });
     const first = await coordinator.agree(null, 30, 3, true);
     await time.pass(60_000);
     expect(await coordinator.agree(null, 30, 3, true)).toEqual(first);
@@ -215,11 +215,11 @@ describe('a finished lease that is no longer needed', () => {
     ];
     for (const lease of leases) fleet.tables.leases.set(lease.leaseKey, lease);
     const process = fleet.time.process();
-    const parts = { process, world: fleet.time, random: seededRandom('rules'), latencyMsMax: 5 };
+    const deps = { process, world: fleet.time, random: seededRandom('rules'), latencyMsMax: 5 };
     const sync = new ShardSync({
       ports: {
         time: process.time,
-        leases: fleet.tables.leaseTable(new Link(parts), 'me'),
+        leases: fleet.tables.leaseTable(new Link(deps), 'me'),
         observe: () => undefined,
         shards: {
           list: () => Promise.resolve(ok(shards)),

@@ -25,7 +25,7 @@ const writesAtOnce = 20;
  */
 const oldListMs = 60_000;
 
-type ShardSyncParts = {
+type ShardSyncDeps = {
   readonly ports: Pick<ConsumerPorts, 'leases' | 'observe' | 'shards' | 'time'>;
   readonly settings: { readonly initialPosition: InitialPosition; readonly shardSyncMs: number };
 };
@@ -38,7 +38,7 @@ type SyncTurn = {
 };
 
 export class ShardSync {
-  readonly #parts: ShardSyncParts;
+  readonly #deps: ShardSyncDeps;
   /** Since when each lease has been missing, by lease key. */
   #missingSince = new Map<string, number>();
   #shards: readonly Shard[] | null = null;
@@ -46,8 +46,8 @@ export class ShardSync {
   /** Since when the lists have been older than the table. */
   #oldSinceMs: number | null = null;
 
-  constructor(parts: ShardSyncParts) {
-    this.#parts = parts;
+  constructor(deps: ShardSyncDeps) {
+    this.#deps = deps;
   }
 
   /** Number of complete lists so far. */
@@ -68,7 +68,7 @@ export class ShardSync {
    *   same name: only a new start checks whether the tables belong to the stream
    */
   async list(): Promise<boolean> {
-    const { observe, shards } = this.#parts.ports;
+    const { observe, shards } = this.#deps.ports;
     const listed = await shards.list();
     if (!listed.ok) {
       const { isMissing, reason } = listed.error;
@@ -95,7 +95,7 @@ export class ShardSync {
    * @returns true if rows were written
    */
   async write(leases: readonly Lease[], { mayRemove, rank }: SyncTurn): Promise<boolean> {
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     const shards = this.#shards;
     if (shards === null) return false;
     if (this.#isOlder(shards, leases)) return false;
@@ -115,7 +115,7 @@ export class ShardSync {
    * their creation, so the list is outdated if a lease has a higher number than all listed shards.
    */
   #isOlder(shards: readonly Shard[], leases: readonly Lease[]): boolean {
-    const { observe, time } = this.#parts.ports;
+    const { observe, time } = this.#deps.ports;
     const newest = shards.reduce((id, { shardId }) => (shardId > id ? shardId : id), '');
     const beyond = leases.find(({ leaseKey }) => leaseKey > newest);
     if (beyond === undefined) {
@@ -132,19 +132,19 @@ export class ShardSync {
   }
 
   #due(missing: readonly NewLease[], rank: number): readonly NewLease[] {
-    const nowMs = this.#parts.ports.time.monotonicMs();
+    const nowMs = this.#deps.ports.time.monotonicMs();
     const since = missing.map(
       ({ leaseKey }) => [leaseKey, this.#missingSince.get(leaseKey) ?? nowMs] as const,
     );
     this.#missingSince = new Map(since);
-    const waitMs = rank * this.#parts.settings.shardSyncMs;
+    const waitMs = rank * this.#deps.settings.shardSyncMs;
     // All or none: a lease must not be created before those of its parents.
     const isDue = since.some(([, sinceMs]) => nowMs - sinceMs >= waitMs);
     return isDue ? missing : [];
   }
 
   async #create(missing: readonly NewLease[]): Promise<boolean> {
-    const { leases, observe } = this.#parts.ports;
+    const { leases, observe } = this.#deps.ports;
     for (const group of parentsFirst(missing, writesAtOnce)) {
       const outcomes = await Promise.all(
         group.map(async (lease) => {
@@ -166,7 +166,7 @@ export class ShardSync {
     shards: readonly Shard[],
     mayRemove: (lease: Lease) => boolean,
   ): Promise<boolean> {
-    const { observe, leases: table } = this.#parts.ports;
+    const { observe, leases: table } = this.#deps.ports;
     const byKey = new Map(leases.map((lease) => [lease.leaseKey, lease]));
     let hasRemoved = false;
     for (const { leaseKey, reason } of leasesToDelete(leases, shards)) {

@@ -26,7 +26,7 @@ const lockMs = 30_000;
 /** From noticing a KCL worker to releasing the lock. Our workers write their metrics meanwhile. */
 const patienceMs = 5_000;
 
-type KclDutiesParts = {
+type KclDutiesDeps = {
   readonly ports: Pick<ConsumerPorts, 'kcl' | 'observe' | 'time'>;
   readonly settings: { readonly worker: string; readonly renewal: 'lease' | 'worker' };
   readonly presence: KclPresence;
@@ -35,7 +35,7 @@ type KclDutiesParts = {
 };
 
 export class KclDuties {
-  readonly #parts: KclDutiesParts;
+  readonly #deps: KclDutiesDeps;
   #writing: Promise<void> = Promise.resolve();
   #lock: LeaderLock | null = null;
   #lockSentMs = 0;
@@ -44,8 +44,8 @@ export class KclDuties {
   #liveSinceMs: number | null = null;
   #reportedWorkers = '[[],false]';
 
-  constructor(parts: KclDutiesParts) {
-    this.#parts = parts;
+  constructor(deps: KclDutiesDeps) {
+    this.#deps = deps;
   }
 
   /** Writes what is due. */
@@ -66,7 +66,7 @@ export class KclDuties {
    * leases back to it while its metrics count: for a minute.
    */
   async forget(worker: string, nowMs: number): Promise<void> {
-    const { ports, presence } = this.#parts;
+    const { ports, presence } = this.#deps;
     const row = presence.silentRow(worker, nowMs);
     if (row === null) return;
     const forgotten = await ports.kcl.forgetWorker(row);
@@ -75,7 +75,7 @@ export class KclDuties {
 
   /** Reports the live KCL workers if they have changed. */
   reportWorkers(): void {
-    const { ports, presence, settings } = this.#parts;
+    const { ports, presence, settings } = this.#deps;
     const { isLed, isLive, workers } = presence;
     const text = JSON.stringify([workers, isLed]);
     if (text === this.#reportedWorkers) return;
@@ -85,7 +85,7 @@ export class KclDuties {
   }
 
   async #writeDue(): Promise<void> {
-    const { ports, presence, reachability } = this.#parts;
+    const { ports, presence, reachability } = this.#deps;
     const nowMs = ports.time.monotonicMs();
     if (!presence.isLive) {
       this.#liveSinceMs = null;
@@ -101,7 +101,7 @@ export class KclDuties {
   }
 
   async #saveMetrics(nowMs: number): Promise<void> {
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     // Even if the write gets no answer, the row may exist from now on.
     this.#metricsSentMs = nowMs;
     const saved = await ports.kcl.saveMetrics(settings.worker);
@@ -110,14 +110,14 @@ export class KclDuties {
 
   async #removeMetrics(): Promise<void> {
     if (this.#metricsSentMs === null) return;
-    const { ports, settings } = this.#parts;
+    const { ports, settings } = this.#deps;
     const removed = await ports.kcl.removeMetrics(settings.worker);
     if (removed.ok) this.#metricsSentMs = null;
     else this.#reportFailure('worker metrics', removed.error.reason);
   }
 
   async #holdLock(nowMs: number): Promise<void> {
-    const { ports, presence, settings, view } = this.#parts;
+    const { ports, presence, settings, view } = this.#deps;
     const own = this.#ownLock();
     if (own !== null) {
       const isDue = this.#lock === null || nowMs - this.#lockSentMs >= lockMs;
@@ -132,7 +132,7 @@ export class KclDuties {
   /** The lock as last written, or as in the table after a restart or a write without an answer. */
   #ownLock(): LeaderLock | null {
     if (this.#lock !== null) return this.#lock;
-    const { presence, settings } = this.#parts;
+    const { presence, settings } = this.#deps;
     const { lock } = presence;
     return lock?.ownerName === settings.worker && !lock.released ? lock : null;
   }
@@ -148,7 +148,7 @@ export class KclDuties {
   }
 
   async #release(): Promise<void> {
-    const { ports } = this.#parts;
+    const { ports } = this.#deps;
     const own = this.#ownLock();
     if (own === null) return;
     const released = await ports.kcl.releaseLock(own);
@@ -160,11 +160,11 @@ export class KclDuties {
     const isChange = (lock === null) !== (this.#lock === null);
     this.#lock = lock;
     if (isChange) {
-      this.#parts.ports.observe({ kind: 'kcl-lock-changed', isHeld: lock !== null });
+      this.#deps.ports.observe({ kind: 'kcl-lock-changed', isHeld: lock !== null });
     }
   }
 
   #reportFailure(what: string, reason: string): void {
-    this.#parts.ports.observe({ kind: 'unavailable', what, reason });
+    this.#deps.ports.observe({ kind: 'unavailable', what, reason });
   }
 }

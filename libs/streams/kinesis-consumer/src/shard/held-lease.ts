@@ -22,7 +22,7 @@ import type { LeaseTable, LeaseWrite, Time } from '../ports/index.ts';
 /** A throttled table recovers within seconds. Retries end when the lease expires. */
 const retryBackoff: BackoffPolicy = { initialMs: 50, maxMs: 1_000 };
 
-type HeldLeaseParts = {
+type HeldLeaseDeps = {
   readonly worker: string;
   readonly time: Time;
   readonly random: Pick<Random, 'next'>;
@@ -60,7 +60,7 @@ export const nothingNew: ShardNews = { throughputKBps: null, readUntil: null };
 
 export class HeldLease {
   readonly leaseKey: string;
-  readonly #parts: HeldLeaseParts;
+  readonly #deps: HeldLeaseDeps;
   readonly #lost = new AbortController();
   #row: Lease;
   #validUntilMs: number;
@@ -68,11 +68,11 @@ export class HeldLease {
   #lostReason = '';
 
   /** @param sentMs when the write that returned `row` was sent */
-  constructor(parts: HeldLeaseParts, row: Lease, sentMs: number) {
+  constructor(deps: HeldLeaseDeps, row: Lease, sentMs: number) {
     this.leaseKey = row.leaseKey;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#row = row;
-    this.#validUntilMs = sentMs + parts.validMs;
+    this.#validUntilMs = sentMs + deps.validMs;
   }
 
   /** The row, as far as this worker knows. */
@@ -106,7 +106,7 @@ export class HeldLease {
 
   /** Gives up the lease if it has expired. */
   checkTime(): void {
-    if (this.#parts.time.monotonicMs() >= this.#validUntilMs) this.lose('not renewed in time');
+    if (this.#deps.time.monotonicMs() >= this.#validUntilMs) this.lose('not renewed in time');
   }
 
   lose(reason: string): void {
@@ -116,7 +116,7 @@ export class HeldLease {
   }
 
   renew(news: ShardNews): Promise<HeldWrite> {
-    const { table } = this.#parts;
+    const { table } = this.#deps;
     return this.#write({
       ...plainWrite,
       attempt: (row) =>
@@ -125,7 +125,7 @@ export class HeldLease {
   }
 
   checkpoint(checkpoint: Checkpoint, news: ShardNews): Promise<HeldWrite> {
-    const { table } = this.#parts;
+    const { table } = this.#deps;
     return this.#write({
       ...plainWrite,
       attempt: (row) => table.checkpoint(row, checkpoint, news),
@@ -135,7 +135,7 @@ export class HeldLease {
 
   /** After this write, the lease has another owner, or none (null). This worker must not use it. */
   giveTo(worker: string | null, checkpoint: Checkpoint): Promise<HeldWrite> {
-    const { table } = this.#parts;
+    const { table } = this.#deps;
     return this.#write({
       attempt: (row) =>
         worker === null ? table.release(row, checkpoint) : table.handOver(row, worker, checkpoint),
@@ -149,7 +149,7 @@ export class HeldLease {
 
   /** The same if a leader has already written the next owner to the row. */
   async completeHandover(checkpoint: Checkpoint): Promise<HeldWrite> {
-    const { table, worker } = this.#parts;
+    const { table, worker } = this.#deps;
     const saved = await this.checkpoint(checkpoint, nothingNew);
     if (saved === 'lost') return 'lost';
     return this.#write({
@@ -164,7 +164,7 @@ export class HeldLease {
   finish(plan: ShardEndPlan): Promise<HeldWrite> {
     return this.#write({
       ...plainWrite,
-      attempt: (row) => this.#parts.table.finish(row, plan),
+      attempt: (row) => this.#deps.table.finish(row, plan),
       checkpoint: shardEnd,
       isDone: (current) => isShardEnd(current.checkpoint),
       isLast: true,
@@ -172,7 +172,7 @@ export class HeldLease {
   }
 
   #extend(sentMs: number): void {
-    this.#validUntilMs = Math.max(this.#validUntilMs, sentMs + this.#parts.validMs);
+    this.#validUntilMs = Math.max(this.#validUntilMs, sentMs + this.#deps.validMs);
   }
 
   /** One write after the other. Each is retried until its result is known or the lease is lost. */
@@ -183,7 +183,7 @@ export class HeldLease {
   }
 
   async #writeNow(write: Write): Promise<HeldWrite> {
-    const { random, time, worker } = this.#parts;
+    const { random, time, worker } = this.#deps;
     let isOpen = false;
     for (let attempts = 1; !this.signal.aborted; attempts += 1) {
       // The write before this one has noticed the request.
@@ -222,7 +222,7 @@ export class HeldLease {
   }
 
   #follow(current: Lease | null, write: Write, isOpen: boolean): HeldWrite | 'again' {
-    const { worker } = this.#parts;
+    const { worker } = this.#deps;
     if (this.signal.aborted) return 'lost';
     if (current !== null && this.#mayBeOurs(current, write, isOpen)) {
       if (isOpen && write.isDone(current)) {

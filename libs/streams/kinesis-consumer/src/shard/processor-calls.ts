@@ -16,7 +16,7 @@ import { retryBackoff } from './shard-buffer.ts';
 /** A call is reported each time it has made no progress for this long. It can't be cancelled. */
 const stalledMs = 30_000;
 
-export type ProcessorCallsParts = Pick<
+export type ProcessorCallsDeps = Pick<
   ConsumerPorts,
   'observe' | 'processorOf' | 'random' | 'reachesOutput' | 'time'
 > & {
@@ -27,7 +27,7 @@ export type ProcessorCallsParts = Pick<
 };
 
 export class ProcessorCalls {
-  readonly #parts: ProcessorCallsParts;
+  readonly #deps: ProcessorCallsDeps;
   readonly #context: ShardContext;
   #processor: ShardProcessor | null = null;
   /** Everything up to here was passed to the processor. Invariant: not before `#processed`. */
@@ -39,12 +39,12 @@ export class ProcessorCalls {
   #parked: { readonly after: Checkpoint; readonly until: Checkpoint } | null = null;
   #running: { readonly name: string; progressMs: number } | null = null;
 
-  constructor(parts: ProcessorCallsParts, from: Checkpoint) {
-    this.#parts = parts;
+  constructor(deps: ProcessorCallsDeps, from: Checkpoint) {
+    this.#deps = deps;
     this.#handed = from;
     this.#accepted = from;
     this.#processed = from;
-    this.#context = { ...parts.context, checkpoint: (place) => this.#checkpoint(place) };
+    this.#context = { ...deps.context, checkpoint: (place) => this.#checkpoint(place) };
   }
 
   get handed(): Checkpoint {
@@ -59,7 +59,7 @@ export class ProcessorCalls {
   /** The processor may know that more is stored than the lease's checkpoint says. */
   start(): Promise<boolean> {
     return this.#retry('start', async () => {
-      this.#processor ??= this.#parts.processorOf(this.#context.shardId);
+      this.#processor ??= this.#deps.processorOf(this.#context.shardId);
       const stored = await this.#processor.start?.(this.#context, toPlace(this.#processed));
       if (!stored || !isAfter(stored, this.#processed)) return;
       this.#handed = toPlace(stored);
@@ -73,7 +73,7 @@ export class ProcessorCalls {
    * processor can park records, a failed batch is halved until the bad record is alone.
    */
   async process(records: readonly ConsumedRecord[]): Promise<boolean> {
-    const { attemptsMax, ending } = this.#parts;
+    const { attemptsMax, ending } = this.#deps;
     const processor = required(this.#processor, 'a started processor');
     let rest = records;
     let size = records.length;
@@ -132,7 +132,7 @@ export class ProcessorCalls {
 
   /** Call it regularly. */
   reportIfStalled(): void {
-    const nowMs = this.#parts.time.monotonicMs();
+    const nowMs = this.#deps.time.monotonicMs();
     const running = this.#running;
     if (running === null || nowMs - running.progressMs < stalledMs) return;
     running.progressMs = nowMs;
@@ -143,7 +143,7 @@ export class ProcessorCalls {
     assert(compareCheckpoints(place, this.#handed) <= 0, 'only what was handed out is stored');
     if (compareCheckpoints(place, this.#processed) > 0) {
       this.#processed = toPlace(place);
-      if (this.#running !== null) this.#running.progressMs = this.#parts.time.monotonicMs();
+      if (this.#running !== null) this.#running.progressMs = this.#deps.time.monotonicMs();
     }
     const parked = this.#parked;
     if (parked === null || compareCheckpoints(this.#processed, parked.after) < 0) return;
@@ -155,7 +155,7 @@ export class ProcessorCalls {
   async #park(processor: ShardProcessor, record: ConsumedRecord, error: unknown): Promise<boolean> {
     if (processor.park === undefined) return false;
     const parked = await this.#call('park', async () => {
-      if (!(await this.#parts.reachesOutput()) || this.#context.signal.aborted) return false;
+      if (!(await this.#deps.reachesOutput()) || this.#context.signal.aborted) return false;
       await processor.park?.(copyRecord(record), error, this.#context);
       return !this.#context.signal.aborted;
     });
@@ -170,7 +170,7 @@ export class ProcessorCalls {
     for (let attempts = 1; ; attempts += 1) {
       if ((await this.#call(name, work)).ok) return !this.#context.signal.aborted;
       await this.#backOff(attempts);
-      if (this.#parts.ending.aborted) return false;
+      if (this.#deps.ending.aborted) return false;
     }
   }
 
@@ -178,7 +178,7 @@ export class ProcessorCalls {
     name: string,
     work: () => Value | Promise<Value>,
   ): Promise<Result<Value, unknown>> {
-    this.#running = { name, progressMs: this.#parts.time.monotonicMs() };
+    this.#running = { name, progressMs: this.#deps.time.monotonicMs() };
     try {
       return ok(await work());
     } catch (error) {
@@ -190,12 +190,12 @@ export class ProcessorCalls {
   }
 
   #backOff(attempts: number): Promise<void> {
-    const { ending, random, time } = this.#parts;
+    const { ending, random, time } = this.#deps;
     return time.sleep(backoffDelayMs(attempts, retryBackoff, random), ending);
   }
 
   #report(error: unknown): void {
-    this.#parts.observe({ kind: 'processing-failed', shardId: this.#parts.context.shardId, error });
+    this.#deps.observe({ kind: 'processing-failed', shardId: this.#deps.context.shardId, error });
   }
 }
 

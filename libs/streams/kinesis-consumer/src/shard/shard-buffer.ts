@@ -25,7 +25,7 @@ const fetchBytesMin = 16 * 1024;
 /** After this many failed reads in a row, a shard requests one record, and reserves little. */
 const failuresUntilProbe = 2;
 
-type ShardBufferParts = Pick<ConsumerPorts, 'observe' | 'random' | 'shards' | 'time'> & {
+type ShardBufferDeps = Pick<ConsumerPorts, 'observe' | 'random' | 'shards' | 'time'> & {
   readonly shardId: string;
   readonly budget: BytesBudget;
 };
@@ -40,7 +40,7 @@ export type BufferedRead = Omit<Extract<ShardRead, { kind: 'records' }>, 'record
 type Fetched = { readonly result: ShardRead; readonly taken: number };
 
 export class ShardBuffer {
-  readonly #parts: ShardBufferParts;
+  readonly #deps: ShardBufferDeps;
   #reader: Pick<ShardReader, 'next'>;
   /** Aborts when the reader is replaced or closed. */
   #reading = new AbortController();
@@ -62,11 +62,11 @@ export class ShardBuffer {
   /** Failed reads in a row. */
   #failures = 0;
 
-  constructor(parts: ShardBufferParts, from: Position) {
-    this.#parts = parts;
-    this.#reader = parts.shards.open({ shardId: parts.shardId, from });
+  constructor(deps: ShardBufferDeps, from: Position) {
+    this.#deps = deps;
+    this.#reader = deps.shards.open({ shardId: deps.shardId, from });
     this.#first = from.kind === 'at-sequence' ? { ...from, isRepeated: false } : null;
-    this.#expectedBytes = parts.shards.firstReadBytes;
+    this.#expectedBytes = deps.shards.firstReadBytes;
   }
 
   /** Replaces the current read with the next one. Returns null after close(). */
@@ -78,14 +78,14 @@ export class ShardBuffer {
       this.#ahead = null;
       const { result, taken } = await fetching;
       if (this.#isClosed || result.kind !== 'records') {
-        this.#parts.budget.give(taken);
+        this.#deps.budget.give(taken);
         continue;
       }
       const { records, ...read } = result;
       this.#records = records.slice(this.#checkFirst(records) ? 1 : 0);
       this.#returned = 0;
       this.#taken = taken;
-      this.#sinceMs = this.#parts.time.monotonicMs();
+      this.#sinceMs = this.#deps.time.monotonicMs();
       if (!read.isEnd && this.#recordsMax === fetchRecordsMax) this.#ahead = this.#fetch();
       return {
         ...read,
@@ -112,7 +112,7 @@ export class ShardBuffer {
 
   /** Call it regularly. */
   evictIfBlocking(): void {
-    const { budget, shardId, shards } = this.#parts;
+    const { budget, shardId, shards } = this.#deps;
     if (this.#isEvicted || this.#records.length === 0 || !budget.isBlockedBy(this.#sinceMs)) return;
     let count = 0;
     let bytes = 0;
@@ -146,12 +146,12 @@ export class ShardBuffer {
 
   #stopReading(): void {
     this.#reading.abort();
-    void this.#ahead?.then(({ taken }) => this.#parts.budget.give(taken));
+    void this.#ahead?.then(({ taken }) => this.#deps.budget.give(taken));
     this.#ahead = null;
   }
 
   #release(): void {
-    const { budget } = this.#parts;
+    const { budget } = this.#deps;
     if (this.#isEvicted) budget.giveEvicted(this.#taken);
     else budget.give(this.#taken);
     this.#records = [];
@@ -161,7 +161,7 @@ export class ShardBuffer {
 
   /** Reports expired records. Returns true if the first record was already returned. */
   #checkFirst([record]: readonly ShardRecord[]): boolean {
-    const { observe, shardId } = this.#parts;
+    const { observe, shardId } = this.#deps;
     const first = this.#first;
     if (first === null || record === undefined) return false;
     this.#first = null;
@@ -171,7 +171,7 @@ export class ShardBuffer {
   }
 
   async #fetch(): Promise<Fetched> {
-    const { budget, observe, random, shardId, time } = this.#parts;
+    const { budget, observe, random, shardId, time } = this.#deps;
     const { signal } = this.#reading;
     const isProbe = this.#failures >= failuresUntilProbe;
     const taken = await budget.take(isProbe ? fetchBytesMin : this.#expectedBytes, signal);

@@ -9,7 +9,7 @@ import { defaultSettings } from '../settings.ts';
 import { FleetModel } from '../testing/fleet.ts';
 import { BytesBudget } from './bytes-budget.ts';
 import { HeldLease } from './held-lease.ts';
-import { ShardWork, type ShardWorkParts } from './shard-work.ts';
+import { ShardWork, type ShardWorkDeps } from './shard-work.ts';
 
 const shardId = 'shardId-000000000000';
 
@@ -120,7 +120,7 @@ const idle: ShardProcessor = {
 const partsCount = 20_000;
 
 /** @param turned called when other work gets a turn */
-function workOn(changes: Partial<ShardWorkParts> = {}, turned = () => undefined as void) {
+function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined as void) {
   const fleet = new FleetModel(1, 1);
   const process = fleet.time.process();
   let turns = 0;

@@ -11,7 +11,7 @@ import type { ConsumerSettings } from '../settings.ts';
 import { type BytesBudget, weigh } from './bytes-budget.ts';
 import type { HeldLease } from './held-lease.ts';
 import { positionOf, readUntilOf } from './positions.ts';
-import { ProcessorCalls, type ProcessorCallsParts } from './processor-calls.ts';
+import { ProcessorCalls, type ProcessorCallsDeps } from './processor-calls.ts';
 import { type BufferedRead, ShardBuffer } from './shard-buffer.ts';
 import { splitRecords } from './split-records.ts';
 
@@ -32,7 +32,7 @@ export type WorkEnd =
   | { readonly kind: 'ended'; readonly childShardIds: readonly string[] }
   | { readonly kind: 'lost' };
 
-export type ShardWorkParts = Omit<ProcessorCallsParts, 'context' | 'ending'> &
+export type ShardWorkDeps = Omit<ProcessorCallsDeps, 'context' | 'ending'> &
   Pick<ConsumerPorts, 'shards'> &
   Pick<ConsumerSettings, 'batchRecordsMax' | 'initialPosition'> & {
     readonly held: HeldLease;
@@ -44,7 +44,7 @@ export type ShardWorkParts = Omit<ProcessorCallsParts, 'context' | 'ending'> &
   };
 
 export class ShardWork {
-  readonly #parts: ShardWorkParts;
+  readonly #deps: ShardWorkDeps;
   /**
    * Aborts when no more records may be fetched. This isn't AbortSignal.any, which stays in memory
    * with its listeners until it aborts. In a simulation whose workers crash, that would keep the
@@ -59,9 +59,9 @@ export class ShardWork {
   #lastArrivalMs = 0;
   #throughput = { kbps: 0, bytes: 0, sinceMs: 0 };
 
-  constructor(parts: ShardWorkParts) {
-    const { from, held, time } = parts;
-    this.#parts = parts;
+  constructor(deps: ShardWorkDeps) {
+    const { from, held, time } = deps;
+    this.#deps = deps;
     held.signal.addEventListener('abort', () => this.abort(), { once: true });
     this.#throughput.sinceMs = time.monotonicMs();
     const context = {
@@ -69,7 +69,7 @@ export class ShardWork {
       signal: this.#storing.signal,
       ownedUntilMs: () => held.validUntilMs,
     };
-    this.#calls = new ProcessorCalls({ ...parts, context, ending: this.#stopping.signal }, from);
+    this.#calls = new ProcessorCalls({ ...deps, context, ending: this.#stopping.signal }, from);
   }
 
   /** Everything up to here is stored. */
@@ -104,7 +104,7 @@ export class ShardWork {
 
   /** Kilobytes per second since the last call, averaged with those before. */
   takeThroughputKBps(): number {
-    const nowMs = this.#parts.time.monotonicMs();
+    const nowMs = this.#deps.time.monotonicMs();
     const { bytes, kbps, sinceMs } = this.#throughput;
     const passedMs = Math.max(1, nowMs - sinceMs);
     const current = (bytes / 1_024 / passedMs) * 1_000;
@@ -120,7 +120,7 @@ export class ShardWork {
    * is lost, it waits for the processor only until the lease would have expired.
    */
   run(): Promise<WorkEnd> {
-    const { held, time } = this.#parts;
+    const { held, time } = this.#deps;
     const working = this.#work();
     const expired = new Promise<WorkEnd>((resolve) => {
       held.signal.addEventListener('abort', () => {
@@ -132,7 +132,7 @@ export class ShardWork {
   }
 
   async #work(): Promise<WorkEnd> {
-    const { held, observe } = this.#parts;
+    const { held, observe } = this.#deps;
     if (await this.#calls.start()) {
       const end = await this.#read();
       if (end?.isExpired === true) {
@@ -150,13 +150,13 @@ export class ShardWork {
 
   /** Returns the last read of the shard, or null if the work ends before it. */
   async #read(): Promise<BufferedRead | null> {
-    const { beganMs, held, initialPosition, shards } = this.#parts;
+    const { beganMs, held, initialPosition, shards } = this.#deps;
     if (this.#stopping.signal.aborted) return null;
     const from = positionOf(
       { checkpoint: this.#calls.handed, readUntil: held.row.readUntil },
       { initial: initialPosition, beganMs, serviceMs: shards.serviceMs() },
     );
-    const buffer = new ShardBuffer({ ...this.#parts, shardId: held.leaseKey }, from);
+    const buffer = new ShardBuffer({ ...this.#deps, shardId: held.leaseKey }, from);
     this.#buffer = buffer;
     try {
       for (;;) {
@@ -172,14 +172,14 @@ export class ShardWork {
 
   /** Returns false if it stopped before all records were stored. */
   async #process(buffer: ShardBuffer, read: BufferedRead): Promise<boolean> {
-    const { held, observe, time } = this.#parts;
+    const { held, observe, time } = this.#deps;
     const { leaseKey: shardId } = held;
     const { millisBehindLatest: behindMs } = read;
     const outside = (count: number) =>
       observe({ kind: 'records-outside-shard', shardId, records: count });
     const records = splitRecords(held.row, buffer.records(), this.#calls.handed, outside);
     let turnMs = time.monotonicMs();
-    for (const chunk of toChunks(records, this.#parts)) {
+    for (const chunk of toChunks(records, this.#deps)) {
       if (this.#stopping.signal.aborted) return false;
       if (chunk === 'working' || time.monotonicMs() - turnMs >= turnMsMax) {
         await time.sleep(0);
@@ -205,7 +205,7 @@ type Chunk = { readonly records: readonly ConsumedRecord[]; readonly bytes: numb
 /** A chunk fits the share of its shard, because a processor that hangs never frees it. */
 function* toChunks(
   records: Iterable<ConsumedRecord | 'working'>,
-  { batchRecordsMax, budget }: ShardWorkParts,
+  { batchRecordsMax, budget }: ShardWorkDeps,
 ): Generator<Chunk | 'working', undefined> {
   let chunk: ConsumedRecord[] = [];
   let bytes = 0;

@@ -142,8 +142,8 @@ export class FleetModel {
     const { random, settings } = this.#options;
     const { failoverMs } = { ...defaultSettings, ...settings };
     const { output, stream, tables, time } = this;
-    const parts = { time, tables, stream, output, failoverMs, random: random.child(name) };
-    const worker = new KclWorkerModel({ ...parts, name, version });
+    const deps = { time, tables, stream, output, failoverMs, random: random.child(name) };
+    const worker = new KclWorkerModel({ ...deps, name, version });
     worker.start();
     return worker;
   }

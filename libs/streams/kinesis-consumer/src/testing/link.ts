@@ -14,7 +14,7 @@ export type Trouble = {
   lateRatio: number;
 };
 
-export type LinkParts = {
+export type LinkDeps = {
   readonly world: VirtualTime;
   readonly process: VirtualProcess;
   readonly random: Random;
@@ -28,19 +28,19 @@ const lateMsMax = 8_000;
 
 export class Link {
   readonly trouble: Trouble;
-  readonly #parts: LinkParts;
+  readonly #deps: LinkDeps;
 
-  constructor(parts: LinkParts) {
-    this.#parts = parts;
-    this.trouble = noFaults(parts.latencyMsMax);
+  constructor(deps: LinkDeps) {
+    this.#deps = deps;
+    this.trouble = noFaults(deps.latencyMsMax);
   }
 
   get process(): VirtualProcess {
-    return this.#parts.process;
+    return this.#deps.process;
   }
 
   heal(): void {
-    Object.assign(this.trouble, noFaults(this.#parts.latencyMsMax));
+    Object.assign(this.trouble, noFaults(this.#deps.latencyMsMax));
   }
 
   /** After an error, it is unknown whether the call was done, or will be. */
@@ -48,7 +48,7 @@ export class Link {
     work: () => Outcome,
     waitMs: number = deadlineMs,
   ): Promise<Result<Outcome, string>> {
-    const { process, random, world } = this.#parts;
+    const { process, random, world } = this.#deps;
     const { trouble } = this;
     // A request that was sent arrives, even if its sender is paused or killed.
     await world.sleep(this.#latencyMs());
@@ -64,12 +64,12 @@ export class Link {
   }
 
   async #givenUp(waitMs: number): Promise<Result<never, string>> {
-    await this.#parts.process.time.sleep(waitMs);
+    await this.#deps.process.time.sleep(waitMs);
     return fail('no answer');
   }
 
   #latencyMs(): number {
-    return this.trouble.latencyMsMax * this.#parts.random.next();
+    return this.trouble.latencyMsMax * this.#deps.random.next();
   }
 }
 

@@ -28,7 +28,7 @@ const attemptTimeoutMs = 10_000;
 /** DescribeStreamConsumer allows 20 calls per second, for all workers together. */
 const activePollMs = 1_000;
 
-export type RegistrationParts = {
+export type RegistrationDeps = {
   readonly client: KinesisConnection['client'];
   readonly directory: StreamDirectory;
   readonly consumer: FanOutConsumer;
@@ -38,13 +38,13 @@ export type RegistrationParts = {
 };
 
 export class ConsumerRegistration {
-  readonly #parts: RegistrationParts;
+  readonly #deps: RegistrationDeps;
   #arn: string | null = null;
   #pending: Promise<Result<string, KinesisFailure>> | null = null;
 
-  constructor(parts: RegistrationParts) {
-    this.#parts = parts;
-    if (parts.consumer.kind === 'given') this.#arn = parts.consumer.arn;
+  constructor(deps: RegistrationDeps) {
+    this.#deps = deps;
+    if (deps.consumer.kind === 'given') this.#arn = deps.consumer.arn;
   }
 
   /** The ARN, as soon as the consumer is ACTIVE. Never rejects. After an error, call it again. */
@@ -58,11 +58,11 @@ export class ConsumerRegistration {
 
   /** The consumer was deregistered. A new one with the same name has another ARN. */
   forget(arn: string): void {
-    if (this.#parts.consumer.kind === 'named' && this.#arn === arn) this.#arn = null;
+    if (this.#deps.consumer.kind === 'named' && this.#arn === arn) this.#arn = null;
   }
 
   async #request(): Promise<Result<string, KinesisFailure>> {
-    const { consumer, timing } = this.#parts;
+    const { consumer, timing } = this.#deps;
     if (consumer.kind === 'given') return ok(consumer.arn);
     const endMs = timing.clock.monotonicMs() + registrationDeadlineMs;
     const active = await this.#whenActive(consumer.name, endMs);
@@ -71,7 +71,7 @@ export class ConsumerRegistration {
   }
 
   async #whenActive(ConsumerName: string, endMs: number): Promise<Result<string, KinesisFailure>> {
-    const { client, directory, signal, timing } = this.#parts;
+    const { client, directory, signal, timing } = this.#deps;
     const leftMs = () => endMs - timing.clock.monotonicMs();
     const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> =>
       callRepeatedly(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
