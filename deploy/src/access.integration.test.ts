@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { IngressPath } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { appCharts, parseManifests, render, repositoryDir, tryRender } from './testing/charts.ts';
-import { containerOf, environmentOf, type Manifest, only } from './testing/manifest.ts';
+import { getContainer, getEnvironment, type Manifest, only } from './testing/manifest.ts';
 
 describe('permissions', () => {
   const plain = parseManifests(
@@ -28,7 +28,7 @@ describe('permissions', () => {
       await render('reconciler'),
     ];
     for (const manifests of installations) {
-      const elsewhere = rightsOf(manifests).filter((right) => !right.startsWith('default '));
+      const elsewhere = listPermissions(manifests).filter((right) => !right.startsWith('default '));
       expect(elsewhere.filter((right) => !harmless.test(right))).toEqual([]);
     }
   });
@@ -39,15 +39,15 @@ describe('permissions', () => {
         render(chart, { set: chart === 'reconciler' ? [] : ['rbac.databases=true'] }),
       ),
     );
-    const expected = rightsOf(parts.flat());
-    expect(rightsOf(await render('single-pod'))).toEqual(expected);
-    expect(rightsOf(plain)).toEqual(expected);
+    const expected = listPermissions(parts.flat());
+    expect(listPermissions(await render('single-pod'))).toEqual(expected);
+    expect(listPermissions(plain)).toEqual(expected);
     // For the teams, also if rbac.namespaces limits the rest.
     expect(expected).toContain('* list namespaces ');
   });
 
   it('of the API only allow it to read if dry runs are off', async () => {
-    const rights = rightsOf(await render('api', { set: ['rbac.dryRun=false'] }));
+    const rights = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
     expect(rights.filter((right) => !/ (get|list) /.test(right))).toEqual([]);
   });
 
@@ -61,24 +61,24 @@ describe('permissions', () => {
   it.each(['api', 'worker', 'single-pod'] as const)(
     'of %s follow rbac.namespaces: several, all or none',
     async (chart) => {
-      const whereOf = async (namespaces: string) => {
-        const rights = rightsOf(
+      const listScopes = async (namespaces: string) => {
+        const rights = listPermissions(
           await render(chart, { setJson: [`rbac.namespaces=${namespaces}`] }),
         );
         return rights
           .filter((right) => right.endsWith(' create deployments apps'))
           .map((right) => right.split(' ')[0]);
       };
-      expect(await whereOf('["default","shop"]')).toEqual(['default', 'shop']);
-      expect(await whereOf('["*","shop"]')).toEqual(['*']);
-      expect(await whereOf('[]')).toEqual([]);
-      expect(await whereOf('null')).toEqual([]);
+      expect(await listScopes('["default","shop"]')).toEqual(['default', 'shop']);
+      expect(await listScopes('["*","shop"]')).toEqual(['*']);
+      expect(await listScopes('[]')).toEqual([]);
+      expect(await listScopes('null')).toEqual([]);
     },
   );
 });
 
 /** Such as `default patch services `, sorted and without duplicates. `*`: in all namespaces. */
-function rightsOf(manifests: readonly Manifest[]): readonly string[] {
+function listPermissions(manifests: readonly Manifest[]): readonly string[] {
   const rights = manifests.flatMap(({ roleRef, metadata: { namespace = '*' } }) => {
     const role = manifests.find(
       ({ kind, metadata }) => kind === roleRef?.kind && metadata.name === roleRef.name,
@@ -136,7 +136,7 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
       const internal = ['/metrics', '/health', '/ready', '/info', '/actuator/info'];
       expect(internal.filter(isPublished)).toEqual([]);
     }
-    expect(environmentOf(containerOf(only(manifests, 'Deployment')))['ALLOWED_HOSTS']).toBe(
+    expect(getEnvironment(getContainer(only(manifests, 'Deployment')))['ALLOWED_HOSTS']).toBe(
       'localhost,windlass.example.com,*.example.org,windlass-api,proxy',
     );
   });

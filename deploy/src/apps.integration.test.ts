@@ -23,8 +23,14 @@ import { parse } from 'yaml';
 import { appCharts, render, repositoryDir } from './testing/charts.ts';
 import { type RunningContainer, startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
-import { type Kubectl, kubectlOf } from './testing/kubectl.ts';
-import { containerOf, environmentOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import { createKubectl, type Kubectl } from './testing/kubectl.ts';
+import {
+  getContainer,
+  getEnvironment,
+  getPodSpec,
+  type Manifest,
+  only,
+} from './testing/manifest.ts';
 import { missingMetrics } from './testing/scraped-metrics.ts';
 
 type AppName = (typeof appCharts)[number];
@@ -60,11 +66,11 @@ beforeAll(async () => {
     testNats(),
     testKubernetes({ kubedb: true }),
   ]);
-  kubectl = kubectlOf(cluster.kubeconfigPath);
+  kubectl = createKubectl(cluster.kubeconfigPath);
   const ports = await freePorts(appCharts.length);
   const rendered = await Promise.all(
     appCharts.map((name, index) =>
-      render(name, { namespace: cluster.namespace, set: valuesOf(name, ports[index] ?? 0) }),
+      render(name, { namespace: cluster.namespace, set: buildValues(name, ports[index] ?? 0) }),
     ),
   );
   rights = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
@@ -81,7 +87,7 @@ afterAll(async () => {
   folder.remove();
 });
 
-function valuesOf(name: AppName, port: number): readonly string[] {
+function buildValues(name: AppName, port: number): readonly string[] {
   const own = [
     `http.port=${port}`,
     'http.host=127.0.0.1',
@@ -119,17 +125,17 @@ function valuesOf(name: AppName, port: number): readonly string[] {
 
 async function start(name: AppName, manifests: readonly Manifest[], port: number): Promise<App> {
   const deployment = only(manifests, 'Deployment');
-  const container = containerOf(deployment);
+  const container = getContainer(deployment);
   const root = join(folder.path, name);
   const build = { args: { APP: name }, root: repositoryDir, folder: root };
   const image = await buildWithoutDocker(dockerfile, build);
   const running = startContainer({
     image,
     folder: root,
-    env: environmentOf(container),
+    env: getEnvironment(container),
     files: {
       '/etc/windlass/DATABASE_URL': database.url,
-      '/etc/windlass/KUBECONFIG': await kubeconfigOf(only(manifests, 'ServiceAccount')),
+      '/etc/windlass/KUBECONFIG': await createKubeconfig(only(manifests, 'ServiceAccount')),
     },
   });
   const paths = [container.livenessProbe, container.readinessProbe].map(
@@ -140,14 +146,14 @@ async function start(name: AppName, manifests: readonly Manifest[], port: number
     name,
     test: [...command.slice(1), ...args.slice(0, -1)],
     url: `http://127.0.0.1:${port}`,
-    graceSeconds: podOf(deployment).terminationGracePeriodSeconds ?? 0,
+    graceSeconds: getPodSpec(deployment).terminationGracePeriodSeconds ?? 0,
     probes: paths,
     container: running,
   };
 }
 
 /** A kubeconfig for the test's cluster, with the permissions of a service account. */
-async function kubeconfigOf({ metadata: { name } }: Manifest): Promise<string> {
+async function createKubeconfig({ metadata: { name } }: Manifest): Promise<string> {
   const token = await kubectl(['create', 'token', name, '-n', cluster.namespace]);
   const admin = parse(readFileSync(cluster.kubeconfigPath, 'utf8')) as {
     readonly clusters: readonly { readonly name: string }[];
@@ -162,14 +168,14 @@ async function kubeconfigOf({ metadata: { name } }: Manifest): Promise<string> {
   });
 }
 
-function appOf(name: AppName): App {
+function getApp(name: AppName): App {
   const app = apps.get(name);
   if (app === undefined) throw new Error(`${name} was not started`);
   return app;
 }
 
 async function call(method: string, path: string, body?: object) {
-  const response = await fetch(`${appOf('api').url}/api/v1${path}`, {
+  const response = await fetch(`${getApp('api').url}/api/v1${path}`, {
     method,
     headers: {
       'x-user-id': 'alice',
@@ -201,7 +207,7 @@ async function untilSuccess(id: unknown): Promise<void> {
 
 describe('a release', { timeout: 300_000 }, () => {
   it.each(appCharts)('%s answers the probes of its chart', async (name) => {
-    const { url, probes, container } = appOf(name);
+    const { url, probes, container } = getApp(name);
     for (const path of [...probes, '/metrics']) {
       const responds = async () => (await fetch(`${url}${path}`)).status === 200;
       const outcome = await eventually(responds, { deadlineMs: settlingMs }).catch(() => false);
@@ -286,12 +292,12 @@ describe('a release', { timeout: 300_000 }, () => {
   });
 
   it('serves the runbooks from the image, without a user', async () => {
-    const response = await fetch(`${appOf('api').url}/runbooks/outbox-lag`);
+    const response = await fetch(`${getApp('api').url}/runbooks/outbox-lag`);
     expect([response.status, await response.text()]).toEqual([200, expect.stringContaining('<h1')]);
   });
 
   it.each(appCharts)('%s passes the test of its chart', async (name) => {
-    const { test, url } = appOf(name);
+    const { test, url } = getApp(name);
     const { exitCode, stdout } = await run(process.execPath, [...test, `${url}/ready`]);
     expect({ exitCode, stdout }).toMatchObject({
       exitCode: 0,
@@ -308,7 +314,7 @@ describe('a release', { timeout: 300_000 }, () => {
   });
 
   it.each(appCharts)('%s stops within its grace period, with exit code 0', async (name) => {
-    const { container, graceSeconds } = appOf(name);
+    const { container, graceSeconds } = getApp(name);
     const startedMs = performance.now();
     container.terminate();
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });

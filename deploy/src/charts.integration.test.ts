@@ -18,7 +18,7 @@ import {
   repositoryDir,
   tryRender,
 } from './testing/charts.ts';
-import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
+import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 
 const filesDir = '/etc/windlass';
 
@@ -68,7 +68,7 @@ describe.each(helmNames)('with %s', (helm) => {
       }),
       'Deployment',
     );
-    expect(environmentOf(containerOf(deployment))).toEqual({
+    expect(getEnvironment(getContainer(deployment))).toEqual({
       HTTP_HOST: '0.0.0.0',
       HTTP_PORT: '8000',
       SHUTDOWN_GRACE_MS: '20s',
@@ -85,7 +85,7 @@ describe.each(helmNames)('with %s', (helm) => {
       NATS_TOKEN_FILE: `${filesDir}/NATS_TOKEN`,
       NATS_TLS_CA_FILE: `${filesDir}/NATS_TLS_CA_FILE`,
     });
-    expect(podOf(deployment).volumes).toEqual([
+    expect(getPodSpec(deployment).volumes).toEqual([
       {
         name: 'files',
         projected: {
@@ -178,7 +178,7 @@ it('the API and the single pod know their own namespace', async () => {
   ];
   const valueFrom = { fieldRef: { fieldPath: 'metadata.namespace' } };
   for (const manifests of installations) {
-    const { env } = containerOf(only(manifests, 'Deployment'));
+    const { env } = getContainer(only(manifests, 'Deployment'));
     expect(env).toContainEqual({ name: 'POD_NAMESPACE', valueFrom });
   }
 });
@@ -188,22 +188,22 @@ describe('a pod', () => {
     const set = ['shutdown.graceSeconds=90', 'shutdown.preStopSeconds=7'];
     for (const options of [{}, { set }]) {
       const deployment = only(await render(chart, options), 'Deployment');
-      const { SHUTDOWN_GRACE_MS: grace = '' } = environmentOf(containerOf(deployment));
-      const { lifecycle } = containerOf(deployment) as {
+      const { SHUTDOWN_GRACE_MS: grace = '' } = getEnvironment(getContainer(deployment));
+      const { lifecycle } = getContainer(deployment) as {
         lifecycle?: { preStop: { sleep: { seconds: number } } };
       };
       const appSeconds = Number(grace.replace(/s$/, ''));
       const preStopSeconds = lifecycle?.preStop.sleep.seconds ?? 0;
-      const { terminationGracePeriodSeconds } = podOf(deployment);
+      const { terminationGracePeriodSeconds } = getPodSpec(deployment);
       expect(terminationGracePeriodSeconds).toBe(appSeconds + preStopSeconds + 5);
     }
   });
 
   it.each(appCharts)('of %s has no service account token if it has a kubeconfig', async (chart) => {
     const set = ['files.KUBECONFIG.secret=west', 'files.KUBECONFIG.key=kubeconfig'];
-    const given = podOf(only(await render(chart, { set }), 'Deployment'));
+    const given = getPodSpec(only(await render(chart, { set }), 'Deployment'));
     expect(given.automountServiceAccountToken).toBe(false);
-    const own = podOf(only(await render(chart), 'Deployment'));
+    const own = getPodSpec(only(await render(chart), 'Deployment'));
     expect(own.automountServiceAccountToken).toBe(true);
   });
 
@@ -212,7 +212,7 @@ describe('a pod', () => {
     [`image.digest=sha256:${'a'.repeat(64)}`, `windlass/api@sha256:${'a'.repeat(64)}`],
   ])('with %s has the image %s', async (value, image) => {
     const deployment = only(await render('api', { set: [value] }), 'Deployment');
-    expect(containerOf(deployment).image).toBe(image);
+    expect(getContainer(deployment).image).toBe(image);
   });
 
   it('count is controlled by the autoscaler if there is one', async () => {
@@ -241,7 +241,7 @@ describe('every chart', () => {
     const none = ['runAsUser', 'runAsGroup', 'fsGroup'].map((name) => `${name}=null`);
     const set = none.map((each) => `podSecurityContext.${each}`);
     const workloads = (await render(chart, { set })).filter(({ spec }) => spec?.template);
-    expect(podOf(required(workloads[0], 'a workload'))['securityContext']).toMatchObject({
+    expect(getPodSpec(required(workloads[0], 'a workload'))['securityContext']).toMatchObject({
       runAsNonRoot: true,
     });
     expect(JSON.stringify(workloads)).not.toContain('65532');
@@ -288,7 +288,7 @@ describe('the single pod', () => {
 
   it('is only restarted if it no longer answers, not if a part of it fails', async () => {
     for (const manifests of [plain, await render('single-pod')]) {
-      const { startupProbe, livenessProbe } = containerOf(only(manifests, 'Deployment'));
+      const { startupProbe, livenessProbe } = getContainer(only(manifests, 'Deployment'));
       expect(livenessProbe?.httpGet?.path).toBe('/info');
       expect(startupProbe?.httpGet?.path ?? '/info').toBe('/info');
     }
@@ -298,10 +298,10 @@ describe('the single pod', () => {
     for (const manifests of [plain, await render('single-pod')]) {
       expect(only(manifests, 'PodDisruptionBudget').spec).toMatchObject({ maxUnavailable: 1 });
       const deployment = only(manifests, 'Deployment');
-      expect(podOf(deployment)['topologySpreadConstraints']).toContainEqual(
+      expect(getPodSpec(deployment)['topologySpreadConstraints']).toContainEqual(
         expect.objectContaining({ topologyKey: 'kubernetes.io/hostname' }),
       );
-      expect(containerOf(deployment)['lifecycle']).toEqual({ preStop: { sleep: { seconds: 5 } } });
+      expect(getContainer(deployment)['lifecycle']).toEqual({ preStop: { sleep: { seconds: 5 } } });
     }
   });
 });
@@ -322,7 +322,7 @@ describe('options', () => {
         'sidecars=[{"name":"beside","image":"busybox"}]',
       ],
     });
-    const pod = podOf(only(manifests, 'Deployment'));
+    const pod = getPodSpec(only(manifests, 'Deployment'));
     expect(pod.volumes).toContainEqual({ name: 'ca', configMap: { name: 'ca' } });
     expect(pod['initContainers']).toMatchObject([{ name: 'first' }]);
     const mount = { name: 'ca', mountPath: '/ca' };
@@ -355,7 +355,7 @@ describe('options', () => {
   it('of accounts: creates no service account and no permissions', async () => {
     const set = ['serviceAccount.create=false', 'serviceAccount.name=theirs', 'rbac.create=false'];
     const manifests = await render('worker', { set });
-    expect(podOf(only(manifests, 'Deployment')).serviceAccountName).toBe('theirs');
+    expect(getPodSpec(only(manifests, 'Deployment')).serviceAccountName).toBe('theirs');
     const kinds = manifests.map(({ kind }) => kind).filter((kind) => /Role|Account/.test(kind));
     expect(kinds).toEqual([]);
   });
@@ -391,7 +391,7 @@ describe('the migrations', () => {
 
   it('can only lose data if this is allowed explicitly', async () => {
     const job = only(await render('migrations', { set: ['allowDestructive=true'] }), 'Job');
-    expect(containerOf(job).args).toEqual(['--allow-destructive']);
-    expect(containerOf(only(await render('migrations'), 'Job')).args).toBeUndefined();
+    expect(getContainer(job).args).toEqual(['--allow-destructive']);
+    expect(getContainer(only(await render('migrations'), 'Job')).args).toBeUndefined();
   });
 });

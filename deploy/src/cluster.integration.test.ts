@@ -25,8 +25,8 @@ import {
   render,
   repositoryDir,
 } from './testing/charts.ts';
-import { type Kubectl, kubectlOf } from './testing/kubectl.ts';
-import { containerOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import { createKubectl, type Kubectl } from './testing/kubectl.ts';
+import { getContainer, getPodSpec, type Manifest, only } from './testing/manifest.ts';
 
 const manifestsDir = join(repositoryDir, 'deploy/kubernetes');
 
@@ -34,7 +34,7 @@ let cluster: TestKubernetes;
 let kubectl: Kubectl;
 beforeAll(async () => {
   cluster = await testKubernetes();
-  kubectl = kubectlOf(cluster.kubeconfigPath);
+  kubectl = createKubectl(cluster.kubeconfigPath);
   const level = 'pod-security.kubernetes.io/enforce=restricted';
   await kubectl(['label', 'namespace', cluster.namespace, level]);
 });
@@ -80,7 +80,7 @@ function dryRun(manifests: readonly Manifest[]): Promise<string> {
 
 /** The pod that a workload would create from its template. */
 function podFrom(workload: Manifest): Manifest {
-  const { serviceAccountName: _, ...spec } = podOf(workload);
+  const { serviceAccountName: _, ...spec } = getPodSpec(workload);
   const metadata = { name: workload.metadata.name, namespace: cluster.namespace };
   const claims = (workload.spec?.volumeClaimTemplates ?? []).map(
     ({ metadata: { name = '' } = {} }) => ({
@@ -90,7 +90,7 @@ function podFrom(workload: Manifest): Manifest {
   );
   const volumes = [...(spec.volumes ?? []), ...claims];
   // The Pod Security Standard doesn't require this, so check it here.
-  expect(containerOf(workload).securityContext).toMatchObject({ readOnlyRootFilesystem: true });
+  expect(getContainer(workload).securityContext).toMatchObject({ readOnlyRootFilesystem: true });
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes } };
 }
 
@@ -139,7 +139,7 @@ it('NATS starts with the configuration of its manifest, and answers its probes',
   });
   const ended = once(server, 'exit');
   try {
-    const { startupProbe, livenessProbe, readinessProbe } = containerOf(
+    const { startupProbe, livenessProbe, readinessProbe } = getContainer(
       only(manifests, 'StatefulSet'),
     );
     for (const probe of [startupProbe, livenessProbe, readinessProbe]) {

@@ -6,12 +6,12 @@ import { delimiter, dirname, join } from 'node:path';
 import { locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { render, repositoryDir } from './testing/charts.ts';
-import { type Kubectl, kubectlOf } from './testing/kubectl.ts';
+import { createKubectl, type Kubectl } from './testing/kubectl.ts';
 
 it('deploys, restarts and deletes only its own objects', async () => {
   const { drop, kubeconfigPath, namespace } = await testKubernetes();
   onTestFinished(drop);
-  const kubectl = kubectlOf(kubeconfigPath);
+  const kubectl = createKubectl(kubeconfigPath);
   // Of its own, so that the commands of this checkout's user don't reach for the test's cluster.
   const record = join(repositoryDir, `.windlass/${namespace}.deployed`);
   onTestFinished(() => rmSync(record, { force: true }));
@@ -78,7 +78,7 @@ it.for([
   async ([chart, app, absent]) => {
     const { drop, kubeconfigPath, namespace } = await testKubernetes();
     onTestFinished(drop);
-    const kubectl = kubectlOf(kubeconfigPath);
+    const kubectl = createKubectl(kubeconfigPath);
     const items = (await render(chart, { namespace })).filter(({ kind }) =>
       ['Deployment', 'ServiceAccount'].includes(kind),
     );

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { render, repositoryDir } from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { type BuiltImage, buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
-import { containerOf, environmentOf, only } from './testing/manifest.ts';
+import { getContainer, getEnvironment, only } from './testing/manifest.ts';
 
 const dockerfile = join(repositoryDir, 'deploy/images/migrations.Dockerfile');
 const migrations = readdirSync(join(repositoryDir, 'libs/shared/postgres/prisma/migrations'), {
@@ -33,11 +33,11 @@ afterAll(() => folder.remove());
 
 /** Runs one pod of the chart's Job. */
 async function runJob(url: string, set: readonly string[] = []) {
-  const container = containerOf(only(await render('migrations', { set }), 'Job'));
+  const container = getContainer(only(await render('migrations', { set }), 'Job'));
   const running = startContainer({
     image,
     folder: folder.path,
-    env: environmentOf(container),
+    env: getEnvironment(container),
     files: { '/etc/windlass/DATABASE_URL': url },
     args: container.args ?? [],
   });

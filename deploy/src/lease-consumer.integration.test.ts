@@ -21,8 +21,8 @@ import { listDeniedRequests, of, type Question } from './testing/access-reviews.
 import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
-import { kubectlOf } from './testing/kubectl.ts';
-import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
+import { createKubectl } from './testing/kubectl.ts';
+import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 import { missingMetrics } from './testing/scraped-metrics.ts';
 
 const chart = 'lease-consumer';
@@ -60,20 +60,20 @@ describe.each(helmNames)('with %s the chart', (helm) => {
       'StatefulSet',
     );
     expect(set.spec).toMatchObject({ replicas: 5, podManagementPolicy: 'Parallel' });
-    const fieldOf = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
-    expect(containerOf(set).env).toEqual(
+    const fieldRef = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
+    expect(getContainer(set).env).toEqual(
       expect.arrayContaining([
-        { name: 'WORKER_ID', ...fieldOf('metadata.name') },
+        { name: 'WORKER_ID', ...fieldRef('metadata.name') },
         { name: 'STATEFULSET_NAME', value: name },
-        { name: 'STATEFULSET_NAMESPACE', ...fieldOf('metadata.namespace') },
+        { name: 'STATEFULSET_NAMESPACE', ...fieldRef('metadata.namespace') },
         { name: 'STREAM_NAME', value: 'test-stream' },
       ]),
     );
-    expect(podOf(set)).toMatchObject({
+    expect(getPodSpec(set)).toMatchObject({
       automountServiceAccountToken: true,
       terminationGracePeriodSeconds: 25,
     });
-    expect(environmentOf(containerOf(set))['SHUTDOWN_GRACE_MS']).toBe('20s');
+    expect(getEnvironment(getContainer(set))['SHUTDOWN_GRACE_MS']).toBe('20s');
   });
 
   it('accepts the values of the original specification', async () => {
@@ -84,7 +84,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     );
     const set = only(manifests, 'StatefulSet');
     expect(set.spec).toMatchObject({ replicas: 3 });
-    expect(environmentOf(containerOf(set))).toMatchObject({
+    expect(getEnvironment(getContainer(set))).toMatchObject({
       STREAM_NAME: 'test-stream',
       INITIAL_SHARD_COUNT: '30',
       ENABLE_DYNAMIC_MAX_LEASES: 'true',
@@ -97,7 +97,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     const nameWith = async (...more: readonly string[]) => {
       const set = ['consumer.stream.name=orders', ...more];
       const manifests = await render(chart, { helm, set, complete: false });
-      return environmentOf(containerOf(only(manifests, 'StatefulSet')))['APPLICATION_NAME'];
+      return getEnvironment(getContainer(only(manifests, 'StatefulSet')))['APPLICATION_NAME'];
     };
     expect(await nameWith()).toBe(name);
     expect(await nameWith('settings.APPLICATION_NAME=orders-to-nats')).toBe('orders-to-nats');
@@ -111,13 +111,13 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     ];
     const workload = only(await render(chart, { helm, set }), 'StatefulSet');
     const file = '/etc/windlass/AWS_SHARED_CREDENTIALS_FILE';
-    expect(environmentOf(containerOf(workload))).toMatchObject({
+    expect(getEnvironment(getContainer(workload))).toMatchObject({
       AWS_SHARED_CREDENTIALS_FILE: file,
       NATS_TLS_CA_FILE: '/etc/windlass/NATS_TLS_CA_FILE',
       NODE_OPTIONS: '--max-old-space-size=300',
       STATEFULSET_NAME: name,
     });
-    expect(JSON.stringify(podOf(workload).volumes)).toContain(
+    expect(JSON.stringify(getPodSpec(workload).volumes)).toContain(
       '{"secret":{"name":"aws","items":[{"key":"credentials","path":"AWS_SHARED_CREDENTIALS_FILE"}]}}',
     );
   });
@@ -148,7 +148,7 @@ describe('a release', () => {
       const cluster = await testKubernetes();
       onTestFinished(cluster.drop);
       const { kubeconfigPath, namespace } = cluster;
-      const kubectl = kubectlOf(kubeconfigPath);
+      const kubectl = createKubectl(kubeconfigPath);
       const run = (...args: readonly string[]) =>
         succeed(locateServers().path(helm), [
           `--kubeconfig=${kubeconfigPath}`,
@@ -219,7 +219,7 @@ describe('the image', () => {
     );
     const dockerfile = readDockerfile(join(repositoryDir, 'Dockerfile'));
     const build = { args: { APP: chart }, root: repositoryDir, folder: folder.path };
-    const { STATEFULSET_NAMESPACE: _, ...env } = environmentOf(containerOf(set));
+    const { STATEFULSET_NAMESPACE: _, ...env } = getEnvironment(getContainer(set));
     const container = startContainer({
       image: await buildWithoutDocker(dockerfile, build),
       folder: folder.path,
@@ -234,7 +234,7 @@ describe('the image', () => {
           '[default]\naws_access_key_id = test\naws_secret_access_key = test\n',
       },
     });
-    const { livenessProbe, readinessProbe } = containerOf(set);
+    const { livenessProbe, readinessProbe } = getContainer(set);
     for (const probe of [livenessProbe, readinessProbe]) {
       const responds = async () =>
         (await fetch(`http://127.0.0.1:${port}${probe?.httpGet?.path}`)).status === 200;
@@ -248,7 +248,7 @@ describe('the image', () => {
     const startedMs = performance.now();
     container.terminate();
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
-    const { terminationGracePeriodSeconds = 0 } = podOf(set);
+    const { terminationGracePeriodSeconds = 0 } = getPodSpec(set);
     expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
   });
 });

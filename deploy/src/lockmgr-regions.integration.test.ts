@@ -14,7 +14,13 @@ import { parse } from 'yaml';
 import { render, repositoryDir } from './testing/charts.ts';
 import { type RunningContainer, startContainer } from './testing/container.ts';
 import { type BuiltImage, buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
-import { containerOf, environmentOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import {
+  getContainer,
+  getEnvironment,
+  getPodSpec,
+  type Manifest,
+  only,
+} from './testing/manifest.ts';
 import { missingMetrics } from './testing/scraped-metrics.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
@@ -58,7 +64,7 @@ async function startRegion(
   const namespace = `lockmgr-${region}`;
   const manifests = await render('lockmgr', { namespace, values: [`values-${region}.yaml`] });
   set = only(manifests, 'StatefulSet');
-  const env = environmentOf(containerOf(set));
+  const env = getEnvironment(getContainer(set));
   const ports = await freePorts(2 * members.length);
   // There is no cluster DNS here, so this replaces the names with ports of this machine.
   const peers = members.reduce(
@@ -107,7 +113,7 @@ function replaced(text: string, address: string, port: number | undefined): stri
 }
 
 it('form one cluster in each region, and answer the probes of the chart', async () => {
-  const { livenessProbe } = containerOf(set);
+  const { livenessProbe } = getContainer(set);
   for (const node of nodes) {
     const { container, url } = node;
     const responds = async () => {
@@ -129,7 +135,7 @@ it('form one cluster in each region, and answer the probes of the chart', async 
 });
 
 it('share GLOBAL locks as soon as they have a token', async () => {
-  const [east, west] = regions.map((region) => clientOf(region, 'global'));
+  const [east, west] = regions.map((region) => createClient(region, 'global'));
   await expect(east?.acquire('invoice')).rejects.toMatchObject({
     code: 'Unimplemented',
     message: expect.stringContaining('REGION_TOKEN'),
@@ -153,9 +159,9 @@ it('have the metrics and labels that the alerts and the dashboard use', async ()
 });
 
 it('are upgraded while clients hold and use locks', async () => {
-  const client = clientOf('us-east', 'regional');
+  const client = createClient('us-east', 'regional');
   const held = await client.acquire('held during the upgrade');
-  const users = useLocks({ addresses: addressesOf('us-east') });
+  const users = useLocks({ addresses: getAddresses('us-east') });
   // A StatefulSet replaces its pods one by one, the last one first.
   for (const node of nodes.filter(({ region }) => region === 'us-east').toReversed()) {
     node.container.terminate();
@@ -176,11 +182,11 @@ it('are upgraded while clients hold and use locks', async () => {
   await client.close();
 });
 
-function clientOf(region: string, scope: 'regional' | 'global'): LockClient {
-  return createLockClient({ addresses: addressesOf(region), scope });
+function createClient(region: string, scope: 'regional' | 'global'): LockClient {
+  return createLockClient({ addresses: getAddresses(region), scope });
 }
 
-function addressesOf(region: string): readonly string[] {
+function getAddresses(region: string): readonly string[] {
   const own = nodes.filter((node) => node.region === region);
   return own.map(({ grpcPort }) => `127.0.0.1:${grpcPort}`);
 }
@@ -191,12 +197,12 @@ it('stop within their grace period, with exit code 0', async () => {
   for (const { container } of nodes) {
     expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
   }
-  const { terminationGracePeriodSeconds = 0 } = podOf(set);
+  const { terminationGracePeriodSeconds = 0 } = getPodSpec(set);
   expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
 });
 
 async function isReady({ grpcPort, url }: Node): Promise<boolean> {
-  const started = await fetch(`${url}${containerOf(set).startupProbe?.httpGet?.path}`);
+  const started = await fetch(`${url}${getContainer(set).startupProbe?.httpGet?.path}`);
   const ready = await fetch(`${url}/actuator/health/readiness`);
   return started.ok && ready.ok && (await opens(grpcPort));
 }

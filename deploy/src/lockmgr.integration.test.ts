@@ -14,8 +14,8 @@ import {
   render,
   tryRender,
 } from './testing/charts.ts';
-import { kubectlOf } from './testing/kubectl.ts';
-import { containerOf, environmentOf, only, podOf } from './testing/manifest.ts';
+import { createKubectl } from './testing/kubectl.ts';
+import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 
 const namespace = 'lockmgr-us-east';
 const peerTokenPath = '/etc/lockmgr-peers/token';
@@ -51,13 +51,13 @@ describe.each(helmNames)('with %s the chart', (helm) => {
       selector: { 'statefulset.kubernetes.io/pod-name': 'lockmgr-2' },
       publishNotReadyAddresses: true,
     });
-    const { readinessProbe, livenessProbe } = containerOf(set);
+    const { readinessProbe, livenessProbe } = getContainer(set);
     expect(readinessProbe?.tcpSocket?.port).toBe('grpc');
     expect(livenessProbe?.httpGet).toEqual({ path: '/actuator/health', port: 'http' });
-    expect(environmentOf(containerOf(set))['LOCKMGR_PEERS']).toBe(
+    expect(getEnvironment(getContainer(set))['LOCKMGR_PEERS']).toBe(
       [0, 1, 2].map((index) => `lockmgr-${index}=lockmgr-${index}.${namespace}.svc:9090`).join(),
     );
-    expect(containerOf(set)['resources']).toEqual({
+    expect(getContainer(set)['resources']).toEqual({
       requests: { memory: '256Mi', cpu: '250m' },
       limits: { memory: '512Mi', cpu: '500m' },
     });
@@ -79,7 +79,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
 });
 
 describe('the chart', () => {
-  const portsOf = async (set: readonly string[]) => {
+  const renderPorts = async (set: readonly string[]) => {
     const manifests = await render('lockmgr', { set });
     const service = manifests.find(({ metadata }) => metadata.name === 'lockmgr');
     const found = manifests.filter(
@@ -91,25 +91,29 @@ describe('the chart', () => {
 
   it('opens a port for other regions if there are any, and configures them', async () => {
     const peer = 'region.peers[0].regionId=west,region.peers[0].host=a,region.peers[0].port=9191';
-    expect(await portsOf([])).toMatchObject([{ port: 9090 }, { port: 8080 }]);
-    expect(await portsOf([peer])).toMatchObject([{ port: 9090 }, { port: 9091 }, { port: 8080 }]);
+    expect(await renderPorts([])).toMatchObject([{ port: 9090 }, { port: 8080 }]);
+    expect(await renderPorts([peer])).toMatchObject([
+      { port: 9090 },
+      { port: 9091 },
+      { port: 8080 },
+    ]);
     const manifests = await render('lockmgr', { set: [peer] });
     const file: unknown = parse(only(manifests, 'ConfigMap').data?.['lockmgr.yaml'] ?? '');
     expect(file).toMatchObject({ region: { id: 'us-east', peers: ['west=a:9191'] } });
-    const env = environmentOf(containerOf(only(manifests, 'StatefulSet')));
+    const env = getEnvironment(getContainer(only(manifests, 'StatefulSet')));
     expect(env['REGION_PORT']).toBe('9091');
   });
 
   it('finds the token of the regions in a Secret that can be missing', async () => {
-    const tokenOf = async (...set: readonly string[]) => {
+    const renderToken = async (...set: readonly string[]) => {
       const manifests = await render('lockmgr', { region: true, set });
-      const { env = [] } = containerOf(only(manifests, 'StatefulSet'));
+      const { env = [] } = getContainer(only(manifests, 'StatefulSet'));
       return env.find(({ name }) => name.startsWith('REGION_TOKEN'));
     };
     const secretKeyRef = { name: 'lockmgr-regions', key: 'token', optional: true };
-    expect(await tokenOf()).toEqual({ name: 'REGION_TOKEN', valueFrom: { secretKeyRef } });
+    expect(await renderToken()).toEqual({ name: 'REGION_TOKEN', valueFrom: { secretKeyRef } });
     expect(
-      await tokenOf('secrets.REGION_TOKEN.secret=mine,secrets.REGION_TOKEN.key=token'),
+      await renderToken('secrets.REGION_TOKEN.secret=mine,secrets.REGION_TOKEN.key=token'),
     ).toEqual({ name: 'REGION_TOKEN_FILE', value: '/etc/windlass/REGION_TOKEN' });
   });
 
@@ -117,7 +121,7 @@ describe('the chart', () => {
     const peerTokenFile = async (...set: readonly string[]) => {
       const manifests = await render('lockmgr', { set });
       const kinds = manifests.map(({ kind }) => kind);
-      const env = environmentOf(containerOf(only(manifests, 'StatefulSet')));
+      const env = getEnvironment(getContainer(only(manifests, 'StatefulSet')));
       return [kinds.includes('Secret'), env['PEER_TOKEN_FILE']];
     };
     expect(await peerTokenFile()).toEqual([true, peerTokenPath]);
@@ -137,17 +141,17 @@ describe('the chart', () => {
       `files.${file}.secret=tls`,
       `files.${file}.key=${file}`,
     ]);
-    expect(await portsOf([])).toMatchObject([{ name: 'grpc', appProtocol: 'grpc' }, {}]);
-    expect(await portsOf(tls)).toMatchObject([{ name: 'tls', appProtocol: 'tls' }, {}]);
+    expect(await renderPorts([])).toMatchObject([{ name: 'grpc', appProtocol: 'grpc' }, {}]);
+    expect(await renderPorts(tls)).toMatchObject([{ name: 'tls', appProtocol: 'tls' }, {}]);
   });
 
   it('keeps garbage collections short', async () => {
-    const optionsOf = async (...set: readonly string[]) =>
-      environmentOf(containerOf(only(await render('lockmgr', { set }), 'StatefulSet')))[
+    const renderNodeOptions = async (...set: readonly string[]) =>
+      getEnvironment(getContainer(only(await render('lockmgr', { set }), 'StatefulSet')))[
         'NODE_OPTIONS'
       ];
-    expect(await optionsOf()).toBe('--max-old-space-size=352 --max-semi-space-size=2');
-    expect(await optionsOf('semiSpaceMiB=4')).toContain('--max-semi-space-size=4');
+    expect(await renderNodeOptions()).toBe('--max-old-space-size=352 --max-semi-space-size=2');
+    expect(await renderNodeOptions('semiSpaceMiB=4')).toContain('--max-semi-space-size=4');
   });
 
   it('only restarts its pods if the settings file changes', async () => {
@@ -158,11 +162,11 @@ describe('the chart', () => {
   });
 
   it('combines antiAffinity with other affinity rules', async () => {
-    const affinityOf = async (...set: readonly string[]) =>
-      podOf(only(await render('lockmgr', { set }), 'StatefulSet'))['affinity'];
+    const renderAffinity = async (...set: readonly string[]) =>
+      getPodSpec(only(await render('lockmgr', { set }), 'StatefulSet'))['affinity'];
     const node = 'affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.x=y';
-    expect(await affinityOf('antiAffinity=none')).toBeUndefined();
-    expect(await affinityOf('antiAffinity=required', node)).toMatchObject({
+    expect(await renderAffinity('antiAffinity=none')).toBeUndefined();
+    expect(await renderAffinity('antiAffinity=required', node)).toMatchObject({
       nodeAffinity: {},
       podAntiAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'kubernetes.io/hostname' }],
@@ -203,7 +207,7 @@ describe('a release', () => {
     timeout: 300_000,
   }, async () => {
     const cluster = await testKubernetes();
-    const kubectl = kubectlOf(cluster.kubeconfigPath);
+    const kubectl = createKubectl(cluster.kubeconfigPath);
     const { namespace, kubeconfigPath } = cluster;
     const access = [`--kubeconfig=${kubeconfigPath}`, `--namespace=${namespace}`];
     const install = (name: string, other: string) => {
@@ -252,7 +256,7 @@ describe('a release', () => {
           parseManifests(await get('sts/lockmgr', '-o', 'yaml')),
           'StatefulSet',
         );
-        const { LOCKMGR_PEERS: peers = '' } = environmentOf(containerOf(workload));
+        const { LOCKMGR_PEERS: peers = '' } = getEnvironment(getContainer(workload));
         return [workload.spec?.replicas, peers.split(',').map((peer) => peer.split('=')[0])];
       };
       const change = (...args: readonly string[]) => kubectl([...args, '-n', cluster.namespace]);
@@ -319,7 +323,7 @@ describe('a release', () => {
 
 async function clusterFor(helm: HelmName) {
   const cluster = await testKubernetes();
-  const kubectl = kubectlOf(cluster.kubeconfigPath);
+  const kubectl = createKubectl(cluster.kubeconfigPath);
   const access = [`--kubeconfig=${cluster.kubeconfigPath}`, `--namespace=${cluster.namespace}`];
   return {
     cluster,

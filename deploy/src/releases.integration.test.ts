@@ -6,7 +6,7 @@
 import { eventually, locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { it } from 'vitest';
 import { appCharts, type ChartName, chartDir, helmNames } from './testing/charts.ts';
-import { kubectlOf } from './testing/kubectl.ts';
+import { createKubectl } from './testing/kubectl.ts';
 
 /** How long Helm waits for a release. Other tests use the same cluster. */
 const timeout = '120s';
@@ -28,7 +28,7 @@ it.concurrent.for(helmNames)(
   async (helm, { expect, onTestFinished }) => {
     const { kubeconfigPath, namespace, drop } = await testKubernetes();
     onTestFinished(drop);
-    const kubectl = kubectlOf(kubeconfigPath);
+    const kubectl = createKubectl(kubeconfigPath);
     const run = (...args: readonly string[]) =>
       succeed(locateServers().path(helm), [
         '--kubeconfig',
@@ -39,7 +39,14 @@ it.concurrent.for(helmNames)(
     const release = (chart: ChartName, ...more: readonly string[]) => {
       const values = [...(required[chart] ?? []), ...more];
       const wait = ['--wait', '--timeout', timeout];
-      return run('upgrade', '--install', nameOf(chart), chartDir(chart), ...wait, ...values);
+      return run(
+        'upgrade',
+        '--install',
+        getReleaseName(chart),
+        chartDir(chart),
+        ...wait,
+        ...values,
+      );
     };
     const environment = 'jsonpath={.spec.template.spec.containers[0].env[*].name}';
     const variables = (object: string) =>
@@ -74,10 +81,10 @@ it.concurrent.for(helmNames)(
     await Promise.all([release('migrations', ...debug), release('worker', ...debug)]);
     expect(await variables('job/windlass-migrations')).toContain('LOG_LEVEL');
     expect(await variables('deployment/windlass-worker')).toContain('LOG_LEVEL');
-    await run('rollback', nameOf('worker'), '1', '--wait', '--timeout', timeout);
+    await run('rollback', getReleaseName('worker'), '1', '--wait', '--timeout', timeout);
     expect(await variables('deployment/windlass-worker')).not.toContain('LOG_LEVEL');
 
-    await Promise.all(released.map((chart) => run('uninstall', nameOf(chart), '--wait')));
+    await Promise.all(released.map((chart) => run('uninstall', getReleaseName(chart), '--wait')));
     expect(await kubectl(configMaps)).not.toContain('windlass-migrations');
     const ours = 'app.kubernetes.io/part-of=windlass';
     const kinds = 'clusterroles,clusterrolebindings';
@@ -86,6 +93,6 @@ it.concurrent.for(helmNames)(
   },
 );
 
-function nameOf(chart: ChartName): string {
+function getReleaseName(chart: ChartName): string {
   return `windlass-${chart}`;
 }

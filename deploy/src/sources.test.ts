@@ -12,7 +12,7 @@ import {
   repositoryDir,
 } from './testing/charts.ts';
 import { readDockerfile, type Stage } from './testing/dockerfile.ts';
-import { containerOf, type Manifest, only, podOf } from './testing/manifest.ts';
+import { getContainer, getPodSpec, type Manifest, only } from './testing/manifest.ts';
 
 const deployDir = join(repositoryDir, 'deploy');
 const read = (path: string) => readFileSync(join(repositoryDir, path), 'utf8');
@@ -26,11 +26,13 @@ const root: Package = JSON.parse(read('package.json'));
 it.each(['settings', 'secrets', 'files'])(
   'the chart of the single pod accepts all %s of the four apps',
   (group) => {
-    const namesOf = (chart: ChartName) => {
+    const readValueNames = (chart: ChartName) => {
       const { properties } = JSON.parse(read(`deploy/charts/${chart}/values.schema.json`));
       return Object.keys(properties[group].properties);
     };
-    expect(namesOf('single-pod')).toEqual(expect.arrayContaining(appCharts.flatMap(namesOf)));
+    expect(readValueNames('single-pod')).toEqual(
+      expect.arrayContaining(appCharts.flatMap(readValueNames)),
+    );
   },
 );
 
@@ -61,7 +63,7 @@ describe('versions', () => {
 
   it('of the stand-ins for AWS match docker-compose.yml', () => {
     const { dynamodb, kinesis } = compose.services;
-    expect(imagesOf('aws/aws.yaml')).toEqual([kinesis?.image, dynamodb?.image]);
+    expect(readImages('aws/aws.yaml')).toEqual([kinesis?.image, dynamodb?.image]);
   });
 
   it('of NATS match the tests', () => {
@@ -70,9 +72,9 @@ describe('versions', () => {
       'github.com/nats-io/nats-server/v2',
     );
     const image = `nats:${pinned.slice(1)}-alpine`;
-    expect(imagesOf('nats/nats.yaml')).toEqual([image]);
+    expect(readImages('nats/nats.yaml')).toEqual([image]);
     expect(compose.services['nats']?.image).toBe(image);
-    expect(imagesOf('postgres/postgres.yaml')).toEqual([compose.services['postgresql']?.image]);
+    expect(readImages('postgres/postgres.yaml')).toEqual([compose.services['postgresql']?.image]);
   });
 });
 
@@ -81,9 +83,9 @@ const dockerfiles = [
   ...readdirSync(join(deployDir, 'images')).map((file) => join(deployDir, 'images', file)),
 ];
 
-function imagesOf(file: string): readonly string[] {
+function readImages(file: string): readonly string[] {
   const workloads = parseManifests(read(`deploy/kubernetes/${file}`)).filter(hasTemplate);
-  return workloads.map((workload) => containerOf(workload).image ?? '');
+  return workloads.map((workload) => getContainer(workload).image ?? '');
 }
 
 function hasTemplate({ spec }: Manifest): boolean {
@@ -106,7 +108,7 @@ it('`make build` builds all images that the charts and the manifests name', asyn
   });
   const manifests = globSync('**/*.yaml', { cwd: join(deployDir, 'kubernetes') });
   const isPublic = (image: string) => /^(nats|postgres):/.test(image);
-  const ofManifests = manifests.flatMap(imagesOf).filter((image) => !isPublic(image));
+  const ofManifests = manifests.flatMap(readImages).filter((image) => !isPublic(image));
   const named = [...new Set([...ofCharts, ...ofManifests])].toSorted();
   const built = [...calls.matchAll(/docker build -t (\S+)/g)].map(([, image = '']) => image);
   expect(built.toSorted()).toEqual(named);
@@ -138,8 +140,8 @@ describe('the manifests', () => {
     (file) => {
       const manifests = parseManifests(read(`deploy/kubernetes/${file}`));
       for (const workload of manifests.filter(hasTemplate)) {
-        expect(JSON.stringify(podOf(workload))).not.toContain('secretKeyRef');
-        const { automountServiceAccountToken, serviceAccountName } = podOf(workload);
+        expect(JSON.stringify(getPodSpec(workload))).not.toContain('secretKeyRef');
+        const { automountServiceAccountToken, serviceAccountName } = getPodSpec(workload);
         expect(automountServiceAccountToken).toBe(serviceAccountName !== undefined);
       }
     },

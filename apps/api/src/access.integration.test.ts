@@ -5,7 +5,7 @@ import {
   allRoutes,
   callRoute,
   createResources,
-  kindOf,
+  getResourceKind,
   missingNames,
   type Resources,
 } from './testing/access-fixture.ts';
@@ -93,7 +93,7 @@ describe('nobody reads or changes what is out of the scope', () => {
     const resources = await createdEarlier(creator, namespace, name);
     expect(await listsWith(user, routes, resources)).toEqual(routes.filter(isList));
     for (const route of routes.filter((each) => each.includes('{id}'))) {
-      const [id = ''] = resources.names[kindOf(route)];
+      const [id = ''] = resources.names[getResourceKind(route)];
       const response = await probeRoute(user, route, resources, id);
       // In a shared namespace, only admins can adopt and unadopt.
       if (route.endsWith('adopt') && namespace === 'default') continue;
@@ -103,7 +103,12 @@ describe('nobody reads or changes what is out of the scope', () => {
       const statuses = route.startsWith('PUT ') ? [202] : [200, 202, 204, 404, 409, 503];
       expect(response).toMatchObject({ route, status: expect.toBeOneOf(statuses) });
       if (response.status !== 404) continue;
-      const missing = await probeRoute(user, route, resources, missingNames[kindOf(route)]);
+      const missing = await probeRoute(
+        user,
+        route,
+        resources,
+        missingNames[getResourceKind(route)],
+      );
       expect(response).not.toEqual(missing);
     }
   });
@@ -146,7 +151,7 @@ describe('nobody reads or changes what is out of the scope', () => {
     expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
     const withId = routes.filter((each) => each.includes('{id}'));
     const probe = (user: string, route: string) =>
-      probeRoute(user, route, resources, resources.names[kindOf(route)][0] ?? '');
+      probeRoute(user, route, resources, resources.names[getResourceKind(route)][0] ?? '');
     const isRead = (route: string) => route.startsWith('GET ') && !route.endsWith('/credentials');
     for (const route of withId.filter(isRead)) {
       const { status } = await probe('root', route);
@@ -183,12 +188,12 @@ describe('nobody reads or changes what is out of the scope', () => {
 describe('the dead letters', () => {
   it('are listed with the reason and the attempts, replayed, and dropped', async () => {
     const user = 'undertaker';
-    const requestOf = async (identifier: string) => {
+    const createFailedRequest = async (identifier: string) => {
       const made = await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
       await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
       return made.body;
     };
-    const made = await requestOf('dead-one');
+    const made = await createFailedRequest('dead-one');
     const list = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
     expect(list).toHaveLength(1);
     expect(list[0]).toMatchObject({
@@ -217,7 +222,8 @@ describe('the dead letters', () => {
       replayable: false,
       replayMessage: 'replayed as revision 2',
     });
-    for (const identifier of ['dead-two', 'dead-three', 'dead-four']) await requestOf(identifier);
+    for (const identifier of ['dead-two', 'dead-three', 'dead-four'])
+      await createFailedRequest(identifier);
     const changed = await api.call(user, 'POST', `${deployments}/dead-two/restart`);
     expect(changed.status).toBe(202);
     const some = await api.call(user, 'POST', '/api/v1/dead-letters/replay', {
@@ -244,8 +250,8 @@ describe('the dead letters', () => {
     });
     // Dead letters that can't be replayed don't block the others, and `more` is false if only such
     // letters are left.
-    await requestOf('dead-five');
-    await requestOf('dead-six');
+    await createFailedRequest('dead-five');
+    await createFailedRequest('dead-six');
     await api.call(user, 'POST', `${deployments}/dead-six/restart`);
     const replayOne = async () =>
       (await api.call(user, 'POST', '/api/v1/dead-letters/replay', { body: { limit: 1 } })).body;
@@ -401,7 +407,7 @@ async function probeRoute(user: string, route: string, resources: Resources, id:
 }
 
 async function expectMissing(user: string, route: string, resources: Resources): Promise<void> {
-  const kind = kindOf(route);
+  const kind = getResourceKind(route);
   const missing = await probeRoute(user, route, resources, missingNames[kind]);
   expect(missing).toMatchObject({ route, status: 404 });
   for (const id of resources.names[kind]) {

@@ -30,7 +30,7 @@ import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
-import { consoleOptionsOf } from './console/settings.ts';
+import { toConsoleOptions } from './console/settings.ts';
 import { connectionsOfDatabases } from './databases/connections.ts';
 import { ownersOfObjects } from './databases/owners.ts';
 import { databaseReports } from './databases/report.ts';
@@ -147,11 +147,11 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   // Streams never end by themselves, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   await addApi(server, {
-    ...buildRouteDeps(deps, { waits, logStreams: logStreamsOf(deps), onCommitted }),
+    ...buildRouteDeps(deps, { waits, logStreams: startLogStreams(deps), onCommitted }),
     locks,
     streams,
     events,
-    overview: overviewOf(deps, {
+    overview: buildOverviewReader(deps, {
       inspectNats: messaging.inspect,
       locks,
       streams,
@@ -159,9 +159,9 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     journal,
     nowMs: systemClock.nowMs,
     access: createAccess(settings, systemClock.nowMs),
-    console: consoleOptionsOf(settings),
+    console: toConsoleOptions(settings),
     teams,
-    namespaces: { ...safetyPolicyOf(settings), defaultNamespace: settings.defaultNamespace },
+    namespaces: { ...toSafetyPolicy(settings), defaultNamespace: settings.defaultNamespace },
     failedLogins: createFailedLogins({ nowMs: systemClock.nowMs, log, metrics }),
     rejections,
     rateLimit: { max: settings.rateLimitMax, windowMs: settings.rateLimitWindowMs },
@@ -181,14 +181,14 @@ function startStreamMonitor({ settings, scope, log, metrics }: ApiDeps): StreamM
 }
 
 function startTeams({ settings, teams: store, scope, health, log }: ApiDeps): TeamDirectory {
-  const rules = safetyPolicyOf(settings);
+  const rules = toSafetyPolicy(settings);
   const teams = startTeamDirectory({ store, rules, monotonicMs: systemClock.monotonicMs, log });
   scope.onStop('teams', teams.stop);
   health.readiness('teams', teams.ping);
   return teams;
 }
 
-function logStreamsOf({ settings, scope, log }: ApiDeps): LogStreams {
+function startLogStreams({ settings, scope, log }: ApiDeps): LogStreams {
   const heartbeatMs = settings.eventHeartbeatMs;
   return createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs: systemClock.nowMs, log });
 }
@@ -216,7 +216,7 @@ function buildRouteDeps(
   { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiDeps,
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases'> {
-  const policy = safetyPolicyOf(settings);
+  const policy = toSafetyPolicy(settings);
   const shared = {
     ...running,
     journal,
@@ -256,7 +256,7 @@ function buildRouteDeps(
   };
 }
 
-function overviewOf(
+function buildOverviewReader(
   { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
   running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats'>,
 ): OverviewReader {
@@ -273,7 +273,7 @@ function overviewOf(
   });
 }
 
-function safetyPolicyOf(settings: ApiSettings): SafetyPolicy {
+function toSafetyPolicy(settings: ApiSettings): SafetyPolicy {
   return {
     podSecurity: settings.podSecurity,
     imagesAllowed: settings.imageAllowList,

@@ -4,14 +4,14 @@ import { settings } from './config.ts';
 
 const database = { DATABASE_URL: 'postgres://u:p@127.0.0.1/db' };
 
-function problemsOf(env: Readonly<Record<string, string>>): readonly string[] {
+function listProblems(env: Readonly<Record<string, string>>): readonly string[] {
   const parsed = parseSettings(settings, { ...database, ...env });
   return parsed.ok ? [] : parsed.error.map((problem) => problem.env);
 }
 
 describe('the settings', () => {
   it('only need a database on loopback', () => {
-    expect(problemsOf({})).toEqual([]);
+    expect(listProblems({})).toEqual([]);
   });
 
   it.each([
@@ -19,7 +19,7 @@ describe('the settings', () => {
     ['every IPv6 address', { HTTP_HOST: '::' }],
     ['an address of the network', { HTTP_HOST: '10.0.0.5' }],
   ])('refuse header mode on %s without a trusted proxy', (_what, env) => {
-    expect(problemsOf(env)).toEqual(['HTTP_HOST']);
+    expect(listProblems(env)).toEqual(['HTTP_HOST']);
   });
 
   it.each([
@@ -35,7 +35,7 @@ describe('the settings', () => {
       },
     ],
   ])('allow all addresses with %s', (_what, env) => {
-    expect(problemsOf({ HTTP_HOST: '0.0.0.0', ...env })).toEqual([]);
+    expect(listProblems({ HTTP_HOST: '0.0.0.0', ...env })).toEqual([]);
   });
 
   it.each([
@@ -47,7 +47,7 @@ describe('the settings', () => {
     ['VIEWER_USERS', { VIEWER_USERS: 'uid=ada, dc=acme' }],
     ['ALLOWED_HOSTS', { ALLOWED_HOSTS: 'localhost,https://windlass.example.com' }],
   ])('refuse what lets anybody act as any user: %s of %j', (problem, env) => {
-    expect(problemsOf(env)).toEqual([problem]);
+    expect(listProblems(env)).toEqual([problem]);
   });
 
   it('report all problems at once', () => {
@@ -66,19 +66,19 @@ describe('the settings', () => {
       'RATE_LIMIT_WINDOW_MS',
       'TRUSTED_PROXIES',
     ];
-    expect([...problemsOf(env)].sort()).toEqual(expected);
+    expect([...listProblems(env)].sort()).toEqual(expected);
   });
 
   it('need issuer, audience and keys in jwt mode, and keys over https', () => {
-    expect(problemsOf({ AUTH_MODE: 'jwt' })).toEqual([
+    expect(listProblems({ AUTH_MODE: 'jwt' })).toEqual([
       'JWT_ISSUER',
       'JWT_AUDIENCE',
       'JWT_JWKS_URL',
     ]);
     const env = { AUTH_MODE: 'jwt', JWT_ISSUER: 'i', JWT_AUDIENCE: 'a' };
-    expect(problemsOf({ ...env, JWT_JWKS_URL: 'http://id.example.com/keys' })).toEqual([
+    expect(listProblems({ ...env, JWT_JWKS_URL: 'http://id.example.com/keys' })).toEqual([
       'JWT_JWKS_URL',
     ]);
-    expect(problemsOf({ ...env, JWT_JWKS_URL: 'http://127.0.0.1:9/keys' })).toEqual([]);
+    expect(listProblems({ ...env, JWT_JWKS_URL: 'http://127.0.0.1:9/keys' })).toEqual([]);
   });
 });

@@ -5,12 +5,12 @@
 import {
   defineSettings,
   httpSettings,
+  type InferSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,
   postgresSettings,
   type SettingProblem,
-  type SettingsOf,
   setting,
   telemetrySettings,
 } from '@windlass/config';
@@ -357,7 +357,7 @@ export const settings = defineSettings(
   },
 );
 
-export type ApiSettings = SettingsOf<typeof settings>;
+export type ApiSettings = InferSettings<typeof settings>;
 
 /** Header mode trusts X-User-ID, so a trusted proxy must be in front of the API. */
 function headerModeProblems(given: {

@@ -43,7 +43,7 @@ type Known = {
 
 beforeAll(async () => {
   api = await startTestApi({ nats: null });
-  operations = operationsOf(await openapiDocument());
+  operations = listOperations(await openapiDocument());
 });
 afterAll(() => api.stop());
 
@@ -72,7 +72,7 @@ it.each([1, 2, 3])(
     let calls = 0;
     for (const operation of operations) {
       for (let index = 0; index < callsMax; index += 1) {
-        const call = callOf(
+        const call = generateCall(
           operation,
           known,
           random.child(`${operation.method}${operation.path}${index}`),
@@ -129,7 +129,7 @@ function isProper({ status, contentType, text }: Sent): boolean {
   return problem.status === status;
 }
 
-function operationsOf({ paths, components }: OpenapiDocument): readonly Operation[] {
+function listOperations({ paths, components }: OpenapiDocument): readonly Operation[] {
   return Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => {
       const content = Object.values(operation.requestBody?.content ?? {})[0];
@@ -162,7 +162,7 @@ const sensible: Readonly<Record<string, readonly string[]>> = {
   'X-Request-ID': ['one', 'two'],
 };
 
-function callOf(operation: Operation, known: Known, random: Random): Call {
+function generateCall(operation: Operation, known: Known, random: Random): Call {
   const path = operation.path.replace('{id}', () => encodedId(operation.path, known, random));
   const query = operation.parameters
     .filter((parameter) => parameter.in === 'query' && random.chance(0.25))

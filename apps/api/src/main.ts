@@ -2,16 +2,16 @@
 import { loadSettings } from '@windlass/config';
 import { createDatabaseStore } from '@windlass/database-store';
 import { createDeploymentStores } from '@windlass/deployment-store';
-import { connectKube, type KubeClient, KubeconfigError, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { type Bus, connectNats, natsOptionsOf } from '@windlass/nats';
+import { type Bus, connectNats, toNatsOptions } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
   createRecoveryStore,
   createTeamStore,
-  postgresOptionsOf,
   readInstallation,
+  toPostgresOptions,
 } from '@windlass/postgres';
 import { startApi } from './app.ts';
 import { type ApiSettings, settings as definition } from './config.ts';
@@ -24,7 +24,7 @@ await bootApp('api', settings, start);
 
 async function start(context: AppContext<ApiSettings>): Promise<void> {
   const { settings, scope, log, metrics } = context;
-  const postgres = await connectPostgres({ ...postgresOptionsOf(settings), log, metrics });
+  const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   scope.onStop('postgres', postgres.close);
   const health = createHealth();
   health.readiness('postgres', postgres.ping);
@@ -51,7 +51,7 @@ function busConnector(context: AppContext<ApiSettings>): () => Promise<Bus> {
   scope.onStop('nats', async () => bus?.close());
   return async () => {
     bus = await connectNats({
-      ...natsOptionsOf(settings),
+      ...toNatsOptions(settings),
       name: app,
       log,
       metrics,
@@ -66,7 +66,7 @@ function busConnector(context: AppContext<ApiSettings>): () => Promise<Bus> {
 async function connectCluster(context: AppContext<ApiSettings>): Promise<KubeClient | null> {
   const { settings, scope, log, metrics } = context;
   try {
-    const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+    const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
     scope.onStop('kubernetes', kube.close);
     return kube;
   } catch (error) {

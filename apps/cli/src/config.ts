@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { decodeText, isObject } from '@windlass/base';
 import { parse } from 'yaml';
-import { type Advice, Failure, reasonOf } from './failure.ts';
+import { type Advice, Failure, getRootMessage } from './failure.ts';
 import type { Io } from './io.ts';
 import { readLocalStack } from './local-stack.ts';
 import { findProxy } from './proxy.ts';
@@ -32,7 +32,7 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
   const isUsed = !(hasOwn && contextName === undefined) && existsSync(file);
   const contexts = isUsed ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
   const checkout = env['WINDLASS_CHECKOUT'];
-  const localUrl = checkout ? () => localUrlOf(checkout, env) : null;
+  const localUrl = checkout ? () => findLocalUrl(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
 }
 
@@ -104,7 +104,7 @@ export function parseContexts(file: string, read: () => string): readonly Contex
       logLevel: 'error',
     });
   } catch (error) {
-    throw wrong(reasonOf(error).replace(/:?\n.*/s, ''));
+    throw wrong(getRootMessage(error).replace(/:?\n.*/s, ''));
   }
   if (config === null) return [];
   const contexts: unknown = isObject(config) ? config['contexts'] : null;
@@ -142,7 +142,7 @@ function parseBase(text: string, place: string): string {
   throw new Failure('usage', `${place} must be an address such as https://windlass.example.com.`);
 }
 
-function localUrlOf(checkout: string, env: Io['env']): string {
+function findLocalUrl(checkout: string, env: Io['env']): string {
   const { name: stack, ports } = readLocalStack(checkout, env);
   const port = ports['api'];
   if (typeof port === 'number') return `http://127.0.0.1:${port}`;

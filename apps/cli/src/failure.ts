@@ -56,34 +56,34 @@ export async function orNull<Value>(call: Promise<Value>): Promise<Value | null>
 }
 
 /** The message of the innermost cause: fetch itself only says "fetch failed". */
-export function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return reasonOf(error.errors[0]);
+export function getRootMessage(error: unknown): string {
+  if (error instanceof AggregateError) return getRootMessage(error.errors[0]);
   if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? reasonOf(error.cause) : error.message;
+  return error.cause instanceof Error ? getRootMessage(error.cause) : error.message;
 }
 
 /** Where the API is, and what to check if it isn't there or doesn't accept the user. */
 export type Advice = { readonly url: string; readonly address: string; readonly login: string };
 
-export function failureOf(error: unknown, advice: Advice | null): Failure {
+export function toFailure(error: unknown, advice: Advice | null): Failure {
   if (error instanceof Failure) return error;
   if (advice !== null && error instanceof ApiUnreachable) {
     const isSlow = error.cause instanceof Error && error.cause.name === 'AbortError';
-    const what = isSlow ? "doesn't answer in time" : `can't be reached: ${reasonOf(error)}`;
+    const what = isSlow ? "doesn't answer in time" : `can't be reached: ${getRootMessage(error)}`;
     const notes = [advice.address];
     return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
   }
   if (advice !== null && error instanceof ApiProblem) return failureOfProblem(error, advice);
   // The bodies of responses aren't validated, so a missing field only shows when it is used.
   if (advice !== null && error instanceof TypeError) {
-    const text = `windlass can't use the response of ${advice.url}: ${reasonOf(error)}`;
+    const text = `windlass can't use the response of ${advice.url}: ${getRootMessage(error)}`;
     const notes = [
       advice.address,
       'If that is the Windlass API, and of this version, report this error.',
     ];
     return new Failure('unexpected-answer', text, { notes });
   }
-  return new Failure('internal', `A bug in windlass: ${reasonOf(error)}`);
+  return new Failure('internal', `A bug in windlass: ${getRootMessage(error)}`);
 }
 
 function failureOfProblem(problem: ApiProblem, advice: Advice): Failure {

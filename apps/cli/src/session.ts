@@ -2,7 +2,7 @@
 import type { ApiClient } from '@windlass/api-client';
 import { readTarget } from './config.ts';
 import { connect, requireConfirmation } from './connect.ts';
-import { type Advice, Failure, failureOf } from './failure.ts';
+import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
 import type { Place } from './text/next-steps.ts';
@@ -41,7 +41,7 @@ export async function runTask(
     const place = { url: target.url, context: options.context ?? null };
     return (await task({ api, io, out, place, advice, clearScreen })) ?? 0;
   } catch (error) {
-    const failure = inTermsOfCommand(failureOf(error, advice), terms, options.context ?? null);
+    const failure = inTermsOfCommand(toFailure(error, advice), terms, options.context ?? null);
     out.fail(failure);
     return failure.exitCode;
   }

@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import {
   byKeyboard,
   byPointer,
-  defectsOf,
   desktop,
+  findDefects,
   newPage,
   openSecondTab,
   phone,
@@ -21,8 +21,8 @@ import {
   crash,
   deadLetters,
   failOperation,
+  fetchState,
   laggingShard,
-  stateOf,
   stuckLock,
   untilState,
 } from './testing/failures.ts';
@@ -106,7 +106,7 @@ function firstVisit(): void {
   it('opens at /, asks for a name, and loads at most 250 KB', async () => {
     const page = await open('audit', null);
     await button(page, 'Sign in').waitFor();
-    expect(await defectsOf(page)).toEqual([]);
+    expect(await findDefects(page)).toEqual([]);
     const devTools = await page.context().newCDPSession(page);
     await devTools.send('Network.enable');
     await devTools.send('Network.setCacheDisabled', { cacheDisabled: true });
@@ -154,7 +154,7 @@ function firstVisit(): void {
     await page.route('**/api/**', (route) => route.fulfill({ status: 302, headers: { location } }));
     await link(page, 'Databases').click();
     await button(page, 'Sign in again').waitFor();
-    expect(await defectsOf(page)).toEqual([]);
+    expect(await findDefects(page)).toEqual([]);
     await page.unrouteAll();
     await button(page, 'Sign in again').click();
     await page.getByRole('heading', { name: 'Databases' }).waitFor();
@@ -244,11 +244,11 @@ function accessibility(): void {
     for (const path of [...lists, 'databases/orders-pointer', 'deployments/checkout-pointer']) {
       await page.goto(`${stack.api.url}/console/${path}`);
       await loaded(page);
-      defects.push(...(await defectsOf(page)).map((defect) => `/${path}: ${defect}`));
+      defects.push(...(await findDefects(page)).map((defect) => `/${path}: ${defect}`));
     }
     await button(page, 'Roll back…').click();
     await sees(page.getByRole('dialog'), /would accept/);
-    expect([...defects, ...(await defectsOf(page))]).toEqual([]);
+    expect([...defects, ...(await findDefects(page))]).toEqual([]);
   });
 }
 
@@ -267,7 +267,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
     await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
-    expect(await stateOf(stack, `checkout-${hand}`)).toBe('healthy');
+    expect(await fetchState(stack, `checkout-${hand}`)).toBe('healthy');
     // Closing the log once broke the page.
     await page.getByRole('tab', { name: 'Pods' }).click();
     await sees(page.getByRole('table', { name: 'Pods' }), /ready/);
@@ -281,7 +281,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await confirm(page, 'Retry');
     await sees(page, /Before.*failed.*restart accepted/s);
     expect(await button(page, 'Retry…').count()).toBe(0);
-    await expect.poll(() => stateOf(stack, `orders-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `orders-${hand}`), patiently).toBe('healthy');
   });
 
   it('replays a dead letter', async () => {
@@ -290,7 +290,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(button(page, `Replay… cart-${hand}`));
     await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
     await confirm(page, 'Replay');
-    await expect.poll(() => stateOf(stack, `cart-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `cart-${hand}`), patiently).toBe('healthy');
   });
 
   it('force-releases a lock, so that the next one gets it', async () => {

@@ -6,7 +6,7 @@
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { streamNameOf } from '@windlass/kinesis';
+import { getStreamName } from '@windlass/kinesis';
 import {
   type ConsumerSettings,
   fencedProcessor,
@@ -27,7 +27,7 @@ import {
 } from '@windlass/nats';
 import type { InitialPosition } from '@windlass/stream-model';
 import type { Log, Metrics } from '@windlass/telemetry';
-import { drainMsOf, handoverMsOf, type LeaseConsumerSettings } from './config.ts';
+import { computeDrainMs, computeHandoverMs, type LeaseConsumerSettings } from './config.ts';
 import { natsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
@@ -76,7 +76,7 @@ async function startWorker(
   const { applicationName, natsSubjectPrefix } = settings;
   await ensureStreams(bus, [recordStream(settings)]);
   const consumerMetrics = createConsumerMetrics(metrics, log);
-  const replicas = await replicasOf(deps);
+  const replicas = await followReplicas(deps);
   const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   scope.onStop('hints', hints.stop);
   const output = startOutput(deps, status.tracker);
@@ -91,8 +91,8 @@ async function startWorker(
     streamName: settings.streamName,
     worker,
     aws,
-    retrieval: retrievalOf(settings),
-    settings: consumerSettingsOf(settings),
+    retrieval: toRetrieval(settings),
+    settings: toConsumerSettings(settings),
     version: metrics.build.version,
     processorOf: (shardId) =>
       fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
@@ -138,13 +138,13 @@ async function startWorker(
 function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
   const { bus, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
-  const streamName = streamNameOf(settings.streamName);
+  const streamName = getStreamName(settings.streamName);
   const output = {
     bus,
     clock: systemClock,
     source: streamName,
     stream: recordStreamName(natsSubjectPrefix, applicationName, streamName),
-    subjectOf: (shardId: string) =>
+    getSubject: (shardId: string) =>
       subjects.record(natsSubjectPrefix, applicationName, streamName, shardId),
     largeRecords: {
       bucket: objectBucketName(natsSubjectPrefix, applicationName),
@@ -186,7 +186,7 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-async function replicasOf(deps: LeaseConsumerDeps): Promise<Replicas> {
+async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
   const { kube, log, scope, settings } = deps;
   const { statefulSetName, statefulSetNamespace, workerCount } = settings;
   if (kube === null || statefulSetNamespace === null) {
@@ -205,14 +205,14 @@ async function replicasOf(deps: LeaseConsumerDeps): Promise<Replicas> {
   return replicas;
 }
 
-function consumerSettingsOf(settings: LeaseConsumerSettings): Partial<ConsumerSettings> {
+function toConsumerSettings(settings: LeaseConsumerSettings): Partial<ConsumerSettings> {
   return {
-    initialPosition: initialPositionOf(settings),
+    initialPosition: toInitialPosition(settings),
     failoverMs: settings.failoverMs,
     surveyMs: settings.surveyMs,
     shardSyncMs: settings.shardSyncMs,
-    handoverMs: handoverMsOf(settings),
-    drainMs: drainMsOf(settings),
+    handoverMs: computeHandoverMs(settings),
+    drainMs: computeDrainMs(settings),
     renewal: settings.leaseRenewal,
     checkpointMs: settings.checkpointMs,
     policy: settings.leasePolicy,
@@ -222,13 +222,13 @@ function consumerSettingsOf(settings: LeaseConsumerSettings): Partial<ConsumerSe
   };
 }
 
-function initialPositionOf(settings: LeaseConsumerSettings): InitialPosition {
+function toInitialPosition(settings: LeaseConsumerSettings): InitialPosition {
   const { initialPosition, initialTimestamp } = settings;
   if (initialPosition !== 'at-timestamp') return { kind: initialPosition };
   return { kind: 'at-timestamp', timestampMs: Date.parse(initialTimestamp ?? '') };
 }
 
-function retrievalOf(settings: LeaseConsumerSettings): Retrieval {
+function toRetrieval(settings: LeaseConsumerSettings): Retrieval {
   const { consumerArn, idleReadMs, readsPerSecondMax, retrievalMode } = settings;
   if (retrievalMode === 'polling') return { mode: 'polling', readsPerSecondMax, idleReadMs };
   return { mode: 'fanout', ...(consumerArn === null ? {} : { consumerArn }) };

@@ -1,7 +1,12 @@
 /** The settings of the process: required ones, invalid ones, and defaults. */
 import { parseSettings } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
-import { drainMsOf, handoverMsOf, type LeaseConsumerSettings, settings } from './config.ts';
+import {
+  computeDrainMs,
+  computeHandoverMs,
+  type LeaseConsumerSettings,
+  settings,
+} from './config.ts';
 import { recordStream } from './output/record-stream.ts';
 
 const streamArn = 'arn:aws:kinesis:eu-west-1:123456789012:stream/orders.eu';
@@ -80,7 +85,7 @@ describe('a handover', () => {
   ])(
     'has a timeout that grows with the failover time, but fits into the grace period: %j',
     (env, ms) => {
-      expect(handoverMsOf(load({ ...needed, ...env }))).toBe(ms);
+      expect(computeHandoverMs(load({ ...needed, ...env }))).toBe(ms);
     },
   );
 });
@@ -92,7 +97,7 @@ describe('storing the last records at shutdown', () => {
     [{ FAILOVER_MS: '5m' }, 5_000],
     [{ SHUTDOWN_GRACE_MS: '4s' }, 1_500],
   ])('can take as long as the lease is valid, but fits into the grace period: %j', (env, ms) => {
-    expect(drainMsOf(load({ ...needed, ...env }))).toBe(ms);
+    expect(computeDrainMs(load({ ...needed, ...env }))).toBe(ms);
   });
 });
 

@@ -1,14 +1,14 @@
 import {
   defineSettings,
   httpSettings,
+  type InferSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,
-  type SettingsOf,
   setting,
   telemetrySettings,
 } from '@windlass/config';
-import { streamNameOf } from '@windlass/kinesis';
+import { getStreamName } from '@windlass/kinesis';
 import { defaultSettings } from '@windlass/kinesis-consumer';
 import { recordStreamName, streamNameLengthMax } from '@windlass/nats';
 import { leasesPerWorkerMax } from '@windlass/stream-model';
@@ -254,7 +254,7 @@ export const settings = defineSettings(
           const { length } = recordStreamName(
             natsSubjectPrefix,
             applicationName,
-            streamNameOf(streamName),
+            getStreamName(streamName),
           );
           const over = length - streamNameLengthMax;
           const others = 'NATS_SUBJECT_PREFIX and STREAM_NAME';
@@ -266,7 +266,7 @@ export const settings = defineSettings(
   },
 );
 
-export type LeaseConsumerSettings = SettingsOf<typeof settings>;
+export type LeaseConsumerSettings = InferSettings<typeof settings>;
 
 /** Share of the failover time. If a handover times out, its shard isn't read for all that time. */
 const handoverShare = 0.15;
@@ -274,7 +274,7 @@ const handoverShare = 0.15;
 const handoverGraceShare = 0.25;
 
 /** Timeout for handing over leases at shutdown. After that, the leases are left to expire. */
-export function handoverMsOf({
+export function computeHandoverMs({
   failoverMs,
   shutdownGraceMs,
 }: Pick<LeaseConsumerSettings, 'failoverMs' | 'shutdownGraceMs'>): number {
@@ -286,9 +286,9 @@ export function handoverMsOf({
  * Timeout for storing the last records at shutdown: at most the failover time, so that the lease is
  * still valid, and at most the same share of the grace period.
  */
-export function drainMsOf(
+export function computeDrainMs(
   times: Pick<LeaseConsumerSettings, 'failoverMs' | 'shutdownGraceMs'>,
 ): number {
   const longestMs = Math.min(times.failoverMs, handoverGraceShare * times.shutdownGraceMs);
-  return Math.max(handoverMsOf(times), longestMs);
+  return Math.max(computeHandoverMs(times), longestMs);
 }

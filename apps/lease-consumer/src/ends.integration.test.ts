@@ -24,7 +24,7 @@ async function loadedPair(env: Readonly<Record<string, string>> = {}): Promise<{
   return { fleet, first, second, stop };
 }
 
-async function shardsOf(fleet: TestFleet, worker: string): Promise<readonly string[]> {
+async function readOwnedShards(fleet: TestFleet, worker: string): Promise<readonly string[]> {
   const leases = [...(await fleet.leases())];
   return leases.filter(([, row]) => row['leaseOwner']?.S === worker).map(([shard]) => shard);
 }
@@ -36,7 +36,7 @@ function shardsIn(entries: ReturnType<LeaseConsumer['entries']>): readonly strin
 describe('a worker that is', () => {
   it('stopped hands over its leases instead of letting them expire, and no record is repeated', async () => {
     const { first, fleet, second, stop } = await loadedPair();
-    const held = await shardsOf(fleet, 'consumer-0');
+    const held = await readOwnedShards(fleet, 'consumer-0');
     const stopping = first.stop();
     await fleet.expectOwners({ 'consumer-1': 8 });
     expect(await stopping).toEqual({ code: 0, signal: null });
@@ -57,7 +57,7 @@ describe('a worker that is', () => {
 
   it('killed is replaced when its leases have expired, and no record is lost or repeated', async () => {
     const { first, fleet, second, stop } = await loadedPair(quickFailover);
-    const held = await shardsOf(fleet, 'consumer-0');
+    const held = await readOwnedShards(fleet, 'consumer-0');
     await first.kill();
     await fleet.expectOwners({ 'consumer-1': 8 });
     await sleep(500);

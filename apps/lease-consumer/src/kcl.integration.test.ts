@@ -89,7 +89,7 @@ describe('LEASE_RENEWAL=worker', () => {
 
 /** A worker of KCL 3.x that leads, and keeps reporting its metrics. */
 async function joined(fleet: TestFleet): Promise<KclWriter> {
-  const kcl = writerOf(fleet);
+  const kcl = createKclWriter(fleet);
   await kcl.arrive();
   await kcl.report(Date.now());
   await kcl.lead();
@@ -98,7 +98,7 @@ async function joined(fleet: TestFleet): Promise<KclWriter> {
   return kcl;
 }
 
-function writerOf({ application }: TestFleet): KclWriter {
+function createKclWriter({ application }: TestFleet): KclWriter {
   const dynamodb = connectTables(servers.dynamodb().current().url);
   connections = [...connections, dynamodb];
   return kclWriter(dynamodb, application, 'kcl');

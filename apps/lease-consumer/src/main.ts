@@ -1,9 +1,9 @@
 /** The entry point: reads the settings, connects, starts the consumer. Stops in reverse order. */
 import { loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, natsOptionsOf } from '@windlass/nats';
+import { connectNats, toNatsOptions } from '@windlass/nats';
 import { startLeaseConsumer } from './app.ts';
 import { settings as definition, type LeaseConsumerSettings } from './config.ts';
 
@@ -17,7 +17,7 @@ async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> 
   await serveProbes(context, health);
 
   const bus = await connectNats({
-    ...natsOptionsOf(settings),
+    ...toNatsOptions(settings),
     name: app,
     log,
     metrics,
@@ -29,7 +29,7 @@ async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> 
   const kube =
     settings.statefulSetNamespace === null
       ? null
-      : await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+      : await connectKube({ ...toKubeconfigSource(settings), log, metrics });
   if (kube !== null) scope.onStop('kubernetes', kube.close);
 
   await startLeaseConsumer({ settings, bus, kube, log, metrics, health, scope });

@@ -202,7 +202,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
         log.warn('shards_incomplete', { reason: event.reason });
         return;
       case 'unavailable':
-        failures.inc({ what: kindOf(event.what) });
+        failures.inc({ what: toFailureLabel(event.what) });
         if (logThrottle.isNews(event.what, event.reason, performance.now())) {
           log.warn('unavailable', { what: event.what, reason: event.reason });
         }
@@ -255,7 +255,7 @@ type Success = {
 };
 
 /** Removes the shard's name, because each new value of a label adds a time series. */
-function kindOf(what: string): string {
+function toFailureLabel(what: string): string {
   return what.includes('shardId-') ? 'shard' : what;
 }
 

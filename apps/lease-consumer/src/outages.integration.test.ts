@@ -5,7 +5,7 @@
 
 import { recordStreamName } from '@windlass/nats';
 import { eventually, ownServer, startNats } from '@windlass/testkit';
-import { type StoredRecord, storedRecordOf } from '@windlass/testkit/streams';
+import { type StoredRecord, toStoredRecord } from '@windlass/testkit/streams';
 import { AckPolicy } from 'nats';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectExactlyOnce } from './testing/exactly-once.ts';
@@ -101,7 +101,7 @@ describe('NATS', () => {
     await eventually(async () => {
       for await (const message of await consumer.fetch({ max_messages: 1_000, expires: 1_000 })) {
         message.ack();
-        stored.set(message.seq, storedRecordOf(message));
+        stored.set(message.seq, toStoredRecord(message));
       }
       expect(stored.size).toBeGreaterThanOrEqual(fleet.source.putCount());
     }, patience);

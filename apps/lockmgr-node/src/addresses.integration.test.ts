@@ -11,7 +11,7 @@ const names = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
 /** Ports in the settings, used from each node's next start. Null: the original ports. */
 let ports: readonly number[] | null = null;
 
-const { cleanUp, clientsOf, cluster } = testCluster(() =>
+const { cleanUp, connect, cluster } = testCluster(() =>
   Promise.resolve({
     nodeEnv: (name) => {
       if (ports === null) return {};
@@ -29,7 +29,7 @@ function addresses(of: readonly number[]): readonly string[] {
 async function expectMembersAt(expected: readonly string[]): Promise<void> {
   await eventually(async () => {
     for (const address of expected) {
-      const { members } = await clientsOf(address).operators.status({}, { deadlineMs: 5_000 });
+      const { members } = await connect(address).operators.status({}, { deadlineMs: 5_000 });
       expect(members.map((member) => member.address)).toEqual(
         expect.arrayContaining([...expected]),
       );

@@ -13,7 +13,12 @@ import { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { requireCertificateName } from './base/certificate-name.ts';
 import type { LockmgrDeps } from './base/deps.ts';
-import { addressOf, type LockmgrSettings, missingForRegions, peersOf } from './base/settings.ts';
+import {
+  getAdvertisedAddress,
+  type LockmgrSettings,
+  missingForRegions,
+  parsePeers,
+} from './base/settings.ts';
 import { nodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRejectionLog } from './peers/refusal-log.ts';
@@ -57,7 +62,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const { health, log, metrics, scope: lifetime, settings } = deps;
   const regional = await RaftGroup.open(deps, {
     scope: LockScope.Regional,
-    self: { name: settings.nodeName, address: addressOf(settings) },
+    self: { name: settings.nodeName, address: getAdvertisedAddress(settings) },
     routes: directRoutes,
   });
   const missing = missingForRegions(settings);
@@ -65,7 +70,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const regions = missing === null ? await openRegions(deps) : null;
   const groups = regions === null ? [regional] : [regional, regions.group];
 
-  const served = servicesOf(deps, regional, regions);
+  const served = createServices(deps, regional, regions);
   const server = await startGrpcServer({
     address: settings.grpcHost,
     port: settings.grpcPort,
@@ -92,7 +97,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   health.readiness('leader', () => {
     if (!regional.runner?.replica.leaderAddress) throw new Error('no leader is known');
   });
-  const others = peersOf(settings.peers).filter(({ name }) => name !== settings.nodeName);
+  const others = parsePeers(settings.peers).filter(({ name }) => name !== settings.nodeName);
   await regional.start(() => Promise.resolve(others));
   await regions?.group.start(regions.others);
   let hasStarted = false;
@@ -109,7 +114,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
 }
 
 /** The services of one group, or of both groups on the same port. */
-function servicesOf(deps: LockmgrDeps, regional: RaftGroup, regions: Regions | null) {
+function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions | null) {
   const own = groupServices(deps, regional, null);
   if (regions === null) return { ...own, services: own.serve(own.members) };
   const global = groupServices(deps, regions.group, regions.description);
@@ -146,14 +151,25 @@ function groupServices(
     scope,
     missingForGlobal: missingForRegions(settings),
   });
-  const clientOf = clientAddresses(network.guard);
+  const getClientAddress = clientAddresses(network.guard);
   const ages = new TokenAges(systemClock.monotonicMs);
   const history = new EventHistory(0);
   const quota = new SessionQuota(sessionsMax);
   void group.running.then((runner) => history.follow(runner));
   void group.running.then((runner) => quota.follow(runner));
 
-  const shared = { ...network, access, ages, calls, checks, clientOf, group, history, log, quota };
+  const shared = {
+    ...network,
+    access,
+    ages,
+    calls,
+    checks,
+    getClientAddress,
+    group,
+    history,
+    log,
+    quota,
+  };
   const forwarding = createForwarding(shared);
   const locks = new UnaryLockCalls(shared);
   const get = forwarding.unary(LockService.method.get, (request, context) =>
@@ -164,7 +180,7 @@ function groupServices(
     noteTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
   );
   const node = { region: regionId, buildVersion: metrics.build.version };
-  const cluster = { ...shared, ...node, catchUp, forwarding, peers: peersOf(settings.peers) };
+  const cluster = { ...shared, ...node, catchUp, forwarding, peers: parsePeers(settings.peers) };
   const forClients = lockService({ ...shared, catchUp, forwarding, locks, scope, sessionsMax });
   return {
     members: createMemberCalls(cluster),

@@ -49,7 +49,7 @@ async function renew(name: string, text: string): Promise<void> {
   await rename(file(`${name}.new`), file(name));
 }
 
-function locksOf(address: string, ca: string, own: IssuedCertificate) {
+function connectWithCertificate(address: string, ca: string, own: IssuedCertificate) {
   const [authorities, key, chain] = [ca, own.key, own.certificate].map((pem) => Buffer.from(pem));
   const client = grpcClient(LockService, address, {
     credentials: credentials.createSsl(authorities, key, chain),
@@ -73,20 +73,22 @@ function issuerAt({ address }: LockmgrNode, own: IssuedCertificate): Promise<str
 }
 
 /** Number of reloads for its server, and for its own calls. */
-async function reloadsOf(node: LockmgrNode): Promise<readonly number[]> {
-  const reloads = (await linesOf(node)).filter((line) => line.includes('"certificates_reloaded"'));
+async function countReloads(node: LockmgrNode): Promise<readonly number[]> {
+  const reloads = (await readLogLines(node)).filter((line) =>
+    line.includes('"certificates_reloaded"'),
+  );
   return ['server', 'client'].map(
     (side) => reloads.filter((line) => line.includes(`"side":"${side}"`)).length,
   );
 }
 
-async function linesOf({ logFile }: LockmgrNode): Promise<readonly string[]> {
+async function readLogLines({ logFile }: LockmgrNode): Promise<readonly string[]> {
   return (await readFile(logFile, 'utf8')).split('\n');
 }
 
 /** Makes a change, and waits until all nodes have reloaded the files for both sides. */
 async function reloaded(change: () => Promise<void>): Promise<void> {
-  const reloads = async () => (await Promise.all(cluster().nodes.map(reloadsOf))).flat();
+  const reloads = async () => (await Promise.all(cluster().nodes.map(countReloads))).flat();
   const before = await reloads();
   await change();
   await eventually(async () => {
@@ -105,8 +107,8 @@ describe('mutual TLS', () => {
     await eventually(async () => {
       const { leader, followers } = await cluster().roles();
       const [follower] = followers;
-      const app = locksOf(follower.address, first.certificate, appCertificate);
-      const ops = locksOf(follower.address, first.certificate, opsCertificate);
+      const app = connectWithCertificate(follower.address, first.certificate, appCertificate);
+      const ops = connectWithCertificate(follower.address, first.certificate, opsCertificate);
       const { sessionId } = await app.openSession({}, { deadlineMs });
       const key = `taken-${sessionId}`;
       await app.acquire({ sessionId, acquire: { key } }, { deadlineMs });
@@ -118,7 +120,9 @@ describe('mutual TLS', () => {
       }
       expect(await ops.forceRelease(request, { deadlineMs })).toMatchObject({ released: 1 });
       await eventually(async () => {
-        const found = (await linesOf(leader)).filter((line) => line.includes(`"key":"${key}"`));
+        const found = (await readLogLines(leader)).filter((line) =>
+          line.includes(`"key":"${key}"`),
+        );
         expect(found.join()).toContain('"actor":"ops"');
       });
     }, patiently);
@@ -138,7 +142,10 @@ describe('mutual TLS', () => {
     await users.goOn();
     for (const node of cluster().nodes) expect(await issuerAt(node, own)).toBe('second');
     await expect(
-      locksOf(addresses[0] ?? '', both, await first.issue('app')).get({ key: 'a' }, patiently),
+      connectWithCertificate(addresses[0] ?? '', both, await first.issue('app')).get(
+        { key: 'a' },
+        patiently,
+      ),
     ).rejects.toMatchObject({ code: status.UNAVAILABLE });
     // It trusts only the second authority, so the others need their new certificates to reach it.
     const { leader, followers } = await cluster().roles();
@@ -148,7 +155,7 @@ describe('mutual TLS', () => {
     // From now on, every commit needs the restarted node.
     await third.pause();
     cleanUp(third.resume);
-    const locks = locksOf(leader.address, both, own);
+    const locks = connectWithCertificate(leader.address, both, own);
     // The paused node may have just been elected.
     const opened = await eventually(() => locks.openSession({}, { deadlineMs }), patiently);
     expect(opened.sessionId).not.toBe(0n);

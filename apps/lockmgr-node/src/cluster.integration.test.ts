@@ -6,11 +6,11 @@ import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/
 import { openWal, type Wal } from '@windlass/wal';
 import { describe, expect, it } from 'vitest';
 import { candidateId } from './bootstrap/candidate-id.ts';
-import { firstState, imageOf } from './bootstrap/first-state.ts';
+import { firstState, streamSnapshot } from './bootstrap/first-state.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
-const { cleanUp, clientsOf, cluster } = testCluster();
+const { cleanUp, connect, cluster } = testCluster();
 
 /** Starts another cluster, for tests that prepare its data or stop it. */
 async function startCluster(
@@ -38,8 +38,8 @@ async function emptyLog(dataFolder: string): Promise<Wal> {
 describe('a cluster of three', () => {
   it('takes calls at every node, and keeps locks when its leader is killed', async () => {
     const { leader, followers } = await cluster().roles();
-    const first = clientsOf(followers[0].address).locks;
-    const second = clientsOf(followers[1].address).locks;
+    const first = connect(followers[0].address).locks;
+    const second = connect(followers[1].address).locks;
     // Retried while there is no leader. The same sequence always has the same answer.
     const open = (node: typeof first) =>
       eventually(() => node.openSession({ ttlMs: 300_000 }, { deadlineMs }), patiently);
@@ -70,7 +70,7 @@ describe('a cluster of three', () => {
       await wal.close();
     });
     const statuses = nodes.map(({ address }) =>
-      clientsOf(address).operators.status({}, { deadlineMs }),
+      connect(address).operators.status({}, { deadlineMs }),
     );
     const ids = (await Promise.all(statuses)).map(({ clusterId }) => clusterId);
     expect(new Set(ids).size).toBe(1);
@@ -93,12 +93,12 @@ describe('a cluster of three', () => {
       const voters = members.map(({ id }) => id);
       const configuration = { voters, outgoing: [], learners: [], members };
       const { description, hardState, machine } = firstState(configuration, 1);
-      await wal.receiveSnapshot(description, imageOf(machine));
+      await wal.receiveSnapshot(description, streamSnapshot(machine));
       await wal.installSnapshot({ snapshot: description, hardState, entries: [] });
       await wal.close();
     });
     for (const { address } of nodes) {
-      const { clusterId } = await clientsOf(address).operators.status({}, { deadlineMs });
+      const { clusterId } = await connect(address).operators.status({}, { deadlineMs });
       expect(clusterId).toBe(5n);
     }
   });
@@ -109,18 +109,18 @@ describe('a cluster of three', () => {
   ])('accepts a node that has lost its %s, with a new ID (invariant 10)', async (_, part) => {
     const { leader, followers } = await cluster().roles();
     const [lost] = followers;
-    const before = await clientsOf(lost.address).operators.status({}, { deadlineMs });
+    const before = await connect(lost.address).operators.status({}, { deadlineMs });
     await lost.kill();
     await rm(join(lost.dataFolder, part), { recursive: true });
     await lost.start();
     await eventually(async () => {
-      const { operators } = clientsOf(leader.address);
+      const { operators } = connect(leader.address);
       const { members } = await operators.status({}, { deadlineMs });
       expect(members).toHaveLength(3);
       expect(members.map(({ id }) => id)).not.toContain(before.memberId);
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1]);
     }, patiently);
-    const after = await clientsOf(lost.address).operators.status({}, { deadlineMs });
+    const after = await connect(lost.address).operators.status({}, { deadlineMs });
     expect(after.clusterId).toBe(before.clusterId);
   });
 

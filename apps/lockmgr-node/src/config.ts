@@ -11,8 +11,8 @@ import {
   type LockmgrSettings,
   lockmgrSettings,
   type NodeCertificates,
-  peersOf,
-  peerTokensOf,
+  parsePeers,
+  parsePeerTokens,
 } from './base/settings.ts';
 import { commandUsage } from './commands/command-line.ts';
 
@@ -56,7 +56,7 @@ export const settings = defineSettings(
       rule(['adminToken'], (values) => bearerProblems('ADMIN_TOKEN', values.adminToken)),
       rule(['regionToken'], (values) => bearerProblems('REGION_TOKEN', values.regionToken)),
       rule(['peerToken'], (values) =>
-        values.peerToken === null ? [] : peerTokenProblems(peerTokensOf(values)),
+        values.peerToken === null ? [] : peerTokenProblems(parsePeerTokens(values)),
       ),
       rule(['grpcHost', 'peerToken', 'peerNames', 'tlsClientCertificates'], guardProblems),
       rule(['tlsCertFile', 'tlsKeyFile'], (values) =>
@@ -127,7 +127,7 @@ function regionProblems(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' 
   if (malformed.length > 0) {
     return [{ env, message: `has items that aren't id=host:port: ${malformed.join(', ')}` }];
   }
-  const ids = [regionId, ...peersOf(regionPeers).map(({ name }) => name)];
+  const ids = [regionId, ...parsePeers(regionPeers).map(({ name }) => name)];
   if (new Set(ids).size !== ids.length)
     return [{ env, message: 'contains a region twice, or this region' }];
   const [bad] = [regionId, nodeName].filter((name) => name.includes('/'));
@@ -146,7 +146,7 @@ function peerProblems(peers: readonly string[], nodeName: string) {
   if (malformed.length > 0) {
     return [{ env, message: `has items that aren't name=host:port: ${malformed.join(', ')}` }];
   }
-  const names = peersOf(peers).map(({ name }) => name);
+  const names = parsePeers(peers).map(({ name }) => name);
   if (new Set(names).size !== names.length) return [{ env, message: 'contains a node twice' }];
   if (!names.includes(nodeName))
     return [{ env, message: `doesn't contain this node, ${nodeName}` }];

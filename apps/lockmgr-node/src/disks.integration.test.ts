@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
-const { cleanUp, clientsOf, cluster } = testCluster();
+const { cleanUp, connect, cluster } = testCluster();
 
 /** Limits the size of files, to simulate a full disk. The log soon reaches it, and writes fail. */
 const fileBytesMax = 512 * 1024;
@@ -29,7 +29,7 @@ describe('a damaged disk', () => {
     const { client, held } = await clientWithLocks(20);
     const { leader, followers } = await cluster().roles();
     const [hurt] = followers;
-    const before = await statusOf(hurt);
+    const before = await fetchStatus(hurt);
     await hurt.kill();
     await damageMiddleOfLog(hurt);
     await hurt.launch();
@@ -39,7 +39,7 @@ describe('a damaged disk', () => {
     await rm(hurt.dataFolder, { recursive: true });
     await hurt.start();
     await eventually(async () => {
-      const { members } = await statusOf(leader);
+      const { members } = await fetchStatus(leader);
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1]);
       expect(members.map(({ id }) => id)).not.toContain(before.memberId);
     }, patiently);
@@ -80,32 +80,32 @@ describe('a loss of two of three disks', () => {
     // The node with the first name creates clusters. It is one of those that have lost their data.
     const lost = cluster().nodes.slice(0, 2);
     const survivor = required(cluster().nodes[2], 'a third node');
-    const before = await statusOf(survivor);
-    const rejectionsBefore = await Promise.all(lost.map(refusalsOf));
+    const before = await fetchStatus(survivor);
+    const rejectionsBefore = await Promise.all(lost.map(countRejections));
     await Promise.all([survivor, ...lost].map((node) => node.kill()));
     for (const node of lost) await rm(node.dataFolder, { recursive: true });
     await Promise.all([survivor, ...lost].map((node) => node.launch()));
     // Waits for some rounds, in which they find the old cluster.
     await eventually(async () => {
-      const rejections = await Promise.all(lost.map(refusalsOf));
+      const rejections = await Promise.all(lost.map(countRejections));
       const isPast = rejections.map((count, index) => count > (rejectionsBefore[index] ?? 0) + 2);
       expect(isPast).toEqual([true, true]);
     }, patiently);
     for (const node of lost) {
-      const { clusterId, role } = await statusOf(node);
+      const { clusterId, role } = await fetchStatus(node);
       expect({ clusterId, role }).toEqual({ clusterId: 0n, role: 'forming' });
     }
-    const after = await statusOf(survivor);
+    const after = await fetchStatus(survivor);
     expect(after).toMatchObject({ clusterId: before.clusterId, leaderId: 0n });
   });
 });
 
-async function statusOf({ address }: LockmgrNode) {
-  return clientsOf(address).operators.status({}, { deadlineMs });
+async function fetchStatus({ address }: LockmgrNode) {
+  return connect(address).operators.status({}, { deadlineMs });
 }
 
 /** How often its requests to join were rejected. */
-async function refusalsOf({ logFile }: LockmgrNode): Promise<number> {
+async function countRejections({ logFile }: LockmgrNode): Promise<number> {
   return (await readFile(logFile, 'utf8')).split('"cluster_not_joined"').length - 1;
 }
 

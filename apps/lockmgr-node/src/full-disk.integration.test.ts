@@ -10,7 +10,7 @@ import { acquire } from '@windlass/lock-wire';
 import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { randomId } from './base/ids.ts';
-import { imageOf } from './bootstrap/first-state.ts';
+import { streamSnapshot } from './bootstrap/first-state.ts';
 import { restoreBackup } from './commands/restore.ts';
 import { backupMark } from './services/backup.ts';
 import { openSmallDisk } from './testing/small-disk.ts';
@@ -137,7 +137,7 @@ describe('a disk without enough space for a snapshot from the leader', () => {
     });
     machine.apply({ index: 1, term: 1 }, [opened, ...taken]);
     const pieces: Uint8Array[] = [backupMark];
-    for await (const piece of imageOf(machine)) pieces.push(piece);
+    for await (const piece of streamSnapshot(machine)) pieces.push(piece);
     return Buffer.concat(pieces);
   }
 });

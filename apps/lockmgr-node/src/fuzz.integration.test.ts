@@ -49,7 +49,7 @@ const huge = noise(
   required(channelOptions()['grpc.max_receive_message_length'], 'a limit') + 1,
   seededRandom('huge'),
 );
-const { cleanUp, clientsOf, cluster } = testCluster();
+const { cleanUp, connect, cluster } = testCluster();
 
 /** Without UNKNOWN, which would be an unexpected error. */
 const proper: ReadonlySet<status> = new Set([
@@ -76,7 +76,7 @@ describe('a node that gets malformed and absurd messages', () => {
     const holder = createLockClient({ addresses: cluster().addresses });
     cleanUp(holder.close);
     const held = await holder.acquire('kept');
-    const { locks } = clientsOf(leader.address);
+    const { locks } = connect(leader.address);
     const { sessionId } = await eventually(
       () => locks.openSession({ ttlMs: 60_000 }, { deadlineMs }),
       patiently,
@@ -133,7 +133,7 @@ type CallResult = { readonly method: string; readonly kind: string; readonly cod
 async function fuzz(channel: Client, known: KnownValues, random: Random, withHuge: boolean) {
   const results: CallResult[] = [];
   const waiting = methods.flatMap((method) =>
-    workOf(method, known, random.child(method.name), withHuge),
+    generateRequests(method, known, random.child(method.name), withHuge),
   );
   const worker = async () => {
     for (let work = waiting.pop(); work !== undefined; work = waiting.pop()) {
@@ -146,7 +146,12 @@ async function fuzz(channel: Client, known: KnownValues, random: Random, withHug
   return results;
 }
 
-function workOf(method: DescMethod, known: KnownValues, random: Random, withHuge: boolean) {
+function generateRequests(
+  method: DescMethod,
+  known: KnownValues,
+  random: Random,
+  withHuge: boolean,
+) {
   const small = kinds.map((kind) => ({
     method,
     kind,

@@ -1,5 +1,5 @@
 /** Entry point of the process: runs a node, or a command of an operator. */
-import { loadSettings, type SettingsOf } from '@windlass/config';
+import { type InferSettings, loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { type RunningLockmgr, startLockmgr } from './app.ts';
@@ -19,7 +19,7 @@ if (command.kind === 'run') {
   );
 }
 
-async function start(context: AppContext<SettingsOf<typeof definition>>): Promise<void> {
+async function start(context: AppContext<InferSettings<typeof definition>>): Promise<void> {
   const { log, metrics, scope, settings } = context;
   installSharedLookups();
   const health = createHealth();

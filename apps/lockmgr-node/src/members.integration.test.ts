@@ -8,11 +8,11 @@ import { restartedAll } from './testing/process-faults.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
-const { cleanUp, clientsOf, cluster } = testCluster();
+const { cleanUp, connect, cluster } = testCluster();
 
 /** The current leader. It is called directly, because nodes don't forward operators' calls here. */
 async function atLeader() {
-  const { operators } = clientsOf((await cluster().leader()).address);
+  const { operators } = connect((await cluster().leader()).address);
   const { members } = await operators.status({}, { deadlineMs });
   return { operators, members };
 }
@@ -22,7 +22,7 @@ describe('a running cluster', () => {
     const { name, address } = await cluster().launchExtra();
     // It passes calls on to the leader before it is a member.
     await eventually(async () => {
-      const { locks, operators } = clientsOf(address);
+      const { locks, operators } = connect(address);
       await locks.get({ key: 'a' }, { deadlineMs });
       const status = await operators.status({ withLeader: true }, { deadlineMs });
       expect(status).toMatchObject({ role: 'forming', leader: { role: 'leader' } });
@@ -38,7 +38,7 @@ describe('a running cluster', () => {
     await eventually(add, patiently);
     // The new node learns this a moment later.
     await eventually(async () => {
-      const added = await clientsOf(address).operators.status({}, { deadlineMs });
+      const added = await connect(address).operators.status({}, { deadlineMs });
       expect(['follower', 'leader']).toContain(added.role);
     }, patiently);
     const matches: bigint[] = [];
@@ -58,7 +58,7 @@ describe('a running cluster', () => {
     // Retried, because the leadership can move on a busy machine.
     await eventually(async () => {
       const { followers } = await cluster().roles();
-      const { operators } = clientsOf(followers[0].address);
+      const { operators } = connect(followers[0].address);
       const before = await operators.status({}, { deadlineMs });
       const after = await operators.transferLeadership({}, { deadlineMs });
       expect(after.leaderId).not.toBe(before.leaderId);
@@ -82,7 +82,7 @@ it('a leader that shuts down hands over to a node that answers', async () => {
 /** Stops the leader while its first follower is frozen. False if nobody took over in time. */
 async function handsOverToLiving(): Promise<boolean> {
   const leader = await cluster().leader();
-  const { members } = await clientsOf(leader.address).operators.status({}, { deadlineMs });
+  const { members } = await connect(leader.address).operators.status({}, { deadlineMs });
   // Sorted by ID. If two nodes are equally up to date, the leader asks the first one.
   const first = required(
     members.find(({ address }) => address !== leader.address),
@@ -112,7 +112,7 @@ it('a member that was offline catches up, even if the leader joined in the meant
   const { address, name } = joined;
   await eventually(async () => {
     if (await joined.leads()) return;
-    const { operators } = clientsOf((await cluster().leader()).address);
+    const { operators } = connect((await cluster().leader()).address);
     const { members } = await operators.status({}, { deadlineMs });
     const member = members.find((each) => each.name === name);
     if (member === undefined) await operators.addMember({ name, address }, { deadlineMs });
@@ -121,7 +121,7 @@ it('a member that was offline catches up, even if the leader joined in the meant
   }, patiently);
   await away.launch();
   await eventually(async () => {
-    const { members } = await clientsOf(away.address).operators.status({}, { deadlineMs });
+    const { members } = await connect(away.address).operators.status({}, { deadlineMs });
     expect(members.map((member) => member.name)).toContain(name);
   }, patiently);
 });

@@ -13,8 +13,8 @@ const deadlineMs = 5_000;
 const network = openNetwork();
 // Registered first, so it runs when the nodes have ended.
 afterAll(async () => (await network).close());
-const { cleanUp, clientsOf, cluster } = testCluster(async () => ({
-  nodeEnv: (await network).envOf,
+const { cleanUp, connect, cluster } = testCluster(async () => ({
+  nodeEnv: (await network).getEnv,
 }));
 
 type Cut = (cuts: OneWayNetwork, leader: LockmgrNode, follower: LockmgrNode) => void;
@@ -55,8 +55,8 @@ describe('a leader that', () => {
 
     cuts.heal();
     await eventually(async () => {
-      const status = await clientsOf(leader.address).operators.status({}, { deadlineMs });
-      const there = await clientsOf(successor.address).operators.status({}, { deadlineMs });
+      const status = await connect(leader.address).operators.status({}, { deadlineMs });
+      const there = await connect(successor.address).operators.status({}, { deadlineMs });
       expect(status.leaderId).toBe(there.leaderId);
       expect(status.appliedIndex).toBe(there.appliedIndex);
     }, patiently);
@@ -72,7 +72,7 @@ describe('a leader that', () => {
     await eventually(async () => {
       cuts.heal();
       const { leader, followers } = await cluster().roles();
-      const { operators } = clientsOf(leader.address);
+      const { operators } = connect(leader.address);
       const { term } = await operators.status({}, { deadlineMs });
       cuts.cut(followers[0], leader);
       await using client = createLockClient({ addresses: cluster().addresses });
@@ -111,7 +111,7 @@ describe('the history of clients', () => {
 /** Tokens of a lock's holders according to this node; null if it doesn't answer. */
 async function tokensAt({ address }: LockmgrNode, key: string): Promise<readonly bigint[] | null> {
   try {
-    const { lock } = await clientsOf(address).locks.get({ key }, { deadlineMs: 500 });
+    const { lock } = await connect(address).locks.get({ key }, { deadlineMs: 500 });
     return lock?.holders.map(({ token }) => token) ?? [];
   } catch (error) {
     if (error instanceof GrpcError) return null;

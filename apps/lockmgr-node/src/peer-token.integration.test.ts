@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { ExitCode } from '@windlass/errors';
-import { asBuffer, callMetadata, pathOf } from '@windlass/grpc';
+import { asBuffer, callMetadata, getMethodPath } from '@windlass/grpc';
 import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { useLocks } from '@windlass/lock-client/testing';
 import { encodeSessionRequest } from '@windlass/lock-wire';
@@ -25,7 +25,7 @@ const [older, newer] = ['0f1e2d3c4b5a69780f1e2d3c', '8796a5b4c3d2e1f08796a5b4'];
 let peerToken = older;
 const sessionsPerAddress = 100;
 
-const { cleanUp, clientsOf, cluster } = testCluster(() =>
+const { cleanUp, connect, cluster } = testCluster(() =>
   Promise.resolve({
     nodeEnv: () => ({
       PEER_TOKEN: peerToken,
@@ -38,7 +38,7 @@ const { cleanUp, clientsOf, cluster } = testCluster(() =>
 const service = '/windlass.lock.internal.v1.RaftService';
 
 /** The status of an internal call with these bytes, which are invalid. */
-function codeOf(address: string, method: string, token: string | null): Promise<number> {
+function fetchStatusCode(address: string, method: string, token: string | null): Promise<number> {
   const client = new Client(address, credentials.createInsecure());
   cleanUp(() => client.close());
   const metadata = new Metadata();
@@ -58,7 +58,7 @@ function codeOf(address: string, method: string, token: string | null): Promise<
   });
 }
 
-async function refusalsOf(node: LockmgrNode): Promise<number> {
+async function countRejections(node: LockmgrNode): Promise<number> {
   const text = await (await fetch(`${node.httpUrl()}/metrics`)).text();
   const found = /^windlass_lockmgr_peer_refusals_total\{[^}]*reason="token"[^}]*\} (\d+)$/m.exec(
     text,
@@ -70,17 +70,17 @@ describe('a cluster with PEER_TOKEN', () => {
   it('rejects all internal calls without it, before it decodes them', async () => {
     const [node] = cluster().nodes;
     if (node === undefined) throw new Error('no node');
-    const before = await refusalsOf(node);
+    const before = await countRejections(node);
     const beganMs = performance.now();
     const methods = ['Exchange', 'InstallSnapshot', 'Probe', 'Form', 'Join'];
     for (const method of methods) {
       for (const token of [null, newer]) {
-        expect(await codeOf(node.address, method, token)).toBe(status.UNAUTHENTICATED);
+        expect(await fetchStatusCode(node.address, method, token)).toBe(status.UNAUTHENTICATED);
       }
       // With the right token, the caller learns that its bytes are invalid.
-      expect(await codeOf(node.address, method, older)).toBe(status.INVALID_ARGUMENT);
+      expect(await fetchStatusCode(node.address, method, older)).toBe(status.INVALID_ARGUMENT);
     }
-    expect(await refusalsOf(node)).toBe(before + 2 * methods.length);
+    expect(await countRejections(node)).toBe(before + 2 * methods.length);
     const linesMax = 1 + Math.floor((performance.now() - beganMs) / rejectionLogIntervalMs);
     // Lines are written after the answers.
     const lines = await eventually(async () => {
@@ -96,7 +96,7 @@ describe('a cluster with PEER_TOKEN', () => {
 
   it('rejects nodes with another one', async () => {
     const leader = await cluster().leader();
-    const before = await refusalsOf(leader);
+    const before = await countRejections(leader);
     peerToken = newer;
     cleanUp(() => {
       peerToken = older;
@@ -104,10 +104,10 @@ describe('a cluster with PEER_TOKEN', () => {
     const stranger = await cluster().launchExtra();
     cleanUp(async () => void (await stranger.kill()));
     await eventually(async () => {
-      expect(await refusalsOf(leader)).toBeGreaterThan(before + 10);
+      expect(await countRejections(leader)).toBeGreaterThan(before + 10);
     }, patiently);
     expect(await stranger.isReady()).toBe(false);
-    const { members } = await clientsOf(leader.address).operators.status({}, { deadlineMs });
+    const { members } = await connect(leader.address).operators.status({}, { deadlineMs });
     expect(members).toHaveLength(3);
   });
 
@@ -121,12 +121,12 @@ describe('a cluster with PEER_TOKEN', () => {
     for (const next of [`${older},${newer}`, `${newer},${older}`, newer]) {
       peerToken = next;
       await restartedAll(cluster(), users.goOn);
-      rejected.push(await Promise.all(cluster().nodes.map(refusalsOf)));
+      rejected.push(await Promise.all(cluster().nodes.map(countRejections)));
     }
     await users.stop();
     expect(rejected.flat()).toEqual(Array.from({ length: 9 }, () => 0));
     for (const { address } of cluster().nodes) {
-      expect(await codeOf(address, 'Probe', older)).toBe(status.UNAUTHENTICATED);
+      expect(await fetchStatusCode(address, 'Probe', older)).toBe(status.UNAUTHENTICATED);
     }
   });
 
@@ -134,7 +134,7 @@ describe('a cluster with PEER_TOKEN', () => {
     // Retried, because the leadership can move in the meantime, even to the node that was called.
     await eventually(async () => {
       const { leader, followers } = await cluster().roles();
-      const { locks } = clientsOf(followers[0].address);
+      const { locks } = connect(followers[0].address);
       const { sessionId } = await locks.openSession({}, { deadlineMs });
       const key = `taken-${sessionId}`;
       const acquire = { key };
@@ -146,7 +146,7 @@ describe('a cluster with PEER_TOKEN', () => {
       });
       await locks.forceRelease(request, { deadlineMs, metadata: proof() });
       await eventually(async () => {
-        expect(await actorsOf(leader, key)).toMatch(/"actor":"node at 127\.0\.0\.1:\d+"/);
+        expect(await readAuditLines(leader, key)).toMatch(/"actor":"node at 127\.0\.0\.1:\d+"/);
       });
       await locks.acquire({ sessionId, acquire }, { deadlineMs });
       const metadata = new Metadata();
@@ -155,7 +155,7 @@ describe('a cluster with PEER_TOKEN', () => {
       metadata.set('authorization', `Bearer ${peerToken}`);
       expect(await forcedBy(leader.address, key, metadata)).toBe(status.OK);
       await eventually(async () => {
-        expect(await actorsOf(leader, key)).toContain('"actor":"root"');
+        expect(await readAuditLines(leader, key)).toContain('"actor":"root"');
       });
     }, patiently);
   });
@@ -201,7 +201,7 @@ describe('clients of this cluster', () => {
   });
 
   it("can't use up all sessions, whichever nodes they call", async () => {
-    const clients = cluster().addresses.map((address) => clientsOf(address).locks);
+    const clients = cluster().addresses.map((address) => connect(address).locks);
     const pretended = { 'windlass-client': '10.0.0.9' };
     const open = (index: number, metadata = pretended) => {
       const locks = clients[index % clients.length];
@@ -240,7 +240,7 @@ it('limits the watches of a client', async () => {
   const error = await new Promise((resolve) => {
     for (let count = 0; count <= sessionsPerAddress; count += 1) {
       const asIs = (message: Buffer) => message;
-      const stream = client.makeServerStreamRequest(pathOf(watch), asBuffer, asIs, bytes);
+      const stream = client.makeServerStreamRequest(getMethodPath(watch), asBuffer, asIs, bytes);
       stream.on('error', resolve).resume();
     }
   });
@@ -260,7 +260,7 @@ function greet(address: string, metadata: Readonly<Record<string, string>>): Pro
   const client = new Client(address, credentials.createInsecure());
   cleanUp(() => client.close());
   const asIs = (bytes: Buffer) => bytes;
-  const path = pathOf(LockService.method.session);
+  const path = getMethodPath(LockService.method.session);
   const stream = client.makeBidiStreamRequest(path, asBuffer, asIs, callMetadata(metadata));
   const hello = { sessionId: 0, ttlMs: 60_000, clientName: '' };
   const frame = { hello, operations: [], acknowledgedSequence: 0, frame: 1 };
@@ -279,7 +279,7 @@ function forcedBy(address: string, key: string, metadata: Metadata): Promise<num
   const request = create(forceRelease.input, { key, reason: 'test' });
   return new Promise((resolve) => {
     client.makeUnaryRequest<Uint8Array, Buffer>(
-      pathOf(forceRelease),
+      getMethodPath(forceRelease),
       asBuffer,
       (bytes) => bytes,
       toBinary(forceRelease.input, request),
@@ -290,7 +290,7 @@ function forcedBy(address: string, key: string, metadata: Metadata): Promise<num
 }
 
 /** The log lines about a lock. */
-async function actorsOf(node: LockmgrNode, key: string): Promise<string> {
+async function readAuditLines(node: LockmgrNode, key: string): Promise<string> {
   const lines = (await readLog(node)).split('\n');
   return lines.filter((line) => line.includes(`"key":"${key}"`)).join('\n');
 }

@@ -41,7 +41,7 @@ function onlyNode() {
   return required(cluster.nodes[0], 'a node');
 }
 
-function callsOf() {
+function connect() {
   const how = { credentials: credentials.createInsecure(), metrics: createMetrics('test') };
   const nodes = grpcClient(RaftService, onlyNode().address, how);
   const { close, operators } = nodeClients(onlyNode().address);
@@ -56,7 +56,7 @@ function callsOf() {
 }
 
 async function memberCount(): Promise<number> {
-  const { close, operators } = callsOf();
+  const { close, operators } = connect();
   const { members } = await operators.status({}, { deadlineMs });
   close();
   return members.length;
@@ -78,7 +78,7 @@ async function runBeside(peer: string): Promise<{ readonly code: unknown; readon
 
 describe('a node whose program is too old', () => {
   it("isn't added, and the error has the versions", async () => {
-    const { close, operators } = callsOf();
+    const { close, operators } = connect();
     const name = 'lockmgr-old';
     const peer = await standInPeer({ name, memberId: 77n, machineVersionMax: 0 });
     const { address } = peer;
@@ -100,7 +100,7 @@ describe('a node whose program is too old', () => {
   });
 
   it("can't join by its name either", async () => {
-    const { close, nodes, operators } = callsOf();
+    const { close, nodes, operators } = connect();
     const { clusterId, name } = await operators.status({}, { deadlineMs });
     const member = { id: 78n, name, address: '127.0.0.1:1' };
     const rejected = nodes.join({ clusterId, member }, { deadlineMs });

@@ -14,7 +14,7 @@ import {
   temporaryFolder,
 } from '@windlass/testkit';
 import { afterAll, expect, it } from 'vitest';
-import { operatorOf } from './testing/operator.ts';
+import { connectOperator } from './testing/operator.ts';
 import { runCommand } from './testing/run-command.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -33,16 +33,16 @@ afterAll(async () => {
   folder.remove();
 }, 60_000);
 
-async function start(region: Region, portOf: ReadonlyMap<Region, number>): Promise<void> {
+async function start(region: Region, ports: ReadonlyMap<Region, number>): Promise<void> {
   const cluster = await startLockmgr({
     nodes: 1,
     dataDir: join(folder.path, region),
     env: { ...common, REGION_ID: region, REGION_TOKEN: 'a-token-of-the-regions' },
     nodeEnv: () => ({
-      REGION_PORT: String(portOf.get(region)),
+      REGION_PORT: String(ports.get(region)),
       REGION_PEERS: listed
         .filter((name) => name !== region)
-        .map((name) => `${name}=127.0.0.1:${portOf.get(name)}`)
+        .map((name) => `${name}=127.0.0.1:${ports.get(name)}`)
         .join(),
     }),
   });
@@ -57,26 +57,26 @@ const common = {
   LOCK_MAX_TIMEOUT_MS: '20000',
 };
 
-function nodeOf(region: Region): LockmgrNode {
+function getNode(region: Region): LockmgrNode {
   const node = clusters.get(region)?.nodes[0];
   if (node === undefined) throw new Error(`${region} was not started`);
   return node;
 }
 
 function clientIn(region: Region): LockClient {
-  const client = createLockClient({ addresses: [nodeOf(region).address], scope: 'global', ttlMs });
+  const client = createLockClient({ addresses: [getNode(region).address], scope: 'global', ttlMs });
   closings.push(client.close);
   return client;
 }
 
 function operatorIn(region: Region) {
-  const operator = operatorOf(nodeOf(region).address, adminToken);
+  const operator = connectOperator(getNode(region).address, adminToken);
   closings.push(operator.close);
   return operator;
 }
 
 function command(region: Region, argv: readonly string[]) {
-  const { address, dataFolder } = nodeOf(region);
+  const { address, dataFolder } = getNode(region);
   return runCommand(argv, {
     ...common,
     REGION_ID: region,
@@ -87,21 +87,21 @@ function command(region: Region, argv: readonly string[]) {
 
 /** Also waits until east has noticed it. */
 async function lose(region: Region): Promise<void> {
-  await nodeOf(region).kill();
+  await getNode(region).kill();
   const east = operatorIn('east');
   await eventually(async () => expect((await east.status()).leaderId).toBe(0n), patiently);
 }
 
 async function installAnew(region: Region): Promise<void> {
-  await nodeOf(region).stop();
-  rmSync(nodeOf(region).dataFolder, { recursive: true });
-  await nodeOf(region).start();
+  await getNode(region).stop();
+  rmSync(getNode(region).dataFolder, { recursive: true });
+  await getNode(region).start();
 }
 
 async function restart(regions: readonly Region[]): Promise<void> {
   for (const region of regions) {
-    await nodeOf(region).stop();
-    await nodeOf(region).start();
+    await getNode(region).stop();
+    await getNode(region).start();
   }
 }
 
@@ -112,11 +112,11 @@ it(
     const portOf = new Map(names.map((name, index) => [name, ports[index] ?? 0]));
     await Promise.all(listed.map((region) => start(region, portOf)));
     const held = await eventually(() => clientIn('east').acquire('kept'), patiently);
-    const regionsOf = async (region: Region) => (await operatorIn(region).status()).regions;
+    const fetchRegions = async (region: Region) => (await operatorIn(region).status()).regions;
     const told = (ids: readonly Region[], mayBeLost: boolean) =>
       ids.toSorted().map((id) => expect.objectContaining({ id, mayBeLost }));
     await eventually(
-      async () => expect(await regionsOf('west')).toEqual(told(['east', 'west'], false)),
+      async () => expect(await fetchRegions('west')).toEqual(told(['east', 'west'], false)),
       patiently,
     );
 
@@ -131,21 +131,21 @@ it(
     }, patiently);
     for (const region of names) {
       await eventually(
-        async () => expect(await regionsOf(region)).toEqual(told(names, true)),
+        async () => expect(await fetchRegions(region)).toEqual(told(names, true)),
         patiently,
       );
     }
     expect(await clientIn('south').tryAcquire('kept')).toBeNull();
 
     await operatorIn('south').remove('west/lockmgr-0');
-    await nodeOf('west').stop();
+    await getNode('west').stop();
     listed = ['east', 'south'];
     await restart(listed);
     expect(await eventually(() => clientIn('south').tryAcquire('kept'), patiently)).toBeNull();
 
     // No majority is left.
     const backup = join(folder.path, 'backup');
-    const address = nodeOf('south').address;
+    const address = getNode('south').address;
     const saved = ['backup', '--scope=global', '--file', backup, '--address', address];
     expect(await command('east', saved)).toMatchObject({ exitCode: 0 });
     const early = await command('east', ['reset-regions']);

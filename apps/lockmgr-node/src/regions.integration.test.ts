@@ -28,12 +28,12 @@ afterAll(async () => {
   await regions?.stop();
 }, 60_000);
 
-function clusterOf(region: Region): LockmgrCluster {
+function getCluster(region: Region): LockmgrCluster {
   return required(regions, 'the regions').clusters[region];
 }
 
 function clientIn(region: Region, scope: 'regional' | 'global' = 'global'): LockClient {
-  const client = createLockClient({ addresses: clusterOf(region).addresses, scope });
+  const client = createLockClient({ addresses: getCluster(region).addresses, scope });
   clients.push(client);
   return client;
 }
@@ -60,7 +60,7 @@ describe('global locks', { timeout: 200_000 }, () => {
   });
 
   it("can be taken through a node that isn't a member yet, like regional ones", async () => {
-    const extra = await clusterOf('east').launchExtra();
+    const extra = await getCluster('east').launchExtra();
     for (const scope of ['global', 'regional'] as const) {
       const client = createLockClient({ addresses: [extra.address], scope });
       clients.push(client);
@@ -81,7 +81,7 @@ describe('global locks', { timeout: 200_000 }, () => {
   });
 
   it('can be seen with the commands of the documentation, like regional ones', async () => {
-    const [address = ''] = clusterOf('east').addresses;
+    const [address = ''] = getCluster('east').addresses;
     const folder = temporaryFolder();
     const run = (document: string, part: string) => {
       const example = required(
@@ -110,7 +110,7 @@ describe('global locks', { timeout: 200_000 }, () => {
       import { createLockClient } from '@windlass/lock-client';
       const invoice = 42;
       const saveInvoice = async (...written) => console.log(...written);
-      ${example.replace('lockmgr:9090', clusterOf('west').addresses[0] ?? '')}
+      ${example.replace('lockmgr:9090', getCluster('west').addresses[0] ?? '')}
       await locks.close();`;
     expect(await runTypescript('docs/regions.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
   });
@@ -118,13 +118,13 @@ describe('global locks', { timeout: 200_000 }, () => {
   it('survive the loss of a region, even that of the leader', async () => {
     const client = clientIn('east');
     const before = await client.acquire('kept');
-    await Promise.all(clusterOf('west').nodes.map((node) => node.kill()));
+    await Promise.all(getCluster('west').nodes.map((node) => node.kill()));
     const other = clientIn('south');
     expect(await eventually(() => other.tryAcquire('kept'), patiently)).toBeNull();
     const after = await eventually(() => other.acquire('new'), patiently);
     expect(after.token).toBeGreaterThan(before.token);
     expect(before.signal.aborted).toBe(false);
-    await Promise.all(clusterOf('west').nodes.map((node) => node.start()));
+    await Promise.all(getCluster('west').nodes.map((node) => node.start()));
     const returned = clientIn('west');
     expect(await eventually(() => returned.tryAcquire('kept'), patiently)).toBeNull();
   });

@@ -14,7 +14,7 @@ import {
   temporaryFolder,
 } from '@windlass/testkit';
 import { afterAll, expect, it } from 'vitest';
-import { operatorOf } from './testing/operator.ts';
+import { connectOperator } from './testing/operator.ts';
 import { runCommand } from './testing/run-command.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -86,20 +86,20 @@ async function hasNoLeader(region: Region): Promise<void> {
   await eventually(async () => expect((await operator.status()).leaderId).toBe(0n), patiently);
 }
 
-function nodeOf(region: Region): LockmgrNode {
+function getNode(region: Region): LockmgrNode {
   const node = clusters.get(region)?.nodes[0];
   if (node === undefined) throw new Error(`${region} was not started`);
   return node;
 }
 
 function clientIn(region: Region): LockClient {
-  const client = createLockClient({ addresses: [nodeOf(region).address], scope: 'global' });
+  const client = createLockClient({ addresses: [getNode(region).address], scope: 'global' });
   closings.push(client.close);
   return client;
 }
 
 function operatorIn(region: Region) {
-  const operator = operatorOf(nodeOf(region).address, adminToken);
+  const operator = connectOperator(getNode(region).address, adminToken);
   closings.push(operator.close);
   return operator;
 }
@@ -107,7 +107,7 @@ function operatorIn(region: Region) {
 async function reset(regions: readonly Region[]): Promise<void> {
   await Promise.all(
     regions.map(async (region) => {
-      const { address, dataFolder } = nodeOf(region);
+      const { address, dataFolder } = getNode(region);
       const env = { REGION_ID: region, DATA_FOLDER: dataFolder, ADVERTISED_ADDRESS: address };
       const ended = await runCommand(['reset-regions'], { ...common, ...env });
       expect(ended).toMatchObject({ exitCode: 0 });
@@ -116,8 +116,8 @@ async function reset(regions: readonly Region[]): Promise<void> {
 }
 
 async function restart(regions: readonly Region[]): Promise<void> {
-  await Promise.all(regions.map((region) => nodeOf(region).stop()));
-  await Promise.all(regions.map((region) => nodeOf(region).start()));
+  await Promise.all(regions.map((region) => getNode(region).stop()));
+  await Promise.all(regions.map((region) => getNode(region).start()));
 }
 
 /** With a unary call, because the client library retries others for a long time. */

@@ -2,8 +2,8 @@
 
 import { escapeControls } from '@windlass/base';
 import { createReconcilerStore } from '@windlass/database-store';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
-import { connectPostgres, postgresOptionsOf } from '@windlass/postgres';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
+import { connectPostgres, toPostgresOptions } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
 import { createClusterReader } from './read-cluster.ts';
@@ -21,7 +21,7 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
   const level = command === '--dry-run' ? 'info' : 'warn';
   const log = createLog({ app, level, format: settings.logFormat ?? 'text' });
   const metrics = createMetrics(app);
-  const postgres = await connectPostgres({ ...postgresOptionsOf(settings), log, metrics });
+  const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   const store = createReconcilerStore(postgres);
   try {
     switch (command) {
@@ -34,7 +34,7 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
         print('cleared; a new leader takes over within a second');
         break;
       case '--dry-run': {
-        const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+        const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
         const { signal } = new AbortController();
         const readCluster = createClusterReader(kube);
         const deps = { store, readCluster, log, settings, signal };

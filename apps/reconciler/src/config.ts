@@ -1,10 +1,10 @@
 import {
   defineSettings,
   httpSettings,
+  type InferSettings,
   kubeSettings,
   lifecycleSettings,
   postgresSettings,
-  type SettingsOf,
   setting,
   telemetrySettings,
 } from '@windlass/config';
@@ -51,4 +51,4 @@ export const settings = defineSettings(
   },
 );
 
-export type ReconcilerSettings = SettingsOf<typeof settings>;
+export type ReconcilerSettings = InferSettings<typeof settings>;

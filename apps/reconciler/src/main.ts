@@ -2,9 +2,9 @@
 import { loadSettings } from '@windlass/config';
 import { createReconcilerStore } from '@windlass/database-store';
 import { serveProbes } from '@windlass/http';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectPostgres, postgresOptionsOf } from '@windlass/postgres';
+import { connectPostgres, toPostgresOptions } from '@windlass/postgres';
 import { startReconciler } from './app.ts';
 import { isCommand, runCommand } from './commands.ts';
 import { settings as definition, type ReconcilerSettings } from './config.ts';
@@ -24,11 +24,11 @@ async function start(context: AppContext<ReconcilerSettings>): Promise<void> {
   const health = createHealth();
   await serveProbes(context, health);
 
-  const postgres = await connectPostgres({ ...postgresOptionsOf(settings), log, metrics });
+  const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   scope.onStop('postgres', postgres.close);
   health.readiness('postgres', postgres.ping);
 
-  const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+  const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
   scope.onStop('kubernetes', kube.close);
   health.readiness('kubernetes', () => kube.version());
 

@@ -9,7 +9,7 @@ const postgres = (name: string, version: number, replicas = 1): KubeObject & { s
 });
 
 /** A cluster that only has KubeDB's PostgreSQL. It records which objects were read in full. */
-function clusterOf(
+function createFakeCluster(
   objects: Map<string, KubeObject>,
   requests: readonly KubeObject[] = [],
   afterList: () => void = () => undefined,
@@ -40,7 +40,7 @@ function clusterOf(
 
 it('reads only changed resources again, and forgets deleted ones', async () => {
   const objects = new Map(['a', 'b', 'c'].map((name) => [name, postgres(name, 1)]));
-  const { kube, read } = clusterOf(objects);
+  const { kube, read } = createFakeCluster(objects);
   const readCluster = createClusterReader(kube);
   const { signal } = new AbortController();
   const replicas = async () =>
@@ -72,10 +72,10 @@ it('knows the request behind each change, even if it ends while the cluster is r
   });
   const objects = new Map([['a', postgres('a', 1, 3)]]);
   const requests = [request('Progressing')];
-  const running = await createClusterReader(clusterOf(objects, requests).kube)(signal);
+  const running = await createClusterReader(createFakeCluster(objects, requests).kube)(signal);
   expect(running.resources.get('a')).toMatchObject({ reading: { isPaused: true }, requests: [] });
 
-  const { kube } = clusterOf(objects, requests, () => {
+  const { kube } = createFakeCluster(objects, requests, () => {
     objects.set('a', postgres('a', 2, 5));
     requests[0] = request('Successful');
   });

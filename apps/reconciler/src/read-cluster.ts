@@ -46,7 +46,7 @@ const singlesAtOnce = 8;
 
 const labelSelector = `${labelNames.managedBy}=${managerName}`;
 
-export function kindOf({
+export function formatKind({
   engine,
   operator,
 }: {
@@ -77,7 +77,7 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         known.set(driver, read);
         // After the resources, so that the request behind each change is either running or finished.
         const { running, finished } = await readRequests(kube, driver, signal);
-        kinds.add(kindOf(driver));
+        kinds.add(formatKind(driver));
         for (const [name, { reading, operation }] of read) {
           const isPaused = reading.isPaused || running.has(name);
           resources.set(name, {
@@ -88,7 +88,7 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         }
       } catch (error) {
         if (signal.aborted || !(error instanceof KubeError)) throw error;
-        failures.set(kindOf(driver), error);
+        failures.set(formatKind(driver), error);
       }
     }
     return { kinds, failures, resources };
@@ -154,12 +154,12 @@ async function readRequests(
   signal: AbortSignal,
 ): Promise<Requests> {
   if (requests === null) return { running: new Set(), finished: new Map() };
-  const { kind, read, targetNameOf } = requests;
+  const { kind, read, getTargetName } = requests;
   const found: KubeObject[] = [];
   await eachPage(kube, kind, {}, signal, (items) => found.push(...items));
   const running = found.filter((request) => read(request).phase === RequestPhase.Progressing);
   return {
-    running: new Set(running.map(targetNameOf)),
+    running: new Set(running.map(getTargetName)),
     finished: finishedRequests(requests, found),
   };
 }

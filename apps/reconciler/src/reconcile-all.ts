@@ -9,7 +9,7 @@ import {
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
 import { isTransient } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
-import { type ClusterReader, kindOf, type ObservedResource } from './read-cluster.ts';
+import { type ClusterReader, formatKind, type ObservedResource } from './read-cluster.ts';
 
 export type ReconcileDeps = {
   readonly store: Pick<ReconcilerStore, 'listSettled' | 'startFix' | 'adopt'>;
@@ -35,7 +35,7 @@ export async function reconcileAll(deps: ReconcileDeps, term: string | null): Pr
   for (const row of rows) {
     if (deps.signal.aborted) break;
     const { database } = row;
-    if (!cluster.kinds.has(kindOf(database))) {
+    if (!cluster.kinds.has(formatKind(database))) {
       // Without an operator, it never reached the cluster.
       if (database.operator !== null) found.unseen += 1;
       continue;
@@ -75,7 +75,7 @@ async function reconcile(
   if (term === null) return;
   const adopted = adoptedChange(plan);
   const fix = nextFix(plan);
-  if (adopted !== null) await store.adopt(term, database, adopted, reasonOf(plan, 'adopt'));
+  if (adopted !== null) await store.adopt(term, database, adopted, findReason(plan, 'adopt'));
   else if (fix !== null && isHeldBack(row, Date.now())) {
     found['held-back'] += 1;
     log.warn('repair_held_back', { database: name, fixes: row.fixes });
@@ -87,7 +87,7 @@ async function reconcile(
   }
 }
 
-function reasonOf(plan: readonly Difference[], action: Difference['action']): string {
+function findReason(plan: readonly Difference[], action: Difference['action']): string {
   return plan.find((difference) => difference.action === action)?.reason ?? '';
 }
 

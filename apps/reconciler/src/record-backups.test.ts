@@ -4,13 +4,13 @@ import { expect, it } from 'vitest';
 import { type RecordBackupsDeps, recordBackups } from './record-backups.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
-const timeOf = (day: number) => new Date(Date.UTC(2026, 0, day));
+const toDate = (day: number) => new Date(Date.UTC(2026, 0, day));
 
 function snapshot(namespace: string, phase: string, day: number) {
   return {
     metadata: { namespace },
     spec: { appRef: { name: 'orders' } },
-    status: { phase, snapshotTime: timeOf(day).toISOString() },
+    status: { phase, snapshotTime: toDate(day).toISOString() },
   };
 }
 
@@ -41,8 +41,8 @@ it('records the newest good backup of each resource, from one list for all engin
     [snapshot('other', 'Succeeded', 5)],
   ];
   const last = [
-    { namespace: 'shop', resourceName: 'orders', at: timeOf(2) },
-    { namespace: 'other', resourceName: 'orders', at: timeOf(5) },
+    { namespace: 'shop', resourceName: 'orders', at: toDate(2) },
+    { namespace: 'other', resourceName: 'orders', at: toDate(5) },
   ];
   expect(await writtenFor(pages)).toEqual([['1', ['kubedb'], last]]);
 });

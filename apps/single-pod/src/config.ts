@@ -2,7 +2,7 @@ import { settings as api } from '@windlass/app-api';
 import { settings as reconciler } from '@windlass/app-reconciler';
 import { settings as watcher } from '@windlass/app-watcher';
 import { settings as worker } from '@windlass/app-worker';
-import { defineSettings, type SettingsOf } from '@windlass/config';
+import { defineSettings, type InferSettings } from '@windlass/config';
 
 /** The settings of all four apps, without duplicates. Port and rules are those of the API. */
 export const settings = defineSettings(
@@ -12,4 +12,4 @@ export const settings = defineSettings(
   { refine: () => api.rules },
 );
 
-export type SinglePodSettings = SettingsOf<typeof settings>;
+export type SinglePodSettings = InferSettings<typeof settings>;

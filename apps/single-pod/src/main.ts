@@ -12,7 +12,7 @@ import { startWorker } from '@windlass/app-worker';
 import { loadSettings } from '@windlass/config';
 import { createDatabaseStore, createReconcilerStore } from '@windlass/database-store';
 import { createDeploymentStores } from '@windlass/deployment-store';
-import { connectKube, type KubeClient, KubeconfigError, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } from '@windlass/kube';
 import {
   type AppContext,
   bootApp,
@@ -21,14 +21,14 @@ import {
   type Scope,
   startComponent,
 } from '@windlass/lifecycle';
-import { type Bus, connectNats, natsOptionsOf } from '@windlass/nats';
+import { type Bus, connectNats, toNatsOptions } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
   createRecoveryStore,
   createTeamStore,
-  postgresOptionsOf,
   readInstallation,
+  toPostgresOptions,
 } from '@windlass/postgres';
 import { settings as definition, type SinglePodSettings } from './config.ts';
 
@@ -42,10 +42,10 @@ if (isCommand(command)) {
 
 async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const { settings, scope, metrics } = context;
-  const logOf = (part: string) => context.log.child({ part });
+  const createChildLog = (part: string) => context.log.child({ part });
   const health = createHealth();
   const postgres = await connectPostgres({
-    ...postgresOptionsOf(settings),
+    ...toPostgresOptions(settings),
     log: context.log,
     metrics,
   });
@@ -57,7 +57,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const kube = await connectCluster(context);
 
   health.liveness('api', () => undefined);
-  const log = logOf('api');
+  const log = createChildLog('api');
   const journal = createJournal(postgres);
   const recovery = createRecoveryStore(postgres);
   const api = await startApi({
@@ -85,10 +85,10 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   // A restart doesn't fix NATS, and would stop the API too. So these parts wait, and don't fail.
   const stopped = once(scope.signal, 'abort').then(() => null);
   const usableBus = Promise.race([api.usableBus, stopped]);
-  part('workers', logOf('worker'), async (componentScope) => {
+  part('workers', createChildLog('worker'), async (componentScope) => {
     const bus = await usableBus;
     if (bus === null) return;
-    const log = logOf('worker');
+    const log = createChildLog('worker');
     startWorker({
       ...stores,
       settings,
@@ -102,16 +102,16 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
       scope: componentScope,
     });
   });
-  part('watcher', logOf('watcher'), async (componentScope, componentHealth) => {
+  part('watcher', createChildLog('watcher'), async (componentScope, componentHealth) => {
     const bus = await usableBus;
     if (bus === null) return;
-    const log = logOf('watcher');
+    const log = createChildLog('watcher');
     // Without the cluster, the API still accepts requests. So it must stay ready.
     const health = { ...componentHealth, readiness: componentHealth.optional };
     startWatcher({ settings, bus, kube, log, metrics, health, scope: componentScope });
   });
-  part('reconciler', logOf('reconciler'), async (componentScope) => {
-    const log = logOf('reconciler');
+  part('reconciler', createChildLog('reconciler'), async (componentScope) => {
+    const log = createChildLog('reconciler');
     const reconcilerStore = createReconcilerStore(postgres);
     startReconciler({
       settings,
@@ -135,7 +135,7 @@ function busConnector({
   let connecting: Promise<Bus> | null = null;
   scope.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
   return () => {
-    const options = { ...natsOptionsOf(settings), name: app, log, metrics, signal: scope.signal };
+    const options = { ...toNatsOptions(settings), name: app, log, metrics, signal: scope.signal };
     connecting ??= connectNats(options).catch((error: unknown) => {
       connecting = null;
       throw error;
@@ -152,7 +152,7 @@ async function connectCluster({
   metrics,
 }: AppContext<SinglePodSettings>): Promise<KubeClient | null> {
   try {
-    const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+    const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
     scope.onStop('kubernetes', kube.close);
     return kube;
   } catch (error) {

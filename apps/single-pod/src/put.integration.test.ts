@@ -155,19 +155,19 @@ describe('a PUT', { timeout: 240_000 }, () => {
   });
 
   it('changes nothing because a webhook has rewritten the image', async () => {
-    const imageOf = async () => (await call('GET', 'rewritten')).body.image;
+    const fetchImage = async () => (await call('GET', 'rewritten')).body.image;
     // The API server needs a moment to load a webhook.
     await eventually(async () => {
       const { body } = await call('PUT', 'rewritten?dryRun=server', mirrored);
       expect(JSON.stringify(body.diff)).toContain(mirror);
     }, patiently);
     expect(await deploy('rewritten', mirrored)).toBe('202 1');
-    expect(await imageOf()).toBe(`${mirror}${web.image}`);
+    expect(await fetchImage()).toBe(`${mirror}${web.image}`);
     await edit('rewritten', 'set env deployment rewritten DEBUG=1');
     expect(await deploy('rewritten', mirrored)).toBe('200 1');
     await edit('rewritten', 'set image deployment rewritten rewritten=nginx:edited');
     expect(await deploy('rewritten', mirrored)).toBe('202 2');
-    expect(await imageOf()).toBe(`${mirror}${web.image}`);
+    expect(await fetchImage()).toBe(`${mirror}${web.image}`);
     expect(await deploy('rewritten', mirrored)).toBe('200 2');
   });
 });

@@ -163,7 +163,7 @@ async function restore(): Promise<void> {
 
 const key = (name: string) => ({ namespace: servers.cluster.namespace, name });
 const live = (name: string) => findObject(kube, deployments, key(name));
-const imageOf = async (name: string) =>
+const fetchImage = async (name: string) =>
   (await live(name))?.spec?.template?.spec?.containers[0]?.image;
 
 function requestBecomes(name: string, expected: object): Promise<void> {
@@ -212,12 +212,12 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     expect((await live('web'))?.spec?.template).toEqual(before);
     expect(await findObject(kube, services, key('web'))).not.toBeNull();
     await deploy('web', old);
-    expect(await imageOf('web')).toBe(old.image);
+    expect(await fetchImage('web')).toBe(old.image);
   });
 
   it("doesn't apply a waiting change over a later one", async () => {
     await requestBecomes('queued', { operation: 'ADOPT', status: 'SUCCESS' });
-    expect(await imageOf('queued')).toBe('nginx:3');
+    expect(await fetchImage('queued')).toBe('nginx:3');
   });
 
   it("doesn't create a deleted deployment again", async () => {
@@ -229,7 +229,7 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     await requestBecomes('replaced', { type: 'DELETE', status: 'SUCCESS' });
     const rejected = await call('PUT', 'deployments/replaced?wait=applied', old);
     expect(rejected.error.message).toContain(`windlass takeover ${installation}`);
-    expect(await imageOf('replaced')).toBe('nginx:2');
+    expect(await fetchImage('replaced')).toBe('nginx:2');
     expect(await takeOver('replaced', 'admin')).toMatchObject({ status: 'SUCCESS' });
     await deploy('replaced', old);
   });

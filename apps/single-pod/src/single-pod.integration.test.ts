@@ -201,14 +201,14 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const prefix = cluster.namespace;
     const [changed, lost] = [`${prefix}-a`, `${prefix}-b`];
     const write = { fieldManager: 'test' };
-    const keyOf = (name: string) => ({ namespace: null, name });
+    const toKey = (name: string) => ({ namespace: null, name });
     for (const name of [changed, lost]) {
       const labels = { 'windlass.dev/team': 'shop' };
       const annotations = { 'windlass.dev/users': 'ada,grace' };
       await kube.create(namespaces, { metadata: { name, labels, annotations } }, write);
     }
     onTestFinished(async () => {
-      for (const name of [changed, lost]) await kube.delete(namespaces, keyOf(name));
+      for (const name of [changed, lost]) await kube.delete(namespaces, toKey(name));
     });
     const expectNamespaces = (user: string, expected: readonly string[]) =>
       eventually(
@@ -232,9 +232,9 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect((await read()).status).toBe(200);
 
     const unlabel = { metadata: { labels: { 'windlass.dev/team': null } } };
-    await kube.mergePatch(namespaces, keyOf(lost), unlabel, write);
+    await kube.mergePatch(namespaces, toKey(lost), unlabel, write);
     const annotate = { metadata: { annotations: { 'windlass.dev/users': 'grace' } } };
-    await kube.mergePatch(namespaces, keyOf(changed), annotate, write);
+    await kube.mergePatch(namespaces, toKey(changed), annotate, write);
     await expectNamespaces('ada', []);
     await expectNamespaces('grace', [changed]);
     expect((await read()).status).toBe(404);

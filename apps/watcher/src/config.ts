@@ -1,10 +1,10 @@
 import {
   defineSettings,
   httpSettings,
+  type InferSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,
-  type SettingsOf,
   setting,
   telemetrySettings,
 } from '@windlass/config';
@@ -42,4 +42,4 @@ export const settings = defineSettings(
   },
 );
 
-export type WatcherSettings = SettingsOf<typeof settings>;
+export type WatcherSettings = InferSettings<typeof settings>;

@@ -1,9 +1,9 @@
 /** The entry point: reads the settings, connects, starts the watcher. Stops in reverse order. */
 import { loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, ensureStreams, natsOptionsOf, workerStreams } from '@windlass/nats';
+import { connectNats, ensureStreams, toNatsOptions, workerStreams } from '@windlass/nats';
 import { startWatcher } from './app.ts';
 import { settings as definition, type WatcherSettings } from './config.ts';
 
@@ -17,7 +17,7 @@ async function start(context: AppContext<WatcherSettings>): Promise<void> {
   await serveProbes(context, health);
 
   const bus = await connectNats({
-    ...natsOptionsOf(settings),
+    ...toNatsOptions(settings),
     name: app,
     log,
     metrics,
@@ -26,7 +26,7 @@ async function start(context: AppContext<WatcherSettings>): Promise<void> {
   scope.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
-  const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+  const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
   scope.onStop('kubernetes', kube.close);
 
   const { natsSubjectPrefix, natsStreamReplicas } = settings;

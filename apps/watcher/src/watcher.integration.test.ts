@@ -50,7 +50,7 @@ describe('the watcher', () => {
   it('publishes the name and version of a changed object', async () => {
     watcher();
     const created = await deploy('told');
-    const wake = await eventually(() => wakeOf('told'));
+    const wake = await eventually(() => fetchWake('told'));
     expect(wake).toMatchObject({ namespace: cluster.namespace, name: 'told' });
     expect(BigInt(wake.resourceVersion)).toBeGreaterThanOrEqual(
       BigInt(created.metadata.resourceVersion ?? '0'),
@@ -66,24 +66,24 @@ describe('the watcher', () => {
   it('publishes a deletion', async () => {
     watcher();
     await deploy('deleted');
-    const before = await eventually(() => sequenceOf('deleted'));
+    const before = await eventually(() => fetchSequence('deleted'));
     await kube.delete(deployments, { namespace: cluster.namespace, name: 'deleted' });
-    await eventually(async () => expect(await sequenceOf('deleted')).toBeGreaterThan(before));
+    await eventually(async () => expect(await fetchSequence('deleted')).toBeGreaterThan(before));
   });
 
   it("ignores objects that Windlass didn't create", async () => {
     watcher();
     await deploy('foreign', { 'app.kubernetes.io/managed-by': 'somebody' });
     await deploy('ours');
-    await eventually(() => wakeOf('ours'));
-    await expect(wakeOf('foreign')).rejects.toThrow('no message found');
+    await eventually(() => fetchWake('ours'));
+    await expect(fetchWake('foreign')).rejects.toThrow('no message found');
   });
 
   it('can run several times: each version causes only one message', async () => {
     watcher();
     watcher();
     await deploy('twice', {}, 0);
-    await eventually(() => wakeOf('twice'));
+    await eventually(() => fetchWake('twice'));
     const duplicates = /nats_publish_seconds_count\{[^}]*"duplicate"[^}]*\} [1-9]/;
     await eventually(async () => expect(await metrics.text()).toMatch(duplicates));
   });
@@ -159,7 +159,7 @@ function syncStream(): string {
   return streamName(nats.prefix, StreamKind.Sync);
 }
 
-function subjectOf(name: string): string {
+function toSubject(name: string): string {
   return `${nats.prefix}.deployments.sync.${cluster.namespace}.${name}`;
 }
 
@@ -168,12 +168,12 @@ async function newest(subject: string) {
   return manager.streams.getMessage(syncStream(), { last_by_subj: subject });
 }
 
-async function sequenceOf(name: string): Promise<number> {
-  return (await newest(subjectOf(name))).seq;
+async function fetchSequence(name: string): Promise<number> {
+  return (await newest(toSubject(name))).seq;
 }
 
-async function wakeOf(name: string) {
-  const stored = await newest(subjectOf(name));
+async function fetchWake(name: string) {
+  const stored = await newest(toSubject(name));
   const type = DeploymentWakeSchema.typeName;
   const decoded = decodeMessage(DeploymentWakeSchema, { type, payload: stored.data });
   if (!decoded.ok) throw new Error(decoded.error);

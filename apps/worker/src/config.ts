@@ -1,11 +1,11 @@
 import {
   defineSettings,
   httpSettings,
+  type InferSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,
   postgresSettings,
-  type SettingsOf,
   setting,
   telemetrySettings,
 } from '@windlass/config';
@@ -114,4 +114,4 @@ export const settings = defineSettings(
   },
 );
 
-export type WorkerSettings = SettingsOf<typeof settings>;
+export type WorkerSettings = InferSettings<typeof settings>;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { deduplicationIdOf } from './dead-letters.ts';
+import { toDeduplicationId } from './dead-letters.ts';
 
 it('a message has the same ID each time, but another one than a message of a lost stream', () => {
   const message = { stream: 'REVISIONS', sequence: 17, storedAtMs: 1_900_000_000_000 };
   const again = { ...message, deliveries: 2 };
-  expect(deduplicationIdOf(again)).toBe(deduplicationIdOf(message));
+  expect(toDeduplicationId(again)).toBe(toDeduplicationId(message));
   const later = { ...message, storedAtMs: message.storedAtMs + 1 };
-  expect(deduplicationIdOf(later)).not.toBe(deduplicationIdOf(message));
+  expect(toDeduplicationId(later)).not.toBe(toDeduplicationId(message));
 });

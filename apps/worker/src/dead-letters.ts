@@ -6,7 +6,7 @@
 import { create } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { ClaimedRevision, DeadLetterStore } from '@windlass/deployment-store';
-import { type Bus, deadLetterOf, publishDeadLetter, type ReceivedMessage } from '@windlass/nats';
+import { type Bus, publishDeadLetter, type ReceivedMessage, toDeadLetter } from '@windlass/nats';
 import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 
 export type DeadLetterOffice = {
@@ -36,9 +36,9 @@ export function createDeadLetterOffice(
         }),
       ),
     message: async (message, reason, attempts) => {
-      await publishDeadLetter(bus, prefix, deadLetterOf(message, reason, attempts));
+      await publishDeadLetter(bus, prefix, toDeadLetter(message, reason, attempts));
       await store.recordDeadLetter({
-        deduplicationId: deduplicationIdOf(message),
+        deduplicationId: toDeduplicationId(message),
         stream: message.stream,
         subject: message.subject,
         payload: message.payload,
@@ -50,7 +50,7 @@ export function createDeadLetterOffice(
 }
 
 /** With the time, because a stream that was lost and created again starts its sequence again. */
-export function deduplicationIdOf({
+export function toDeduplicationId({
   stream,
   sequence,
   storedAtMs,

@@ -3,14 +3,14 @@ import { loadSettings } from '@windlass/config';
 import { createDatabaseStore } from '@windlass/database-store';
 import { createDeploymentStores } from '@windlass/deployment-store';
 import { serveProbes } from '@windlass/http';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, ensureStreams, natsOptionsOf, workerStreams } from '@windlass/nats';
+import { connectNats, ensureStreams, toNatsOptions, workerStreams } from '@windlass/nats';
 import {
   connectPostgres,
   createRecoveryStore,
   createTeamStore,
-  postgresOptionsOf,
+  toPostgresOptions,
 } from '@windlass/postgres';
 import { startWorker } from './app.ts';
 import { settings as definition, type WorkerSettings } from './config.ts';
@@ -24,12 +24,12 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const started = health.starting();
   await serveProbes(context, health);
 
-  const postgres = await connectPostgres({ ...postgresOptionsOf(settings), log, metrics });
+  const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   scope.onStop('postgres', postgres.close);
   health.readiness('postgres', postgres.ping);
 
   const bus = await connectNats({
-    ...natsOptionsOf(settings),
+    ...toNatsOptions(settings),
     name: app,
     log,
     metrics,
@@ -38,7 +38,7 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   scope.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
-  const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+  const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
   scope.onStop('kubernetes', kube.close);
   health.readiness('kubernetes', () => kube.version());
 

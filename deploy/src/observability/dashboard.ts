@@ -20,13 +20,13 @@ export const dashboard = {
   templating: {
     list: [
       { name: 'datasource', type: 'datasource', query: 'prometheus' },
-      ...variables.map(variableOf),
+      ...variables.map(createVariable),
     ],
   },
   panels: layOut().map((panel, index) => ({ id: index + 1, ...panel })),
 };
 
-function variableOf(name: string) {
+function createVariable(name: string) {
   return {
     name,
     type: 'query',
@@ -53,14 +53,14 @@ function layOut(): readonly object[] {
     for (const [index, graph] of graphs[area].entries()) {
       const top = y + 1 + Math.floor(index / columns) * graphHeight;
       const gridPos = { x: (index % columns) * w, y: top, w, h: graphHeight };
-      panels.push({ ...panelOf(graph), gridPos });
+      panels.push({ ...toPanel(graph), gridPos });
     }
     y += 1 + Math.ceil(graphs[area].length / columns) * graphHeight;
   }
   return panels;
 }
 
-function panelOf({ title, unit, lines }: Graph) {
+function toPanel({ title, unit, lines }: Graph) {
   return {
     type: 'timeseries',
     title,

@@ -12,15 +12,15 @@ import { placeholderUrl, prometheusRule, ruleFile } from './rules.ts';
 const all = Object.values(alerts).flat();
 const runbooksDir = join(repositoryDir, 'docs/runbooks');
 
-function yamlOf(content: object): string {
+function toYaml(content: object): string {
   return `# Generated from deploy/src/observability/alerts.ts.
 # Replace ${placeholderUrl} with the address of your API: see README.md.
 ${stringify(content, { lineWidth: 0 })}`;
 }
 
 it.each([
-  ['rules.yaml', yamlOf(ruleFile)],
-  ['prometheus-rule.yaml', yamlOf(prometheusRule)],
+  ['rules.yaml', toYaml(ruleFile)],
+  ['prometheus-rule.yaml', toYaml(prometheusRule)],
   ['dashboard.json', `${JSON.stringify(dashboard, null, 2)}\n`],
 ])('%s is up to date', (name, text) => {
   const file = join(repositoryDir, 'deploy/observability', name);

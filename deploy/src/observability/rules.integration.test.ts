@@ -5,7 +5,7 @@ import { run, succeed, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { repositoryDir } from '../testing/charts.ts';
 import { type Incident, incidents } from '../testing/incidents.ts';
-import { endSeconds, scrapeSeconds, seriesOf, startSeconds } from '../testing/time-series.ts';
+import { buildSeries, endSeconds, scrapeSeconds, startSeconds } from '../testing/time-series.ts';
 import { graphs } from './graphs.ts';
 
 const promtool = join(repositoryDir, 'tools/bin/promtool');
@@ -24,7 +24,7 @@ beforeAll(
 afterAll(folder.remove);
 
 /** What promtool says if it fails; empty if it doesn't. */
-async function errorsOf(command: readonly string[], content: object): Promise<string> {
+async function runPromtool(command: readonly string[], content: object): Promise<string> {
   const file = join(folder.path, 'input.yaml');
   writeFileSync(file, JSON.stringify(content));
   const { exitCode, stdout, stderr } = await run(promtool, [...command, file], {
@@ -33,18 +33,18 @@ async function errorsOf(command: readonly string[], content: object): Promise<st
   return exitCode === 0 ? '' : `exit code ${exitCode}\n${stdout}${stderr}`;
 }
 
-function failuresOf(tests: readonly object[]): Promise<string> {
+function runRuleTests(tests: readonly object[]): Promise<string> {
   const content = { rule_files: [rulesFile], evaluation_interval: interval, tests };
-  return errorsOf(['test', 'rules'], content);
+  return runPromtool(['test', 'rules'], content);
 }
 
 /** Compares when each alert first fired, so any other alert fails it, in either region. */
-function testOf({ what, faults, fires }: Incident): object {
+function toRuleTest({ what, faults, fires }: Incident): object {
   const firing = `timestamp(ALERTS{alertstate="firing"})[${endSeconds}s:${interval}]`;
   return {
     name: what,
     interval,
-    input_series: seriesOf(faults),
+    input_series: buildSeries(faults),
     promql_expr_test: [
       {
         expr: `min by (alertname, cluster) (min_over_time(${firing})) - ${startSeconds}`,
@@ -61,11 +61,11 @@ function testOf({ what, faults, fires }: Incident): object {
 it('each incident fires its alerts at the right time, and no others', {
   timeout: runDeadlineMs,
 }, async () => {
-  expect(await failuresOf(incidents.map(testOf))).toBe('');
+  expect(await runRuleTests(incidents.map(toRuleTest))).toBe('');
 });
 
 it('an alert says what is wrong, where, and which runbook helps', async () => {
-  const alertOf = (alertname: string, labels: object, summary: string, runbook: string) => ({
+  const expectedAlert = (alertname: string, labels: object, summary: string, runbook: string) => ({
     alertname,
     eval_time: `${endSeconds}s`,
     exp_alerts: [
@@ -78,24 +78,24 @@ it('an alert says what is wrong, where, and which runbook helps', async () => {
       },
     ],
   });
-  const lag = alertOf(
+  const lag = expectedAlert(
     'WindlassOutboxLag',
     { severity: 'critical', cluster: 'east', namespace: 'windlass', job: 'api' },
     'An accepted request has not been published for 2m 30s.',
     'outbox-lag',
   );
-  const notScraped = alertOf(
+  const notScraped = expectedAlert(
     'WindlassNotScraped',
     { severity: 'warning' },
     'Prometheus has no metrics of Windlass, so no other alert can fire.',
     'process-down',
   );
-  const series = seriesOf({ 'api windlass_outbox_oldest_seconds': 150 });
+  const series = buildSeries({ 'api windlass_outbox_oldest_seconds': 150 });
   const tests = [
     { interval, input_series: series, alert_rule_test: [lag] },
     { interval, input_series: [], alert_rule_test: [notScraped] },
   ];
-  expect(await failuresOf(tests)).toBe('');
+  expect(await runRuleTests(tests)).toBe('');
 });
 
 it("the dashboard's queries are valid", async () => {
@@ -106,5 +106,7 @@ it("the dashboard's queries are valid", async () => {
     record: `query_${index}`,
     expr: query.replaceAll('$__rate_interval', '2m'),
   }));
-  expect(await errorsOf(['check', 'rules'], { groups: [{ name: 'dashboard', rules }] })).toBe('');
+  expect(await runPromtool(['check', 'rules'], { groups: [{ name: 'dashboard', rules }] })).toBe(
+    '',
+  );
 });

@@ -7,7 +7,7 @@ export const placeholderUrl = 'https://windlass.example.com';
 export const ruleFile = {
   groups: areas.map((area) => ({
     name: area === 'windlass' ? area : `windlass-${area}`,
-    rules: alerts[area].map(ruleOf),
+    rules: alerts[area].map(toRule),
   })),
 };
 
@@ -18,7 +18,7 @@ export const prometheusRule = {
   spec: ruleFile,
 };
 
-function ruleOf(alert: Alert) {
+function toRule(alert: Alert) {
   const { name, expr, keepFiringFor, severity, summary, runbook } = alert;
   return {
     alert: name,

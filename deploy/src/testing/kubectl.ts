@@ -7,7 +7,7 @@ type ObjectList = { readonly items: readonly object[] };
 /** Returns the standard output. If it fails, rejects with the output. */
 export type Kubectl = (args: readonly string[], input?: ObjectList) => Promise<string>;
 
-export function kubectlOf(kubeconfigPath: string): Kubectl {
+export function createKubectl(kubeconfigPath: string): Kubectl {
   const options = (input: ObjectList | undefined) =>
     input === undefined
       ? {}

@@ -37,18 +37,18 @@ export function only(manifests: readonly Manifest[], kind: string): Manifest {
 }
 
 /** The pod template of a Deployment, StatefulSet or Job. */
-export function podOf(manifest: Manifest): PodSpec {
+export function getPodSpec(manifest: Manifest): PodSpec {
   return required(manifest.spec?.template?.spec, `the template of ${manifest.kind}`);
 }
 
 /** The only container in the pod template. */
-export function containerOf(manifest: Manifest): Container {
-  const { containers } = podOf(manifest);
+export function getContainer(manifest: Manifest): Container {
+  const { containers } = getPodSpec(manifest);
   if (containers.length !== 1) throw new Error(`${containers.length} containers, not one`);
   return required(containers[0], 'the container');
 }
 
 /** The container's environment variables. */
-export function environmentOf(container: Container): Readonly<Record<string, string>> {
+export function getEnvironment(container: Container): Readonly<Record<string, string>> {
   return Object.fromEntries((container.env ?? []).map(({ name, value }) => [name, value ?? '']));
 }

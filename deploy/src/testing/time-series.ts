@@ -100,7 +100,7 @@ type Series = { readonly series: string; readonly values: string };
  *
  * @throws if a fault names no series, because such an incident would prove nothing
  */
-export function seriesOf(faults: Faults): readonly Series[] {
+export function buildSeries(faults: Faults): readonly Series[] {
   const unused = new Set(Object.keys(faults));
   const isNeeded = (job: string) =>
     unused.size === 0 || [...unused].some((key) => key.startsWith(job));

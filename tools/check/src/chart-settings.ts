@@ -63,7 +63,7 @@ const listenHost: OwnValue = () => ({ path: 'listenHost', form: 'text', fallback
 const inFile: OwnValue = (setting) => ({
   path: settingFileName(setting.env),
   form: setting.type,
-  fallback: fallbackOf(setting),
+  fallback: describeDefault(setting),
 });
 
 /**
@@ -96,7 +96,11 @@ const lockmgrValues: typeof ownValues = {
 
 const inConsumer =
   (path: string): OwnValue =>
-  (setting) => ({ path: `consumer.${path}`, form: setting.type, fallback: fallbackOf(setting) });
+  (setting) => ({
+    path: `consumer.${path}`,
+    form: setting.type,
+    fallback: describeDefault(setting),
+  });
 
 /**
  * The lease consumer's pods know some settings themselves. The chart groups others under
@@ -112,7 +116,7 @@ const leaseConsumerValues: typeof ownValues = {
   STATEFULSET_NAMESPACE: () => null,
 };
 
-function ownValueOf(app: string, { env }: Setting<unknown>): OwnValue | undefined {
+function findOwnValue(app: string, { env }: Setting<unknown>): OwnValue | undefined {
   if (app === 'lease-consumer') return leaseConsumerValues[env];
   if (app !== 'lockmgr-node') return ownValues[env];
   return /^(?:RAFT|LOCK)_/.test(env) ? inFile : lockmgrValues[env];
@@ -124,10 +128,10 @@ function ownValueOf(app: string, { env }: Setting<unknown>): OwnValue | undefine
  */
 export function chartValues(definition: SettingsDefinition<AnySettings>): readonly ChartValue[] {
   return Object.values(definition.settings).flatMap((setting) => {
-    const own = ownValueOf(definition.app, setting)?.(setting);
+    const own = findOwnValue(definition.app, setting)?.(setting);
     if (own === null) return [];
     if (own !== undefined) return { ...own, setting, schema: null };
-    const fallback = fallbackOf(setting);
+    const fallback = describeDefault(setting);
     if (setting.secret) {
       const schema = { $ref: '#/definitions/secretSource' };
       return { path: `secrets.${setting.env}`, setting, schema, form: secretForm, fallback };
@@ -201,7 +205,7 @@ function range(type: string): { readonly minimum?: number; readonly maximum?: nu
   };
 }
 
-function fallbackOf(setting: Setting<unknown>): string {
+function describeDefault(setting: Setting<unknown>): string {
   const own = ownDefaults[setting.env];
   if (own !== undefined) return own;
   if (setting.defaultText !== '') return `\`${setting.defaultText}\``;

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Finding, sortFindings } from './finding.ts';
-import { isRecord, type Json, parseJson, textOf } from './json.ts';
+import { asString, isRecord, type Json, parseJson } from './json.ts';
 
 export function checkLockFile(root: string): readonly Finding[] {
   const readManifest = (folder: string) => {
@@ -48,7 +48,7 @@ function sortedEntries(value: Json | undefined): string {
     isRecord(value)
       ? Object.keys(value)
           .toSorted()
-          .map((name) => [name, textOf(value[name])])
+          .map((name) => [name, asString(value[name])])
       : [],
   );
 }

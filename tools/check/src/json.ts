@@ -16,11 +16,11 @@ export function isRecord(value: Json | undefined): value is { readonly [name: st
 }
 
 /** The text itself, or an empty one for other values. */
-export function textOf(value: Json | undefined): string {
+export function asString(value: Json | undefined): string {
   return typeof value === 'string' ? value : '';
 }
 
 /** The texts of a list. Empty for other values. */
-export function textsOf(value: Json | undefined): readonly string[] {
-  return Array.isArray(value) ? value.map(textOf) : [];
+export function asStrings(value: Json | undefined): readonly string[] {
+  return Array.isArray(value) ? value.map(asString) : [];
 }

@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { type AnySettings, type SettingsDefinition, settingsTable } from '@windlass/config';
-import { Kind, kindOf } from './boundaries/import-rules.ts';
+import { getKind, Kind } from './boundaries/import-rules.ts';
 import { chartTable, placeSchema } from './chart-settings.ts';
 import { type Finding, sortFindings } from './finding.ts';
 import { parseJson } from './json.ts';
@@ -32,14 +32,14 @@ export async function checkSettings(
   // The command line has options instead of settings. Its own test checks docs/cli.md.
   // The console's settings are those of the API.
   const apps = projects.filter(
-    (each) => kindOf(each) === Kind.App && !['apps/cli', 'apps/console'].includes(each.folder),
+    (each) => getKind(each) === Kind.App && !['apps/cli', 'apps/console'].includes(each.folder),
   );
   if (apps.length === 0) {
     return [{ path: 'apps', line: null, message: 'no apps found: nothing was checked' }];
   }
   const findings: Finding[] = [];
   for (const app of apps) findings.push(...(await appFindings(root, app, write)));
-  for (const pod of projects.filter((project) => kindOf(project) === Kind.SinglePod)) {
+  for (const pod of projects.filter((project) => getKind(project) === Kind.SinglePod)) {
     const definition = await loadDefinition(root, pod);
     if (definition === null) findings.push(undefinedSettings(pod));
     else findings.push(...schemaFindings(root, chartFolder(pod), definition, write));

@@ -18,12 +18,12 @@ export function parseModule(path: string, text: string): ParsedModule {
 }
 
 /** The line of a node, starting at 1. */
-export function lineOf(module: ParsedModule, node: ts.Node): number {
+export function getLine(module: ParsedModule, node: ts.Node): number {
   return module.source.getLineAndCharacterOfPosition(node.getStart(module.source)).line + 1;
 }
 
 /** All nodes of the module, parents first. */
-export function* nodesOf(module: ParsedModule): Generator<ts.Node> {
+export function* walkNodes(module: ParsedModule): Generator<ts.Node> {
   const pending: ts.Node[] = [module.source];
   for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
     yield node;

@@ -1,5 +1,5 @@
 /** The projects of the workspace, from their package.json files. */
-import { isRecord, type Json, parseJson, textOf, textsOf } from './json.ts';
+import { asString, asStrings, isRecord, type Json, parseJson } from './json.ts';
 import type { SourceTree } from './source-tree.ts';
 
 export type Project = {
@@ -23,7 +23,7 @@ export type Workspace = {
 
 export function readWorkspace(tree: SourceTree): Workspace {
   const root = packageJson(tree, 'package.json');
-  const patterns = textsOf(root['workspaces']);
+  const patterns = asStrings(root['workspaces']);
   const folders = [...tree.keys()]
     .filter((path) => path.endsWith('/package.json'))
     .map((path) => path.slice(0, -'/package.json'.length))
@@ -39,9 +39,9 @@ function readProject(tree: SourceTree, folder: string): Project {
   const manifest = packageJson(tree, `${folder}/package.json`);
   const nx = isRecord(manifest['nx']) ? manifest['nx'] : {};
   return {
-    name: textOf(manifest['name']),
+    name: asString(manifest['name']),
     folder,
-    tags: textsOf(nx['tags']),
+    tags: asStrings(nx['tags']),
     scripts: new Set(textEntries(manifest['scripts']).keys()),
     dependencies: textEntries(manifest['dependencies']),
     devDependencies: textEntries(manifest['devDependencies']),
@@ -56,7 +56,7 @@ function packageJson(tree: SourceTree, path: string): Record<string, Json> {
 
 function textEntries(value: Json | undefined): ReadonlyMap<string, string> {
   if (!isRecord(value)) return new Map();
-  return new Map(Object.entries(value).map(([name, version]) => [name, textOf(version)]));
+  return new Map(Object.entries(value).map(([name, version]) => [name, asString(version)]));
 }
 
 /** Supports npm's patterns as far as they are used here: `*` matches one folder. */

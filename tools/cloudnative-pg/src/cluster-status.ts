@@ -1,6 +1,6 @@
 /** Calculates what instance managers write into a cluster's status. No I/O. */
 import type { JsonPatchOperation, ObjectCondition } from '@windlass/kube';
-import { type Cluster, type Parameters, Phase, parametersOf } from './cluster.ts';
+import { type Cluster, getParameters, type Parameters, Phase } from './cluster.ts';
 import { needsRestart } from './status.ts';
 
 export type StatusChange = {
@@ -39,7 +39,7 @@ export function nextStatusChange(
     };
   }
   const isPending = [...startedWith.values()].some((parameters) =>
-    needsRestart(parameters, parametersOf(cluster)),
+    needsRestart(parameters, getParameters(cluster)),
   );
   if (phase === Phase.Healthy && isPending) {
     const reason = 'PostgreSQL configuration changed';

@@ -49,6 +49,6 @@ export const instanceSelector = 'cnpg.io/podRole=instance';
 export const logEvents = { retry: 'cloudnative_pg_retry', failed: 'cloudnative_pg_failed' };
 export const fieldManager = 'cloudnative-pg-stand-in';
 
-export function parametersOf(cluster: Cluster): Parameters {
+export function getParameters(cluster: Cluster): Parameters {
   return cluster.spec?.postgresql?.parameters ?? {};
 }

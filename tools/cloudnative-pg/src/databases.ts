@@ -14,7 +14,7 @@ export type Databases = {
    */
   readonly provide: (cluster: Cluster) => Promise<void>;
   /** The server's port on 127.0.0.1. Null if there is no server. */
-  readonly portOf: (namespace: string, name: string) => number | null;
+  readonly getPort: (namespace: string, name: string) => number | null;
   /** Stops the server but keeps its data. */
   readonly stop: (namespace: string, name: string) => Promise<void>;
   readonly remove: (namespace: string, name: string) => Promise<void>;
@@ -28,7 +28,7 @@ export function createDatabases(kube: KubeClient, servers: Servers): Databases {
     provide: async ({ metadata, spec, status }) => {
       const namespace = required(metadata.namespace, "the cluster's namespace");
       const name = required(metadata.name, "the cluster's name");
-      const key = keyOf(namespace, name);
+      const key = toKey(namespace, name);
       const secretVersion = status?.secretsResourceVersion?.applicationSecretVersion;
       if (provided.has(key) && provided.get(key)?.secretVersion === secretVersion) return;
       const secretName = spec?.bootstrap?.initdb?.secret?.name ?? `${name}-app`;
@@ -41,18 +41,18 @@ export function createDatabases(kube: KubeClient, servers: Servers): Databases {
       });
       provided.set(key, { port: server?.port ?? null, secretVersion });
     },
-    portOf: (namespace, name) => provided.get(keyOf(namespace, name))?.port ?? null,
+    getPort: (namespace, name) => provided.get(toKey(namespace, name))?.port ?? null,
     stop: async (namespace, name) => {
-      provided.delete(keyOf(namespace, name));
-      await servers.stop(keyOf(namespace, name));
+      provided.delete(toKey(namespace, name));
+      await servers.stop(toKey(namespace, name));
     },
     remove: async (namespace, name) => {
-      provided.delete(keyOf(namespace, name));
-      await servers.wipe(keyOf(namespace, name));
+      provided.delete(toKey(namespace, name));
+      await servers.wipe(toKey(namespace, name));
     },
   };
 }
 
-function keyOf(namespace: string, name: string): string {
+function toKey(namespace: string, name: string): string {
   return `${namespace}-${name}`;
 }

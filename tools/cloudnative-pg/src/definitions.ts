@@ -26,7 +26,7 @@ const storageClasses: Resource = {
   namespaced: false,
 };
 
-const webhooksOf = (kind: string): Resource => ({
+const toWebhookResource = (kind: string): Resource => ({
   group: 'admissionregistration.k8s.io',
   version: 'v1',
   plural: `${kind.toLowerCase()}s`,
@@ -104,7 +104,7 @@ export async function installWebhooks(
         clientConfig: { url: `https://127.0.0.1:${port}${clientConfig.service.path}`, caBundle },
       })),
     };
-    return { resource: webhooksOf(kind), object };
+    return { resource: toWebhookResource(kind), object };
   });
   for (const { resource, object } of installed) await kube.apply(resource, object, owned);
   return async () => {

@@ -19,16 +19,16 @@ import {
   clusterLabel,
   clusters,
   fieldManager,
+  getParameters,
   instanceSelector,
   logEvents,
   type Parameters,
-  parametersOf,
 } from './cluster.ts';
 import { nextStatusChange } from './cluster-status.ts';
 import type { Databases } from './databases.ts';
 import { type Instance, startInstance } from './instance.ts';
 import { runningPod } from './pod-status.ts';
-import { statusOf } from './status.ts';
+import { buildInstanceStatus } from './status.ts';
 
 export type InstancesOptions = {
   readonly kube: KubeClient;
@@ -52,14 +52,18 @@ export async function runInstances(options: InstancesOptions): Promise<void> {
     events: logEvents,
     signal,
   });
-  const watch = (resource: Resource, labelSelector: string, clusterOf: (name: string) => string) =>
+  const watch = (
+    resource: Resource,
+    labelSelector: string,
+    toClusterName: (name: string) => string,
+  ) =>
     listAndWatch({
       client: kube,
       resource,
       namespace: null,
       labelSelector,
       signal,
-      onEvent: ({ namespace, name }) => turns.wake(namespace, clusterOf(name)),
+      onEvent: ({ namespace, name }) => turns.wake(namespace, toClusterName(name)),
     }).stopped;
   await Promise.all([
     watch(clusters, '', (name) => name),
@@ -122,13 +126,18 @@ async function begin(
   const instance = await startInstance({
     certificate: decode('tls.crt'),
     privateKey: decode('tls.key'),
-    postgresPort: () => databases.portOf(namespace, name),
+    postgresPort: () => databases.getPort(namespace, name),
     status: async () => {
       const current = await findObject(kube, clusters, { namespace, name });
       const self = running.get(`${namespace}/${podName}`);
       if (current === null || self === undefined) return null;
       const isPrimaryUp = running.has(`${namespace}/${current.status?.currentPrimary}`);
-      return statusOf(current, { podName, podUid, startedWith: self.startedWith, isPrimaryUp });
+      return buildInstanceStatus(current, {
+        podName,
+        podUid,
+        startedWith: self.startedWith,
+        isPrimaryUp,
+      });
     },
   });
   try {
@@ -139,7 +148,7 @@ async function begin(
     await instance.close();
     throw error;
   }
-  return { instance, podUid, startedWith: parametersOf(cluster) };
+  return { instance, podUid, startedWith: getParameters(cluster) };
 }
 
 async function writeStatus(kube: KubeClient, running: AllRunning, cluster: Cluster): Promise<void> {
@@ -160,7 +169,7 @@ async function writeStatus(kube: KubeClient, running: AllRunning, cluster: Clust
   const write = { fieldManager, subresource: 'status' } as const;
   await kube.jsonPatch(clusters, { namespace, name }, [isUnchanged, ...change.operations], write);
   const restarted = running.get(`${namespace}/${change.restarts}`);
-  if (restarted !== undefined) restarted.startedWith = parametersOf(cluster);
+  if (restarted !== undefined) restarted.startedWith = getParameters(cluster);
 }
 
 /** Kubernetes stores times in whole seconds. */

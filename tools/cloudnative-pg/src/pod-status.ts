@@ -14,11 +14,11 @@ export function runningPod(pod: Pod, address: string, now: string): JsonPatchOpe
     podIPs: [{ ip: address }],
     startTime: now,
     conditions,
-    initContainerStatuses: containersOf(pod.spec?.['initContainers']).map(({ name, image }) => ({
+    initContainerStatuses: asContainers(pod.spec?.['initContainers']).map(({ name, image }) => ({
       ...containerStatus(name, image),
       state: { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } },
     })),
-    containerStatuses: containersOf(pod.spec?.containers).map(({ name, image }) => ({
+    containerStatuses: asContainers(pod.spec?.containers).map(({ name, image }) => ({
       ...containerStatus(name, image),
       started: true,
       state: { running: { startedAt: now } },
@@ -31,7 +31,7 @@ export function runningPod(pod: Pod, address: string, now: string): JsonPatchOpe
   }));
 }
 
-function containersOf(value: unknown): readonly Container[] {
+function asContainers(value: unknown): readonly Container[] {
   return Array.isArray(value) ? value : [];
 }
 

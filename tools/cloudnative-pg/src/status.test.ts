@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from './cluster.ts';
-import { needsRestart, statusOf } from './status.ts';
+import { buildInstanceStatus, needsRestart } from './status.ts';
 
 const status = {
   currentPrimary: 'orders-1',
@@ -22,7 +22,10 @@ const replica = { ...primary, podName: 'orders-2', podUid: '2' };
 
 describe('the status of an instance', () => {
   it('shows one primary, and replicas that are up to date and receive from it', () => {
-    const [first, second] = [statusOf(cluster, primary), statusOf(cluster, replica)];
+    const [first, second] = [
+      buildInstanceStatus(cluster, primary),
+      buildInstanceStatus(cluster, replica),
+    ];
     expect(first).toMatchObject({ isPrimary: true, isWalReceiverActive: false, timeLineID: 1 });
     expect(second).toMatchObject({ isPrimary: false, isWalReceiverActive: true });
     expect(second).toMatchObject({ receivedLsn: expect.stringMatching(/^0\/3/) });
@@ -35,13 +38,13 @@ describe('the status of an instance', () => {
     ['a failover waits for it', 'pending', true],
   ])('shows that a replica receives nothing while %s', (_name, targetPrimary, isPrimaryUp) => {
     const changed = { ...cluster, status: { ...status, targetPrimary } };
-    const seen = statusOf(changed, { ...replica, isPrimaryUp });
+    const seen = buildInstanceStatus(changed, { ...replica, isPrimaryUp });
     expect(seen).toMatchObject({ isWalReceiverActive: false });
   });
 
   it('requests a restart only if PostgreSQL needs one', () => {
-    expect(statusOf(cluster, primary)).toMatchObject({ pendingRestart: false });
-    expect(statusOf(cluster, { ...primary, startedWith: {} })).toMatchObject({
+    expect(buildInstanceStatus(cluster, primary)).toMatchObject({ pendingRestart: false });
+    expect(buildInstanceStatus(cluster, { ...primary, startedWith: {} })).toMatchObject({
       pendingRestart: true,
     });
     expect(needsRestart({ work_mem: '4MB' }, { work_mem: '8MB' })).toBe(false);

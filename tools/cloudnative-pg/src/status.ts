@@ -4,7 +4,7 @@
  * pkg/postgres/status.go. No I/O.
  */
 import { createHash } from 'node:crypto';
-import { type Cluster, type Parameters, parametersOf } from './cluster.ts';
+import { type Cluster, getParameters, type Parameters } from './cluster.ts';
 import { restartParameters } from './restart-parameters.ts';
 
 export type InstanceView = {
@@ -19,21 +19,21 @@ export type InstanceView = {
 /** Nothing is ever written, so all instances are always at the same position in the log. */
 const logPosition = '0/3000148';
 
-export function statusOf(cluster: Cluster, instance: InstanceView): object {
+export function buildInstanceStatus(cluster: Cluster, instance: InstanceView): object {
   const { currentPrimary, targetPrimary, timelineID } = cluster.status ?? {};
   const isPrimary = currentPrimary === instance.podName;
   // A replica can only be promoted when no replica receives from the old primary any more.
   const isReceiving = !isPrimary && instance.isPrimaryUp && currentPrimary === targetPrimary;
   return {
-    systemID: systemIdOf(cluster),
+    systemID: computeSystemId(cluster),
     isPrimary,
     ...(isPrimary
       ? { currentLsn: logPosition }
       : { receivedLsn: logPosition, replayLsn: logPosition }),
     isWalReceiverActive: isReceiving,
     timeLineID: timelineID || 1,
-    pendingRestart: needsRestart(instance.startedWith, parametersOf(cluster)),
-    loadedConfigurationHash: hashOf(parametersOf(cluster)),
+    pendingRestart: needsRestart(instance.startedWith, getParameters(cluster)),
+    loadedConfigurationHash: computeHash(getParameters(cluster)),
     executableHash: cluster.status?.cloudNativePGOperatorHash ?? '',
     instanceManagerVersion: 'stand-in',
     instanceArch: process.arch === 'x64' ? 'amd64' : process.arch,
@@ -46,10 +46,10 @@ export function needsRestart(before: Parameters, now: Parameters): boolean {
   return restartParameters.some((name) => before[name] !== now[name]);
 }
 
-function systemIdOf({ metadata }: Cluster): string {
-  return BigInt(`0x${hashOf(metadata.uid ?? '').slice(0, 15)}`).toString();
+function computeSystemId({ metadata }: Cluster): string {
+  return BigInt(`0x${computeHash(metadata.uid ?? '').slice(0, 15)}`).toString();
 }
 
-function hashOf(value: unknown): string {
+function computeHash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }

@@ -64,7 +64,7 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
     const spec = { instances: 1, storage: { size: '1Gi' } };
     await kube.create(clusters, { metadata: key, spec }, write);
     await isHealthyWith(1);
-    expect(await answerOf(kube)).toEqual({ user: 'app', database: 'app' });
+    expect(await queryIdentity(kube)).toEqual({ user: 'app', database: 'app' });
     const scale = [{ op: 'replace', path: '/spec/instances', value: 3 }] as const;
     await kube.jsonPatch(clusters, key, scale, write);
     await isHealthyWith(3);
@@ -80,7 +80,7 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
  * Connects to the primary with the credentials from the cluster's Secret, and returns the user and
  * the database.
  */
-async function answerOf(kube: KubeClient): Promise<unknown> {
+async function queryIdentity(kube: KubeClient): Promise<unknown> {
   const { data } = await kube.get(secrets, { ...key, name: `${key.name}-app` });
   const decode = (field: string) => Buffer.from(data?.[field] ?? '', 'base64').toString('utf8');
   const { status } = await kube.get(clusters, key);

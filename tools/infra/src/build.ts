@@ -73,7 +73,7 @@ export async function buildPart(
   const build = { ...context, moduleDir, flags: [...chooseFlags(part, context.env), ...tags] };
   await checkGo(build);
   const packages = [...new Set(go.packages)];
-  const estimate = createEstimate(await costsOf(build, packages));
+  const estimate = createEstimate(await estimateCosts(build, packages));
   const binDir = join(folder, 'bin');
   mkdirSync(binDir, { recursive: true });
   const goMod = readFileSync(join(moduleDir, 'go.mod'), 'utf8');
@@ -99,7 +99,10 @@ function chooseFlags(part: InfraPart, env: NodeJS.ProcessEnv): readonly string[]
 }
 
 /** The packages that must be compiled, with their relative cost. */
-async function costsOf(build: Build, goPackages: readonly string[]): Promise<Map<string, number>> {
+async function estimateCosts(
+  build: Build,
+  goPackages: readonly string[],
+): Promise<Map<string, number>> {
   build.progress.show('downloading sources');
   const format =
     '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}{{range .GoFiles}}\t{{$.Dir}}/{{.}}{{end}}{{end}}';
@@ -111,14 +114,14 @@ async function costsOf(build: Build, goPackages: readonly string[]): Promise<Map
   return new Map(
     stale.map((line) => {
       const [name = '', dependencies, ...files] = line.split('\t');
-      const bytes = files.reduce((sum, file) => sum + sizeOf(file), 0);
+      const bytes = files.reduce((sum, file) => sum + getFileSize(file), 0);
       return [name, bytes + startBytes + dependencyBytes * Number(dependencies)];
     }),
   );
 }
 
 /** Generated files don't exist yet. */
-function sizeOf(file: string): number {
+function getFileSize(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 
@@ -209,7 +212,7 @@ async function runGoOnce(
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;
   });
-  const code = await exitCodeOf(child);
+  const code = await waitForExit(child);
   build.signal?.throwIfAborted();
   if (code === 0) return stdout;
   const outcome = code === null ? 'was ended by a signal' : `ended with code ${code}`;
@@ -221,7 +224,7 @@ function giveWay({ pid }: ChildProcess): void {
   if (pid !== undefined) setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
 }
 
-function exitCodeOf(child: ChildProcess): Promise<number | null> {
+function waitForExit(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve, reject) => {
     // After an abort, the caller checks its signal.
     child.once('error', (error) => (error.name === 'AbortError' ? resolve(null) : reject(error)));

@@ -6,10 +6,10 @@
  *   path PROGRAM   gets the part of a program, and prints the program's path; for tools/bin
  */
 import {
+  getInfraPart,
   infraParts,
   listPrograms,
   locateServers,
-  partOf,
   ServersMissingError,
 } from '@windlass/testkit';
 import { BuildError } from './build.ts';
@@ -47,7 +47,7 @@ async function printPath(words: readonly string[]): Promise<number> {
   const programs = infraParts.flatMap(listPrograms);
   const name = programs.find((each) => each === words.join(' '));
   if (name === undefined) return usage(`path PROGRAM; programs: ${programs.join(', ')}`);
-  await ensureParts([partOf(name)], options);
+  await ensureParts([getInfraPart(name)], options);
   process.stdout.write(`${locateServers().path(name)}\n`);
   return 0;
 }

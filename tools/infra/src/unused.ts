@@ -19,7 +19,7 @@ export function markUsed(folder: string, nowMs: number): void {
   try {
     utimesSync(folder, nowMs / 1000, nowMs / 1000);
   } catch (error) {
-    const code = codeOf(error);
+    const code = getErrorCode(error);
     if (code !== 'EACCES' && code !== 'EPERM' && code !== 'EROFS') throw error;
   }
 }
@@ -83,13 +83,13 @@ function remove(folder: string): boolean {
   try {
     if (aside !== folder) renameSync(folder, aside);
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return false;
+    if (getErrorCode(error) === 'ENOENT') return false;
     throw error;
   }
   rmSync(aside, { recursive: true, force: true });
   return true;
 }
 
-function codeOf(error: unknown): unknown {
+function getErrorCode(error: unknown): unknown {
   return error instanceof Error && 'code' in error ? error.code : null;
 }

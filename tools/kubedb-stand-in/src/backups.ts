@@ -49,7 +49,7 @@ export function startBackups(options: StandInOptions, onRestored: (key: Key) => 
         void (async () => {
           const object: StashObject | null = await findObject(kube, resource, key);
           if (object !== null) await handle(object, key);
-          else clocks.delete(clockOf(resource, key));
+          else clocks.delete(toTimerKey(resource, key));
         })().catch((error: unknown) => {
           if (!signal.aborted) log.warn('backup_stand_in_failed', { ...key, error });
         });
@@ -67,7 +67,7 @@ export function startBackups(options: StandInOptions, onRestored: (key: Key) => 
   return { stopped };
 }
 
-function clockOf({ plural }: Resource, { namespace, name }: Key): string {
+function toTimerKey({ plural }: Resource, { namespace, name }: Key): string {
   return `${plural}/${namespace}/${name}`;
 }
 
@@ -91,7 +91,7 @@ async function configure(
     ? undefined
     : object.spec?.sessions?.[0]?.scheduler?.schedule;
   const next = schedule === undefined ? null : nextRun(schedule, new Date());
-  const clock = clockOf(configurations, key);
+  const clock = toTimerKey(configurations, key);
   if (clocks.get(clock)?.schedule !== schedule) {
     clocks.delete(clock);
     if (schedule !== undefined && next?.ok === true) {

@@ -41,7 +41,7 @@ export async function installDefinitions(kube: KubeClient, signal: AbortSignal):
     const kinds = [driver.resource, driver.requests.kind, driver.catalogue];
     const rules = { [driver.resource.kind]: resourceSchema };
     for (const kind of kinds) {
-      const definition = definitionOf(kind, rules[kind.kind] ?? anySchema);
+      const definition = buildDefinition(kind, rules[kind.kind] ?? anySchema);
       await ensure(kube, customResourceDefinitions, definition);
     }
     for (const kind of kinds) {
@@ -60,7 +60,7 @@ export async function installDefinitions(kube: KubeClient, signal: AbortSignal):
     }
   }
   for (const kind of Object.values(kubeStashKinds)) {
-    await ensure(kube, customResourceDefinitions, definitionOf(kind, anySchema));
+    await ensure(kube, customResourceDefinitions, buildDefinition(kind, anySchema));
   }
   for (const kind of Object.values(kubeStashKinds)) {
     while (!signal.aborted && !(await kube.serves(kind))) await pause(servedPollMs, signal);
@@ -109,7 +109,7 @@ const resourceSchema = {
   ],
 };
 
-function definitionOf(kind: ObjectKind, spec: object): KubeInput {
+function buildDefinition(kind: ObjectKind, spec: object): KubeInput {
   const { group, version, plural } = kind;
   return {
     metadata: { name: `${plural}.${group}`, annotations: { 'stand-in.windlass.dev/of': 'KubeDB' } },

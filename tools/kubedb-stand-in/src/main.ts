@@ -9,7 +9,7 @@ import {
   telemetrySettings,
 } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
-import { connectKube, kubeconfigSourceOf } from '@windlass/kube';
+import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { bootApp, createHealth } from '@windlass/lifecycle';
 import { installDefinitions } from './definitions.ts';
 import { startStandIn } from './operator.ts';
@@ -42,7 +42,7 @@ await bootApp('kubedb-stand-in', settings, async (context) => {
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
-  const kube = await connectKube({ ...kubeconfigSourceOf(settings), log, metrics });
+  const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
   scope.onStop('kubernetes', kube.close);
   const servers = createServers(settings.dataFolder);
   scope.onStop('servers', servers.close);

@@ -66,7 +66,7 @@ export function startStandIn(options: StandInOptions): StandIn {
   const watches = engines.flatMap(({ driver, wake }) =>
     [driver.resource, driver.requests.kind].map((resource) => {
       const wakeFor = async (change: ObjectChange) => {
-        const name = await targetNameOf(kube, driver, resource, change);
+        const name = await findTargetName(kube, driver, resource, change);
         if (name !== null) wake(change.namespace, name);
       };
       const onEvent = (change: ObjectChange) => void wakeFor(change);
@@ -95,7 +95,7 @@ export function startStandIn(options: StandInOptions): StandIn {
 }
 
 /** The database of a request. Null if the request no longer exists. */
-async function targetNameOf(
+async function findTargetName(
   kube: KubeClient,
   driver: KubeDbDriver,
   resource: Resource,
@@ -105,7 +105,7 @@ async function targetNameOf(
   const request = await findObject(kube, driver.requests.kind, { namespace, name }).catch(
     () => null,
   );
-  return request === null ? null : driver.requests.targetNameOf(request);
+  return request === null ? null : driver.requests.getTargetName(request);
 }
 
 /** Performs one step. @returns true if another step follows */
@@ -200,7 +200,7 @@ async function carryOut(
   const { kube, stepMs, signal } = options;
   const { driver, namespace, name } = subject;
   const { items } = await kube.listAll(driver.requests.kind, { namespace });
-  const next = nextRequest(items.filter((item) => driver.requests.targetNameOf(item) === name));
+  const next = nextRequest(items.filter((item) => driver.requests.getTargetName(item) === name));
   if (next === null) return false;
   const { request, isSkipped } = next;
   const fault = database.metadata.annotations?.[faultAnnotation];

@@ -7,7 +7,7 @@ import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import {
   appOfComponent,
-  lockAddressesOf,
+  getLockAddresses,
   runningState,
   type StackFolder,
   type StackState,
@@ -18,7 +18,7 @@ import { processFaults } from './faults/process-faults.ts';
 import { planSchedule } from './faults/schedule.ts';
 import { stackProcesses } from './faults/stack-processes.ts';
 import { runNemesis } from './nemesis.ts';
-import { commandOf, type Options, parseOptions, usage } from './options.ts';
+import { formatCommand, type Options, parseOptions, usage } from './options.ts';
 import { summaryLines, violationLines } from './report.ts';
 import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
@@ -57,8 +57,8 @@ async function main(): Promise<number> {
     return exitCodes.usage;
   }
   return hurt(options, folder, {
-    apiUrls: apiUrlsOf(state),
-    lockAddresses: lockAddressesOf(state) ?? fromUser('LOCKMGR_ADDRESS').split(','),
+    apiUrls: listApiUrls(state),
+    lockAddresses: getLockAddresses(state) ?? fromUser('LOCKMGR_ADDRESS').split(','),
     databaseUrl: state.connections.databaseUrl ?? fromUser('DATABASE_URL'),
     natsUrl: state.connections.natsUrl ?? fromUser('NATS_URL'),
     kubeconfigPath: state.connections.kubeconfig ?? fromUser('KUBECONFIG'),
@@ -162,7 +162,7 @@ async function hurt(
       { name: 'claims lost to another worker', value: String(crashes.claimsLost()) },
     ];
     for (const line of summaryLines(result, rows)) print(line);
-    print(`repeat with: ${commandOf(options)}`);
+    print(`repeat with: ${formatCommand(options)}`);
     if (violations.length > 0) return exitCodes.violations;
     await workload.clear();
     return exitCodes.ok;
@@ -174,7 +174,7 @@ async function hurt(
 }
 
 /** Each replica of the single pod has an API. With separate apps, there is only one. */
-function apiUrlsOf({ plan }: StackState): readonly string[] {
+function listApiUrls({ plan }: StackState): readonly string[] {
   const ports = Object.entries(plan.ports).flatMap(([name, port]) =>
     port > 0 && (name === 'api' || appOfComponent(name) === 'app') ? [port] : [],
   );

@@ -1,6 +1,6 @@
 import { documentedArguments } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { commandOf, parseOptions } from './options.ts';
+import { formatCommand, parseOptions } from './options.ts';
 
 describe('parseOptions', () => {
   it('has defaults', () => {
@@ -19,7 +19,7 @@ describe('parseOptions', () => {
   it('understands the command that it prints', () => {
     const outages = { outageSecondsMin: 60, outageSecondsMax: 180 };
     const options = { stack: 'b', seed: 7, minutes: 0.5, rate: 2.5, settleMinutes: 1, ...outages };
-    const argv = commandOf(options).split(' -- ')[1]?.split(' ') ?? [];
+    const argv = formatCommand(options).split(' -- ')[1]?.split(' ') ?? [];
     expect(parseOptions(argv, 'default')).toEqual(options);
   });
 

@@ -70,7 +70,7 @@ export function parseOptions(argv: readonly string[], defaultStack: string): Opt
   };
 }
 
-export function commandOf(options: Options): string {
+export function formatCommand(options: Options): string {
   const { seed, minutes, stack, rate, settleMinutes, outageSecondsMin, outageSecondsMax } = options;
   return [
     `npm run nemesis -- --seed=${seed} --minutes=${minutes} --stack=${stack} --rate=${rate}`,

@@ -13,7 +13,7 @@ export type Releasable = {
 /** Enough to see what kind of files they are. */
 const changesShownMax = 10;
 
-export function tagOf(version: string): string {
+export function toTag(version: string): string {
   return `v${version}`;
 }
 
@@ -25,7 +25,7 @@ export async function inspectCheckout(
   const commit = await git(root, 'rev-parse', 'HEAD');
   // Without the option, a user's settings could hide new files.
   const changes = await git(root, 'status', '--porcelain', '--untracked-files=normal');
-  const notes = notesOf(await readFile(join(root, 'CHANGELOG.md'), 'utf8'), version);
+  const notes = findReleaseNotes(await readFile(join(root, 'CHANGELOG.md'), 'utf8'), version);
   const tagged = await taggedCommit(root, version);
   const problems: string[] = [];
   if (changes !== '') {
@@ -37,7 +37,7 @@ export async function inspectCheckout(
   }
   if (tagged !== null && tagged !== commit) {
     const advice = 'Check out that commit, or choose another VERSION';
-    problems.push(`The tag ${tagOf(version)} is on another commit, ${tagged}. ${advice}`);
+    problems.push(`The tag ${toTag(version)} is on another commit, ${tagged}. ${advice}`);
   }
   return notes === null || problems.length > 0 ? fail(problems) : ok({ commit, notes });
 }
@@ -55,17 +55,17 @@ export async function exportCommit(root: string, commit: string, folder: string)
 export async function setTag(root: string, version: string, commit: string): Promise<void> {
   if ((await taggedCommit(root, version)) === commit) return;
   // A signed tag needs a message, so Git would open an editor.
-  await git(root, 'tag', '--no-sign', tagOf(version), commit);
+  await git(root, 'tag', '--no-sign', toTag(version), commit);
 }
 
 async function taggedCommit(root: string, version: string): Promise<string | null> {
-  const tag = tagOf(version);
+  const tag = toTag(version);
   if ((await git(root, 'tag', '--list', tag)) === '') return null;
   return git(root, 'rev-parse', `refs/tags/${tag}^{commit}`);
 }
 
 /** The heading may have a date, as in `## 0.1.0 - 2026-12-25`. Null if there is no text below it. */
-function notesOf(changelog: string, version: string): string | null {
+function findReleaseNotes(changelog: string, version: string): string | null {
   const section = changelog
     .split(/^(?=## )/m)
     .find((each) => /^## \[?([^\s\]]+)/.exec(each)?.[1] === version)

@@ -24,13 +24,13 @@ export async function findEngine(root: string): Promise<Engine | null> {
   return (await succeeds(root, 'podman', ['info'])) ? 'podman' : null;
 }
 
-export function imageOf(app: string, version: string): string {
+export function formatImageName(app: string, version: string): string {
   return `windlass/${app}:${version}`;
 }
 
 export async function pushImage(app: string, build: ImageBuild): Promise<void> {
   const { engine, source, version, commit, registry, platforms } = build;
-  const image = `${registry.address}/${imageOf(app, version)}`;
+  const image = `${registry.address}/${formatImageName(app, version)}`;
   const options = [
     ...(await dockerfileOptions(app, build)),
     `--build-arg=VERSION=${version}`,

@@ -1,6 +1,6 @@
 /** `make release VERSION=0.1.0 [REGISTRY=…] [PLATFORMS=…]`. Read next: release.ts. */
 import { delimiter, join, resolve } from 'node:path';
-import { tagOf } from './checkout.ts';
+import { toTag } from './checkout.ts';
 import { packLockProto } from './examples/pack-lock-proto.ts';
 import { packPackages } from './packages/pack-packages.ts';
 import { type Folders, release } from './release.ts';
@@ -36,7 +36,7 @@ async function run(): Promise<readonly string[]> {
   if (!outcome.ok) return outcome.error;
   const pushed = registry === null ? 'Nothing was pushed' : `It is also in ${registry.address}`;
   console.log(`✓ Version ${version} is in dist/release. ${pushed}.`);
-  console.log(`To share its tag: git push origin ${tagOf(version)}`);
+  console.log(`To share its tag: git push origin ${toTag(version)}`);
   return [];
 }
 

@@ -63,7 +63,7 @@ it('without a registry, packs charts that find their images, and sends nothing',
 
   const output = (program: string, ...args: readonly string[]) =>
     execFileSync(program, args, { cwd: outDir, encoding: 'utf8' });
-  const fileOf = (chart: string) => `charts/windlass-${chart}-${version}.tgz`;
+  const getFile = (chart: string) => `charts/windlass-${chart}-${version}.tgz`;
   const template = ['template', '--kube-version=1.35.0', '--set=global.imageRegistry=example.com'];
   for (const [chart, app, ...values] of [
     ['api', 'api', '--set=settings.TRUSTED_PROXIES=10.0.0.0/8'],
@@ -71,13 +71,13 @@ it('without a registry, packs charts that find their images, and sends nothing',
     ['lockmgr', 'lockmgr-node'],
     ['migrations', 'migrations'],
   ] as const) {
-    const images = output('helm', ...template, fileOf(chart), ...values).match(/(?<= image: ).*/g);
+    const images = output('helm', ...template, getFile(chart), ...values).match(/(?<= image: ).*/g);
     expect(new Set(images)).toEqual(new Set([`"example.com/windlass/${app}:${version}"`]));
-    const readme = output('helm', 'show', 'readme', fileOf(chart));
+    const readme = output('helm', 'show', 'readme', getFile(chart));
     expect(readme).toContain(`/windlass/charts/windlass-${chart} --version ${version} `);
     expect(readme).not.toMatch(/deploy\/charts|--set image|\]\(\.\./);
   }
-  expect(output('tar', '-tf', fileOf('api'))).not.toContain('.env');
+  expect(output('tar', '-tf', getFile('api'))).not.toContain('.env');
   expect(output('cat', 'CHANGELOG.md')).toBe(
     `## ${version} - 2027-01-15\n\n### Locks\n\n- Faster, see locks.md.\n`,
   );
@@ -85,7 +85,7 @@ it('without a registry, packs charts that find their images, and sends nothing',
   const observability = ['README.md', 'dashboard.json', 'prometheus-rule.yaml', 'rules.yaml'].map(
     (file) => `observability/${file}`,
   );
-  const files = ['CHANGELOG.md', ...charts.map(fileOf), ...observability];
+  const files = ['CHANGELOG.md', ...charts.map(getFile), ...observability];
   expect(output('cat', 'SHA256SUMS')).toBe(output('env', ...sha256sum, ...files));
 });
 

@@ -8,7 +8,7 @@ import { join, relative } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { findCharts, packChart, pushChart } from './charts.ts';
 import { exportCommit, inspectCheckout, setTag } from './checkout.ts';
-import { findEngine, imageOf, pushImage } from './images.ts';
+import { findEngine, formatImageName, pushImage } from './images.ts';
 import { packedReadme } from './packed-readme.ts';
 import type { ReleaseRequest } from './request.ts';
 import { showTool } from './show-tool.ts';
@@ -55,7 +55,9 @@ export async function release(options: ReleaseOptions): Promise<Result<null, rea
     await writeChecksums(outDir);
     if (registry !== null && engine !== null) {
       for (const app of apps) {
-        report(`Building and pushing ${registry.address}/${imageOf(app, version)} with ${engine}`);
+        report(
+          `Building and pushing ${registry.address}/${formatImageName(app, version)} with ${engine}`,
+        );
         await pushImage(app, { engine, source, version, commit, registry, platforms });
       }
       report(`Pushing the charts to ${registry.address}/windlass/charts`);

@@ -14,7 +14,7 @@ export type KeptSeed = {
 };
 
 export function readKeptSeeds(scenario: string): readonly KeptSeed[] {
-  const path = pathOf(scenario);
+  const path = getSeedsPath(scenario);
   return existsSync(path) ? parseKeptSeeds(readFileSync(path, 'utf8')) : [];
 }
 
@@ -35,9 +35,9 @@ export function keepSeed({ scenario, seed, ticks, isSteady, invariant }: Failure
     each.seed === seed && each.ticks === ticks && each.isSteady === isSteady;
   if (known.some(isKnown)) return;
   const steady = isSteady ? ' steady' : '';
-  appendFileSync(pathOf(scenario), `${seed} ${ticks}${steady} # ${invariant}\n`);
+  appendFileSync(getSeedsPath(scenario), `${seed} ${ticks}${steady} # ${invariant}\n`);
 }
 
-function pathOf(scenario: string): string {
+function getSeedsPath(scenario: string): string {
   return fileURLToPath(new URL(`../seeds/${scenario}.txt`, import.meta.url));
 }

@@ -15,7 +15,7 @@ const failuresMax = 3;
 export async function runScenario({ name }: Scenario, options: Options): Promise<number> {
   const { bugs, keepsSeeds, secondsMax, ticks } = options;
   const isHunt = Object.keys(bugs).length > 0;
-  const seeds = seedsOf(name, options, isHunt);
+  const seeds = listSeeds(name, options, isHunt);
   const left = seeds.values();
   const startedMs = performance.now();
   const endMs = startedMs + (secondsMax ?? Number.POSITIVE_INFINITY) * 1_000;
@@ -60,7 +60,7 @@ export async function runScenario({ name }: Scenario, options: Options): Promise
 }
 
 /** Seeds that failed before come first, but not for a deliberate bug or a single seed. */
-function seedsOf(
+function listSeeds(
   name: string,
   { firstSeed, isSteady, seedsCount, ticks }: Options,
   isHunt: boolean,

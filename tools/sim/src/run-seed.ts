@@ -40,7 +40,7 @@ export async function runSeed(
         ticks: options.ticks,
         isSteady: options.isSteady === true,
         atTick: world.scheduler.nowMs,
-        invariant: invariantOf(error),
+        invariant: getInvariantName(error),
         message: error.message,
         stack: error.stack ?? '',
         events: world.trace.lines(),
@@ -50,7 +50,7 @@ export async function runSeed(
 }
 
 /** The code under test has its own assertions, too. */
-function invariantOf(error: Error): string {
+function getInvariantName(error: Error): string {
   if (error instanceof InvariantBroken) return error.invariant;
   return error instanceof AssertionError ? 'assertion' : error.name;
 }

@@ -46,11 +46,11 @@ async function* outcomes(
 ): AsyncGenerator<SeedOutcome> {
   // With changes of members and programs, waiting sessions expire less often.
   const isSteady = bugs.grantToExpired === true;
-  const options = { ticks: ticksOf(scenario.name), bugs, isSteady };
+  const options = { ticks: getTicks(scenario.name), bugs, isSteady };
   for (let seed = 1; seed <= count; seed += 1) yield await runSeed(scenario, seed, options);
 }
 
-function ticksOf(name: string): number {
+function getTicks(name: string): number {
   return name === 'leases' ? fleetTicks : ticks;
 }
 
@@ -67,7 +67,7 @@ describe.each([...scenarios])('the scenario %s', { timeout }, (name, scenario) =
   });
 
   it('gives the same run for the same seed', async () => {
-    const options = { ticks: ticksOf(name), bugs: {} };
+    const options = { ticks: getTicks(name), bugs: {} };
     const first = await runSeed(scenario, 5, options);
     expect(await runSeed(scenario, 5, options)).toEqual(first);
   });

@@ -1,5 +1,5 @@
 /** For tools that work with a running stack. The commands are in main.ts. */
-export { lockAddressesOf } from './components/lock-managers.ts';
+export { getLockAddresses } from './components/lock-managers.ts';
 export { type Kubectl, kubectl } from './kubectl.ts';
 export { type ConsumerRow, readConsumers } from './state/consumers.ts';
 export { type StackFolder, stackFolder } from './state/folder.ts';

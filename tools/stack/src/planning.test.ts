@@ -4,11 +4,11 @@ import { parseSettings, settingsTable } from '@windlass/config';
 import { freePorts } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import {
-  lockAddressesOf,
-  lockClusterOf,
+  getLockAddresses,
   lockManagerNames,
   loneEnvironment,
   memberEnvironment,
+  toLockCluster,
 } from './components/lock-managers.ts';
 import {
   describePortProblem,
@@ -28,7 +28,7 @@ const settings = (env: Record<string, string>) => {
   return parsed.value;
 };
 
-const variableOf = (name: string) => `${name.replaceAll('-', '_').toUpperCase()}_PORT`;
+const toVariableName = (name: string) => `${name.replaceAll('-', '_').toUpperCase()}_PORT`;
 
 describe('portWishes', () => {
   const parts = portNames.filter((name) => name !== 'app');
@@ -39,7 +39,7 @@ describe('portWishes', () => {
         name,
         preferred: preferredPorts[name],
         explicit: false,
-        variable: variableOf(name),
+        variable: toVariableName(name),
       })),
     );
   });
@@ -60,14 +60,14 @@ describe('portWishes', () => {
 
   it('requires a port that is set, and names its variable', () => {
     const env = Object.fromEntries(
-      parts.map((name, index) => [variableOf(name), `${9000 + index}`]),
+      parts.map((name, index) => [toVariableName(name), `${9000 + index}`]),
     );
     expect(portWishes(settings({ ...env, LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
       parts.map((name, index) => ({
         name,
         preferred: 9000 + index,
         explicit: true,
-        variable: variableOf(name),
+        variable: toVariableName(name),
       })),
     );
   });
@@ -180,9 +180,9 @@ describe('the lock managers', () => {
       REGION_PORT: String(ports['lockmgr-5-region']),
       REGION_TOKEN: expect.any(String),
     });
-    expect(lockAddressesOf({ plan: plan.value })).toHaveLength(3);
+    expect(getLockAddresses({ plan: plan.value })).toHaveLength(3);
 
-    const kept = lockClusterOf(plan.value);
+    const kept = toLockCluster(plan.value);
     const names = portWishes(settings({}), kept).flatMap((wish) => (wish.isKept ? wish.name : []));
     expect(names.toSorted()).toEqual(Object.keys(kept).toSorted());
     expect(lockClusterProblem(settings({ REGIONS: '3', LOCKMGRS: '3' }), kept)).toBeNull();
@@ -198,7 +198,7 @@ describe('the lock managers', () => {
       kind: 'external',
       shown: 'locks.example:9090,locks.example:9091',
     });
-    expect(lockAddressesOf({ plan: plan.value })).toBeNull();
+    expect(getLockAddresses({ plan: plan.value })).toBeNull();
     expect(lockClusterProblem(settings(env), cluster)).toBeNull();
   });
 

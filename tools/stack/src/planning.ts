@@ -149,11 +149,11 @@ function copyWishes(
   first: PortWish,
   app: CopiedApp,
   count: number,
-  nameOf = (component: string) => component,
+  toName = (component: string) => component,
 ): PortWish[] {
   return Array.from({ length: count - 1 }, (_unused, index) => ({
     ...first,
-    name: nameOf(copyName(app, index + 2)),
+    name: toName(copyName(app, index + 2)),
     preferred: Math.min(first.preferred + (index + 1) * copyPortStep, highestPort),
     explicit: false,
   }));

@@ -1,6 +1,6 @@
 /** The settings of the stack's commands, from the environment and .env. */
 import { resolve } from 'node:path';
-import { defineSettings, kubeSettings, type SettingsOf, setting } from '@windlass/config';
+import { defineSettings, type InferSettings, kubeSettings, setting } from '@windlass/config';
 import { type StackFolder, stackName } from './state/folder.ts';
 import { operatorNames, type PortName } from './state/plan.ts';
 
@@ -180,7 +180,7 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
   kubeContext: kubeSettings.kubeContext,
 });
 
-export type StackSettings = SettingsOf<typeof stackSettings>;
+export type StackSettings = InferSettings<typeof stackSettings>;
 
 /**
  * Adapts the settings to this stack. If KUBECONFIG is the file of the stack's own cluster, the user

@@ -2,7 +2,7 @@
 
 /** Such as `ENOENT`. Null if the error has no code. */
 export function errorCode(error: unknown): string | null {
-  return textOf(error, 'code');
+  return getStringField(error, 'code');
 }
 
 /** The error's message, or the text of any other value. */
@@ -12,10 +12,10 @@ export function errorMessage(error: unknown): string {
 
 /** What a failed program wrote to standard error. Null if this wasn't recorded. */
 export function errorOutput(error: unknown): string | null {
-  return textOf(error, 'stderr')?.trim() ?? null;
+  return getStringField(error, 'stderr')?.trim() ?? null;
 }
 
-function textOf(error: unknown, key: 'code' | 'stderr'): string | null {
+function getStringField(error: unknown, key: 'code' | 'stderr'): string | null {
   if (!(error instanceof Error)) return null;
   const value: unknown = Reflect.get(error, key);
   return typeof value === 'string' ? value : null;

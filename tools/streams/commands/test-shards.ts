@@ -1,5 +1,5 @@
 /** `make test-shards N=60`: sets the number of shards, and waits for the new maximum. */
-import { targetOf } from '../fleet/scenarios.ts';
+import { computeTarget } from '../fleet/scenarios.ts';
 import { change } from './change.ts';
 import { withFleet } from './open.ts';
 import { runScript } from './print.ts';
@@ -8,6 +8,6 @@ await runScript(() =>
   withFleet((fleet) => {
     const { count } = fleet.settings;
     if (count === null) throw new Error('N is missing. Example: make test-shards N=60');
-    return change(fleet, targetOf(fleet.settings, { shards: count }));
+    return change(fleet, computeTarget(fleet.settings, { shards: count }));
   }),
 );

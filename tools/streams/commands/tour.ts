@@ -4,7 +4,7 @@
  * and 3 workers again, as in a new stack.
  */
 import { newUuid } from '@windlass/base';
-import { connectNats, natsOptionsOf, recordStreamName } from '@windlass/nats';
+import { connectNats, recordStreamName, toNatsOptions } from '@windlass/nats';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { checkStored } from '@windlass/testkit/streams';
@@ -35,7 +35,7 @@ async function tour(fleet: Fleet): Promise<number> {
   const quiet = { write: () => undefined };
   const log = createLog({ app: 'tour', level: LogLevel.Error, format: 'json', destination: quiet });
   const metrics = createMetrics('tour');
-  const bus = await connectNats({ ...natsOptionsOf(settings), name: 'tour', log, metrics });
+  const bus = await connectNats({ ...toNatsOptions(settings), name: 'tour', log, metrics });
   try {
     const [first, ...others] = steps;
     await step(fleet, first);

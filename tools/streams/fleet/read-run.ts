@@ -1,4 +1,4 @@
-import { storedRecordOf, streamMessages } from '@windlass/testkit/streams';
+import { streamMessages, toStoredRecord } from '@windlass/testkit/streams';
 import type { NatsConnection } from 'nats';
 import { type ProducedRecord, producedRecords } from '../producer/produced-records.ts';
 
@@ -19,7 +19,7 @@ export async function readRun(options: RunOptions): Promise<readonly ProducedRec
   const stored: ProducedRecord[] = [];
   const signal = AbortSignal.timeout(deadlineMs);
   for await (const message of streamMessages(connection, stream, { fromSequence, signal })) {
-    for (const record of producedRecords([storedRecordOf(message)])) {
+    for (const record of producedRecords([toStoredRecord(message)])) {
       stored.push(record);
       missing.delete(record.name);
     }

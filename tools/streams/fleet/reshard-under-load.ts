@@ -71,7 +71,13 @@ export async function reshardUnderLoad(options: ReshardOptions): Promise<Reshard
   const written = new AbortController();
   const consumers: LeaseConsumer[] = [];
   try {
-    must(await createStream(stream, required(shardCounts[0], 'a first step'), waitOf(deadlineMs)));
+    must(
+      await createStream(
+        stream,
+        required(shardCounts[0], 'a first step'),
+        toWaitOptions(deadlineMs),
+      ),
+    );
     for (let ordinal = 0; ordinal < workersCount; ordinal += 1) {
       consumers.push(await startOne(options, application, streamName, ordinal));
     }
@@ -100,7 +106,7 @@ export async function reshardUnderLoad(options: ReshardOptions): Promise<Reshard
     // Duplicates may still arrive.
     await sleep(loadMs);
     const stored = await log.all();
-    const shards = must(await directory.listShards(waitOf(deadlineMs)));
+    const shards = must(await directory.listShards(toWaitOptions(deadlineMs)));
     const problems = checkStored(producedRecords(stored), names, shards);
     const { length } = stored;
     return { ...problems, records: produced.records, stored: length, shards: shards.length };
@@ -123,7 +129,7 @@ async function makeSteps(
   for (const shards of shardCounts) {
     const startedMs = performance.now();
     const [resharded] = await Promise.all([
-      reshardTo(stream, shards, waitOf(deadlineMs)),
+      reshardTo(stream, shards, toWaitOptions(deadlineMs)),
       pauseFor(slowest, pauseMs),
     ]);
     must(resharded);
@@ -169,6 +175,6 @@ function startOne(
   });
 }
 
-function waitOf(deadlineMs: number) {
+function toWaitOptions(deadlineMs: number) {
   return { deadlineMs, signal: AbortSignal.timeout(deadlineMs) };
 }

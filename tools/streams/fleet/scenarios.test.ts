@@ -2,7 +2,7 @@ import { parseSettings } from '@windlass/config';
 import { maxLeasesPerWorker, type WorkerRow } from '@windlass/stream-model';
 import { shellExamples } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { disagreement, isBalanced, scenarios, targetOf } from './scenarios.ts';
+import { computeTarget, disagreement, isBalanced, scenarios } from './scenarios.ts';
 import { type StreamsSettings, streamsSettings } from './settings.ts';
 
 const row = (shardCount: number, workerCount: number, maxLeases: number) => ({
@@ -37,12 +37,12 @@ describe('the scenarios', () => {
 
   it('start from the numbers of a new stack, whatever an earlier test has left', () => {
     const settings = settingsWith({ KINESIS_IS_STAND_IN: 'true' });
-    expect(targetOf(settings, { workers: 5 })).toEqual({ shards: 30, workers: 5 });
-    expect(targetOf(settings, { shards: 300 })).toEqual({ shards: 300, workers: 3 });
+    expect(computeTarget(settings, { workers: 5 })).toEqual({ shards: 30, workers: 5 });
+    expect(computeTarget(settings, { shards: 300 })).toEqual({ shards: 300, workers: 3 });
   });
 
   it('leave the shards of a real stream alone', () => {
-    expect(targetOf(settingsWith({}), { workers: 5 })).toEqual({ shards: null, workers: 5 });
+    expect(computeTarget(settingsWith({}), { workers: 5 })).toEqual({ shards: null, workers: 5 });
   });
 
   it('wait until new workers have their share, and every shard has a lease', () => {

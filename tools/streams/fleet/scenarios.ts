@@ -25,7 +25,7 @@ export const scenarios = [
  *
  * @returns null for a number that stays unchanged
  */
-export function targetOf(
+export function computeTarget(
   { isStandIn, replicasAtFirst, shardsAtFirst }: StreamsSettings,
   desired: { readonly shards: number } | { readonly workers: number },
 ): { readonly shards: number | null; readonly workers: number } {

@@ -1,9 +1,9 @@
 /** The settings of the stream scripts. `make` and the stack set them as environment variables. */
 import {
   defineSettings,
+  type InferSettings,
   kubeSettings,
   natsSettings,
-  type SettingsOf,
   setting,
 } from '@windlass/config';
 
@@ -92,4 +92,4 @@ export const streamsSettings = defineSettings(
   },
 );
 
-export type StreamsSettings = SettingsOf<typeof streamsSettings>;
+export type StreamsSettings = InferSettings<typeof streamsSettings>;

@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { recordStreamName } from '@windlass/nats';
-import { storedRecordOf, streamMessages } from '@windlass/testkit/streams';
+import { streamMessages, toStoredRecord } from '@windlass/testkit/streams';
 import { connect, type NatsConnection } from 'nats';
 import { parsePayload } from '../producer/payload.ts';
 import { producedRecords, recordName } from '../producer/produced-records.ts';
@@ -54,7 +54,7 @@ async function followStream(
     }
   }
   for await (const message of streamMessages(connection, name, { signal })) {
-    for (const record of producedRecords([storedRecordOf(message)])) {
+    for (const record of producedRecords([toStoredRecord(message)])) {
       deliveries.push({ ...record, by: 'windlass', atMs: record.storedMs });
     }
   }

@@ -27,9 +27,9 @@ export type Judgement = {
 /** @param written names of all records */
 export function judge(written: readonly string[], deliveries: readonly Delivery[]): Judgement {
   const got = new Set(deliveries.map(({ name }) => name));
-  const kcl = idsOf(deliveries, 'kcl');
+  const kcl = listIds(deliveries, 'kcl');
   const kclOnce = new Set(kcl);
-  const windlassOnce = new Set(idsOf(deliveries, 'windlass'));
+  const windlassOnce = new Set(listIds(deliveries, 'windlass'));
   const { doubled, outOfOrder } = checkPlaces(deliveries.filter(({ by }) => by === 'windlass'));
   return {
     written: written.length,
@@ -43,7 +43,7 @@ export function judge(written: readonly string[], deliveries: readonly Delivery[
   };
 }
 
-function idsOf(deliveries: readonly Delivery[], by: Delivery['by']): readonly string[] {
+function listIds(deliveries: readonly Delivery[], by: Delivery['by']): readonly string[] {
   return deliveries
     .filter((each) => each.by === by)
     .map(({ sequenceNumber, shardId, subSequenceNumber }) =>

@@ -28,7 +28,7 @@ export type Worker = {
   readonly kill: () => Promise<string>;
 };
 
-function workerOf(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
+function toWorker(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
   let isRunning = true;
   const watchExit = async () => {
     await exited;
@@ -39,12 +39,12 @@ function workerOf(line: Line, { exited, kill, name, stop }: ServerProcess): Work
     name,
     line,
     isRunning: () => isRunning,
-    end: async () => howOf(await stop()),
-    kill: async () => howOf(await kill()),
+    end: async () => describeExit(await stop()),
+    kill: async () => describeExit(await kill()),
   };
 }
 
-function howOf({ code, signal }: ProcessExit): string {
+function describeExit({ code, signal }: ProcessExit): string {
   return signal ?? `exit code ${code}`;
 }
 
@@ -100,7 +100,7 @@ export async function startKcl(
     'KclWorker',
     ...Object.entries(settings).map(([key, value]) => `${key}=${value}`),
   ]);
-  return workerOf('kcl', worker);
+  return toWorker('kcl', worker);
 }
 
 function recordFile(folder: string, name: string): string {
@@ -127,7 +127,7 @@ export async function startWindlass(worker: string, options: WorkerOptions): Pro
     const consumer = await startLeaseConsumer({ worker, folder, env });
     try {
       await consumer.whenReady();
-      return workerOf('windlass', consumer);
+      return toWorker('windlass', consumer);
     } catch (error) {
       if (starts === startsMax) throw error;
     }

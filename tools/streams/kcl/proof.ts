@@ -20,7 +20,7 @@ import {
   type Worker,
   type WorkerOptions,
 } from './processes.ts';
-import { ownerOf, type TableWatch, watchTable } from './table-watch.ts';
+import { findOwner, type TableWatch, watchTable } from './table-watch.ts';
 
 /** A requirement that wasn't met. The message is for the user. */
 export class ProofError extends Error {
@@ -216,8 +216,8 @@ export class Proof {
   #strayLeases(): readonly string[] {
     const living = new Set([...this.names('kcl'), ...this.names('windlass')]);
     return [...this.table.leases()]
-      .filter(([, row]) => !living.has(ownerOf(row) ?? ''))
-      .map(([key, row]) => `${key} (${ownerOf(row) ?? 'no owner'})`);
+      .filter(([, row]) => !living.has(findOwner(row) ?? ''))
+      .map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
   }
 
   async #whenDelivering(label: string, beganMs: number, ownedAtMs: number): Promise<number> {
@@ -229,7 +229,7 @@ export class Proof {
       if (first.size === shardsCount) return Math.max(...first.values()) - beganMs;
       if (Date.now() - beganMs > stepDeadlineMs) {
         const silent = [...this.table.leases()].filter(([key]) => !first.has(key));
-        const examples = silent.map(([key, row]) => `${key} (${ownerOf(row) ?? 'no owner'})`);
+        const examples = silent.map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
         throw new ProofError(
           `${label}: ${examples.length} shards deliver nothing after ${seconds(stepDeadlineMs)}, ` +
             `such as ${examples[0]}`,

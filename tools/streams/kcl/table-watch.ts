@@ -73,7 +73,7 @@ export function watchTable(url: string, application: string): TableWatch {
     owners: () => {
       const counts = new Map<string, number>();
       for (const row of leases().values()) {
-        const owner = ownerOf(row) ?? '-';
+        const owner = findOwner(row) ?? '-';
         counts.set(owner, (counts.get(owner) ?? 0) + 1);
       }
       return new Map([...counts].toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -107,7 +107,7 @@ export function watchTable(url: string, application: string): TableWatch {
 }
 
 /** During a handover, the lease still belongs to its old owner. */
-export function ownerOf(row: Row): string | null {
+export function findOwner(row: Row): string | null {
   return row['checkpointOwner']?.S ?? row['leaseOwner']?.S ?? null;
 }
 

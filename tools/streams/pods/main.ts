@@ -13,11 +13,11 @@ import {
   connectKube,
   findObject,
   type KubeClient,
-  kubeconfigSourceOf,
   listAndWatch,
   namespaces,
   pods,
   statefulSets,
+  toKubeconfigSource,
 } from '@windlass/kube';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { readHold } from '@windlass/tool-stack';
@@ -42,7 +42,7 @@ const stopping = new AbortController();
 mkdirSync(dirname(consumersFile), { recursive: true });
 
 const kube = await connectKube({
-  ...kubeconfigSourceOf(settings),
+  ...toKubeconfigSource(settings),
   log,
   metrics: createMetrics('streams'),
 });
@@ -85,7 +85,7 @@ const watch = listAndWatch({
   client: kube,
   resource: pods,
   namespace,
-  labelSelector: selectorOf(podLabels(settings)),
+  labelSelector: formatSelector(podLabels(settings)),
   signal: stopping.signal,
   onEvent: ({ name, object, type, uid }) => {
     if (type === 'deleted' || object === null) {
@@ -154,7 +154,7 @@ async function end(): Promise<void> {
   process.exit(0);
 }
 
-function selectorOf(labels: Readonly<Record<string, string>>): string {
+function formatSelector(labels: Readonly<Record<string, string>>): string {
   return Object.entries(labels)
     .map(([name, value]) => `${name}=${value}`)
     .join(',');

@@ -54,8 +54,8 @@ export type PodReadiness = {
 
 /** The patch for `kubectl patch --subresource=status`. */
 export function podStatus({ isReady, nowMs, restarts, startedAtMs }: PodReadiness): object {
-  const now = secondsOf(nowMs);
-  const startedAt = secondsOf(startedAtMs);
+  const now = formatTimestamp(nowMs);
+  const startedAt = formatTimestamp(startedAtMs);
   const status = isReady ? 'True' : 'False';
   const condition = (type: string) => ({ type, status, lastTransitionTime: now });
   return {
@@ -79,6 +79,6 @@ export function podStatus({ isReady, nowMs, restarts, startedAtMs }: PodReadines
 }
 
 /** Times in Kubernetes have no fractions of a second. */
-function secondsOf(ms: number): string {
+function formatTimestamp(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }

@@ -155,14 +155,18 @@ function makeBatch(run: Run, keys: readonly string[], turn: number, granted: num
     const payloads = Array.from({ length: size }, (_, index) =>
       encodePayload({ runId, key, number: first + index, madeMs }, payloadBytes),
     );
-    entries.push({ PartitionKey: key, Data: dataOf(key, payloads, aggregateCount > 1) });
+    entries.push({ PartitionKey: key, Data: encodeData(key, payloads, aggregateCount > 1) });
     counts.set(key, first + size);
     left -= size;
   }
   return { entries, counts };
 }
 
-function dataOf(key: string, payloads: readonly Uint8Array[], isAggregated: boolean): Uint8Array {
+function encodeData(
+  key: string,
+  payloads: readonly Uint8Array[],
+  isAggregated: boolean,
+): Uint8Array {
   const [first] = payloads;
   assert(first !== undefined, 'a record holds something');
   if (!isAggregated) return first;

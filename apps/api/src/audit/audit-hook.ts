@@ -1,5 +1,5 @@
 /** Records refused calls in the audit trail. */
-import { codeOf } from '@windlass/errors';
+import { getErrorCode } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { RejectionAudit } from './refusals.ts';
 
@@ -11,8 +11,8 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
       rejections.record({
         caller: request.caller,
         action,
-        target: targetOf(request),
-        code: codeOf(error),
+        target: getAuditTarget(request),
+        code: getErrorCode(error),
       });
     }
     done();
@@ -20,7 +20,7 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 }
 
 /** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
-function targetOf(request: FastifyRequest): string {
+function getAuditTarget(request: FastifyRequest): string {
   const fromPath = textMember(request.params, 'id');
   return (
     fromPath ?? textMember(request.body, 'identifier') ?? textMember(request.body, 'key') ?? ''

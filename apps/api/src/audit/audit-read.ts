@@ -1,7 +1,7 @@
 /** Records reads of sensitive data in the audit trail, such as logs and passwords. */
 import type { Journal } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
-import { actorOf } from '../http/caller.ts';
+import { toActor } from '../http/caller.ts';
 
 /** Called before anything is read, so that every read is in the audit trail. */
 export async function auditRead(
@@ -12,7 +12,7 @@ export async function auditRead(
   namespace: string,
 ): Promise<void> {
   await journal.audit({
-    ...actorOf(caller),
+    ...toActor(caller),
     action,
     target,
     namespace,

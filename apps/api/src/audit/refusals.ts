@@ -8,7 +8,7 @@
 import type { ErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
-import { actorOf, type Caller } from '../http/caller.ts';
+import { type Caller, toActor } from '../http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
 /** Refusals that wait for PostgreSQL. */
@@ -68,7 +68,7 @@ export function createRejectionAudit(options: {
         return;
       }
       queue.push({
-        ...actorOf(caller),
+        ...toActor(caller),
         action,
         target: target.slice(0, targetLengthMax),
         // Only the caller sees it. With a namespace, a missing entry would show that the target exists.

@@ -46,7 +46,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
         (scope, { since, ...filter }, page) =>
           journal.listAudit(
             scope,
-            since === undefined ? filter : { ...filter, since: timeOf(since) },
+            since === undefined ? filter : { ...filter, since: parseSince(since) },
             page,
           ),
         presentAudit,
@@ -55,7 +55,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
 }
 
 /** The schema also allows what JavaScript can't read, such as leap seconds. */
-function timeOf(since: string): Date {
+function parseSince(since: string): Date {
   const time = new Date(since);
   if (!Number.isNaN(time.getTime())) return time;
   throw new WindlassError('validation-failed', 'The time is not valid.', {

@@ -1,7 +1,7 @@
 /** Entries of the audit trail in responses. */
 import type { AuditRecord } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
-import { pageOf } from '../http/page.ts';
+import { pageSchema } from '../http/page.ts';
 import { nullableInteger, nullableText, oneOf, timestamp } from '../http/schemas/primitives.ts';
 
 const auditEntrySchema = Type.Object(
@@ -22,7 +22,7 @@ const auditEntrySchema = Type.Object(
 );
 type AuditEntry = Static<typeof auditEntrySchema>;
 
-const auditListSchema = pageOf<AuditEntry>('AuditList', 'AuditEntry');
+const auditListSchema = pageSchema<AuditEntry>('AuditList', 'AuditEntry');
 
 export function presentAudit(record: AuditRecord): AuditEntry {
   return {

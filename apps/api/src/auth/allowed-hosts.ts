@@ -10,9 +10,9 @@ export const allowedHostPattern = /^(?:\*|(?:(?:\*\.)?[\w.-]+|\[?[\da-f:.]+\]?)(
 
 /** @param allowed items that match allowedHostPattern; `localhost`: all loopback names and addresses */
 export function createHostCheck(allowed: readonly string[]): (host: string) => boolean {
-  const names = new Set(allowed.map(hostNameOf));
+  const names = new Set(allowed.map(parseHostName));
   return (host) => {
-    const name = hostNameOf(host);
+    const name = parseHostName(host);
     if (names.has('*')) return true;
     if (name === '') return false;
     if (names.has('localhost') && isLoopback(name)) return true;
@@ -22,7 +22,7 @@ export function createHostCheck(allowed: readonly string[]): (host: string) => b
 }
 
 /** `example.com` from `Example.com.:8000`, and `[::1]` from `::1`. Empty if it isn't a host. */
-function hostNameOf(host: string): string {
+function parseHostName(host: string): string {
   const url = URL.parse(`http://${isIPv6(host) ? `[${host}]` : host}`);
   // Otherwise, `localhost/x` and `user@localhost` would be hosts, too.
   if (url === null || url.href !== `http://${url.host}/`) return '';

@@ -28,10 +28,10 @@ function guarded(env: Headers, nowMs = () => 0) {
   const server = createHttpServer({ app: 'api', log, metrics, health: createHealth(), trustProxy });
   void server.register(async (api) => {
     api.decorateRequest('caller');
-    const teamsOf = () => testCaller('alice').teams;
+    const getTeams = () => testCaller('alice').teams;
     guardRoutes(api, createAccess(settings, nowMs), createFailedLogins({ nowMs, log, metrics }), {
-      teamsOf,
-      lastKnownTeamsOf: teamsOf,
+      getTeams,
+      getLastKnownTeams: getTeams,
     });
     api.all('/', (request, reply) => reply.send(request.caller));
   });

@@ -2,7 +2,12 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { FailedLogins } from '../audit/failed-logins.ts';
-import { type Authenticate, addressOf, type CallerTeams, type Identity } from '../http/caller.ts';
+import {
+  type Authenticate,
+  type CallerTeams,
+  getClientAddress,
+  type Identity,
+} from '../http/caller.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
@@ -11,7 +16,7 @@ export function guardRoutes(
   server: FastifyInstance,
   { authenticate, claimedUser, challenge }: Access,
   failedLogins: FailedLogins,
-  teams: Pick<TeamDirectory, 'teamsOf' | 'lastKnownTeamsOf'>,
+  teams: Pick<TeamDirectory, 'getTeams' | 'getLastKnownTeams'>,
 ): void {
   const viewersAsUsers = explainToViewers(server);
   server.addHook('onRequest', (request, reply, done) => {
@@ -27,8 +32,8 @@ export function guardRoutes(
       // Teams decide nothing about what admins and viewers read.
       const found =
         role !== 'user' && request.routeOptions.config.worksWithoutPostgres === true
-          ? teams.lastKnownTeamsOf(identity)
-          : teams.teamsOf(identity);
+          ? teams.getLastKnownTeams(identity)
+          : teams.getTeams(identity);
       if (found instanceof Promise) found.then(enter, reject);
       else enter(found);
     };
@@ -37,7 +42,7 @@ export function guardRoutes(
       // Not if the provider or PostgreSQL can't be reached.
       if (error instanceof WindlassError && error.status < 500) {
         failedLogins.record({
-          remoteAddress: addressOf(request),
+          remoteAddress: getClientAddress(request),
           claimedUser: claimedUser(request),
           reason: error.message,
         });

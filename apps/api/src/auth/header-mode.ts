@@ -6,10 +6,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { parseNameList } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
-import { type Authenticate, addressOf, type Identity, parseUserId } from '../http/caller.ts';
+import { type Authenticate, getClientAddress, type Identity, parseUserId } from '../http/caller.ts';
 import { createHostCheck } from './allowed-hosts.ts';
 import { boundedGroups, groupLengthMax, groupsMax, noGroups } from './groups.ts';
-import { type RoleSettings, roleOf } from './roles.ts';
+import { type RoleSettings, resolveRole } from './roles.ts';
 import {
   createPeerJudge,
   proxySecretHeader,
@@ -45,7 +45,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
         'X-User-ID is only accepted from a trusted proxy, and this request did not come from one.',
       );
     }
-    const problem = detourOf(trust, request.headers, isAllowedHost);
+    const problem = findUntrustedOrigin(trust, request.headers, isAllowedHost);
     if (problem !== null) throw new WindlassError('forbidden', problem);
     const parsed = parseUserId(userId);
     if (!parsed.ok) {
@@ -53,14 +53,15 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
         fields: [{ field: 'header.x-user-id', message: parsed.error }],
       });
     }
-    const roles = trust === 'neighbour' || !readsRoles ? [] : listOf(request, rolesHeader).names;
+    const roles =
+      trust === 'neighbour' || !readsRoles ? [] : parseListHeader(request, rolesHeader).names;
     const { groupsHeader } = options;
     return {
       userId: parsed.value,
-      role: roleOf(options, parsed.value, roles),
-      remoteAddress: addressOf(request),
+      role: resolveRole(options, parsed.value, roles),
+      remoteAddress: getClientAddress(request),
       expiresAtMs: groupsHeader === null ? null : options.nowMs() + groupsValidMs,
-      ...(groupsHeader === null ? noGroups : groupsOf(request, groupsHeader)),
+      ...(groupsHeader === null ? noGroups : parseGroupsHeader(request, groupsHeader)),
     };
   };
 }
@@ -78,7 +79,7 @@ export function createAnyNameCheck(
     const trust = judge(request.socket.remoteAddress ?? '', undefined);
     if (trust === 'none' || claimedUser(request) !== '') return false;
     return ([trust, 'neighbour'] as const).every(
-      (each) => detourOf(each, request.headers, isAllowedHost) === null,
+      (each) => findUntrustedOrigin(each, request.headers, isAllowedHost) === null,
     );
   };
 }
@@ -97,7 +98,7 @@ const forwardingHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-h
  * Why somebody else may have sent the request through this trusted peer: a web page, with DNS
  * rebinding, or a client of a proxy that isn't configured. Null if nothing says so.
  */
-function detourOf(
+function findUntrustedOrigin(
   trust: Trust,
   headers: IncomingHttpHeaders,
   isAllowedHost: (host: string) => boolean,
@@ -116,15 +117,18 @@ function detourOf(
     : null;
 }
 
-function groupsOf(request: FastifyRequest, name: string): ReturnType<typeof boundedGroups> {
-  const { names, rejected } = listOf(request, name);
+function parseGroupsHeader(
+  request: FastifyRequest,
+  name: string,
+): ReturnType<typeof boundedGroups> {
+  const { names, rejected } = parseListHeader(request, name);
   const found = boundedGroups(names);
   if (!found.groupsOmitted) return { ...found, groupsOmitted: rejected.length > 0 };
   const message = `must have at most ${groupsMax} groups, of at most ${groupLengthMax} characters each`;
   throw invalidHeaderError(name, 'has too many groups, or one that is too long', message);
 }
 
-function listOf(request: FastifyRequest, name: string): ReturnType<typeof parseNameList> {
+function parseListHeader(request: FastifyRequest, name: string): ReturnType<typeof parseNameList> {
   const lowerName = name.toLowerCase();
   const names = request.raw.rawHeaders.filter((_text, index) => index % 2 === 0);
   if (names.filter((each) => each.toLowerCase() === lowerName).length > 1) {

@@ -13,9 +13,9 @@ import {
   type JWTVerifyResult,
   jwtVerify,
 } from 'jose';
-import { type Authenticate, addressOf, type Identity, parseUserId } from '../http/caller.ts';
+import { type Authenticate, getClientAddress, type Identity, parseUserId } from '../http/caller.ts';
 import { groupsOfToken } from './groups.ts';
-import { type RoleSettings, roleOf } from './roles.ts';
+import { type RoleSettings, resolveRole } from './roles.ts';
 import { tokenTypeProblem } from './token-type.ts';
 
 type JwtModeOptions = RoleSettings & {
@@ -85,11 +85,11 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
     const groups = payload[options.groupsClaim] ?? claimAt(payload, options.groupsClaim);
     // A single group is one name, so "Shop admin" must not give the role "admin".
     const areGroups = options.rolesClaim === options.groupsClaim;
-    const roles = rolesOf(areGroups ? [groups].flat() : claimAt(payload, options.rolesClaim));
+    const roles = parseRoles(areGroups ? [groups].flat() : claimAt(payload, options.rolesClaim));
     return {
       userId: parsed.value,
-      role: roleOf(options, parsed.value, roles),
-      remoteAddress: addressOf(request),
+      role: resolveRole(options, parsed.value, roles),
+      remoteAddress: getClientAddress(request),
       expiresAtMs: payload.exp === undefined ? null : payload.exp * 1000,
       ...groupsOfToken(groups, payload),
     };
@@ -170,7 +170,7 @@ function claimAt(payload: JWTPayload, path: string): unknown {
   return value;
 }
 
-function rolesOf(claim: unknown): readonly string[] {
+function parseRoles(claim: unknown): readonly string[] {
   if (typeof claim === 'string') return claim.split(' ');
   return Array.isArray(claim) ? claim.filter((role) => typeof role === 'string') : [];
 }

@@ -76,7 +76,7 @@ describe('header mode on loopback', () => {
       [`[::1]:${port}`, 200],
       [`evil.example:${port}`, 403],
     ] as const) {
-      const answered = await statusOf(`${api.url}${requests}`, { host, 'x-user-id': 'alice' });
+      const answered = await fetchStatus(`${api.url}${requests}`, { host, 'x-user-id': 'alice' });
       expect({ host, status: answered }).toEqual({ host, status });
     }
   });
@@ -118,9 +118,9 @@ describe('header mode behind a proxy with a shared secret', () => {
     expect((await open.call('alice', 'GET', path, { headers: roles })).status).toBe(403);
     // The proxy has added its own header to that of the client.
     const twice = { ...right, 'x-user-id': 'alice', 'x-user-roles': ['admin', 'user'] };
-    expect(await statusOf(`${api.url}${path}`, twice)).toBe(400);
+    expect(await fetchStatus(`${api.url}${path}`, twice)).toBe(400);
     const groupsTwice = { ...right, 'x-user-id': 'alice', 'x-user-groups': ['shop', 'blog'] };
-    expect(await statusOf(`${api.url}${requests}`, groupsTwice)).toBe(400);
+    expect(await fetchStatus(`${api.url}${requests}`, groupsTwice)).toBe(400);
   });
 });
 
@@ -275,7 +275,7 @@ describe('rate limits', () => {
 });
 
 /** Unlike fetch, this can send any Host, and a header twice. */
-function statusOf(url: string, headers: OutgoingHttpHeaders): Promise<number | undefined> {
+function fetchStatus(url: string, headers: OutgoingHttpHeaders): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     get(url, { headers }, (response) => {
       response.resume();

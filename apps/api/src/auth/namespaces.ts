@@ -16,7 +16,7 @@ export function createNamespaceAdmission(policy: SafetyPolicy): NamespaceAdmissi
 }
 
 /** What the policy must know about a namespace and the caller. Part of every `PolicyContext`. */
-export function namespaceContextOf(caller: Caller, namespace: string): NamespaceContext {
+export function buildNamespaceContext(caller: Caller, namespace: string): NamespaceContext {
   const { own, find } = caller.teams;
   const found = find(namespace);
   const isOpen = caller.role === 'admin' || own.includes(namespace);

@@ -12,7 +12,7 @@ export type RoleSettings = {
 };
 
 /** @param roles from the token, or from a trusted proxy */
-export function roleOf(
+export function resolveRole(
   settings: RoleSettings,
   userId: string,
   roles: readonly string[],

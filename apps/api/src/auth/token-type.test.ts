@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { tokenTypeProblem } from './token-type.ts';
 
-const problemOf = (typ: string | undefined, payload: object, allowsIdTokens = false) =>
+const findProblem = (typ: string | undefined, payload: object, allowsIdTokens = false) =>
   tokenTypeProblem(typ === undefined ? {} : { typ }, { sub: 'alice', ...payload }, allowsIdTokens);
 
 describe('access tokens', () => {
@@ -16,7 +16,7 @@ describe('access tokens', () => {
     ['Amazon Cognito', undefined, { token_use: 'access', scope: 'openid' }],
     ['a service account of Kubernetes', undefined, { 'kubernetes.io': {} }],
   ])('of %s are accepted', (_provider, typ, payload) => {
-    expect(problemOf(typ, payload)).toBeNull();
+    expect(findProblem(typ, payload)).toBeNull();
   });
 });
 
@@ -29,8 +29,8 @@ describe('ID tokens', () => {
     ['Amazon Cognito', undefined, { token_use: 'id' }],
     ['Dex, whose access tokens are ID tokens', undefined, { at_hash: 'x', nonce: 'x' }],
   ])('of %s are refused, unless a setting allows them', (_provider, typ, payload) => {
-    expect(problemOf(typ, payload)).toMatch(/ID token.*JWT_ID_TOKENS_ALLOWED/);
-    expect(problemOf(typ, payload, true)).toBeNull();
+    expect(findProblem(typ, payload)).toMatch(/ID token.*JWT_ID_TOKENS_ALLOWED/);
+    expect(findProblem(typ, payload, true)).toBeNull();
   });
 });
 
@@ -43,5 +43,5 @@ it.each([
   ['security events', 'secevent+jwt', {}],
   ['answers of the introspection endpoint', 'token-introspection+jwt', {}],
 ])('%s are always refused', (_what, typ, payload) => {
-  expect(problemOf(typ, payload, true)).toMatch(/not an access token/);
+  expect(findProblem(typ, payload, true)).toMatch(/not an access token/);
 });

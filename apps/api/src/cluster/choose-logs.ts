@@ -37,7 +37,7 @@ export function chooseLogs(
   const previous = choice.previous === true;
   return pods
     .filter(({ metadata }) => choice.pod === undefined || metadata.name === choice.pod)
-    .toSorted((left, right) => rankOf(left, previous) - rankOf(right, previous))
+    .toSorted((left, right) => rankPod(left, previous) - rankPod(right, previous))
     .flatMap((pod) => {
       const container = chooseContainer(pod, choice, mainContainer);
       return container === undefined ? [] : [toTarget(pod, container, previous)];
@@ -70,7 +70,7 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
 }
 
 /** The lowest is read first. */
-function rankOf(pod: Pod, previous: boolean): number {
+function rankPod(pod: Pod, previous: boolean): number {
   // A pod that is being deleted or was evicted isn't ready either, but another one replaces it.
   if (pod.metadata.deletionTimestamp !== undefined || pod.status?.reason !== undefined) return 5;
   const hasCrashed = getActiveStatuses(pod).some(hasExited);

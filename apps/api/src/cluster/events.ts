@@ -25,14 +25,16 @@ export async function eventsOfAll(
     (left, right) => Number(isReady(left)) - Number(isReady(right)),
   );
   const objects = [...owners, ...unreadyFirst.slice(0, podsMax)];
-  const found = await Promise.all(objects.map((object) => eventsOf(kube, namespace, object)));
+  const found = await Promise.all(
+    objects.map((object) => listObjectEvents(kube, namespace, object)),
+  );
   return found
     .flat()
     .map(presentEvent)
     .toSorted((left, right) => (right.lastSeenAt ?? '').localeCompare(left.lastSeenAt ?? ''));
 }
 
-async function eventsOf(
+async function listObjectEvents(
   kube: KubeClient,
   namespace: string,
   object: KubeObject,

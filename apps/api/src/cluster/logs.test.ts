@@ -55,7 +55,7 @@ it('reads its log by default, and that of other init containers by name', () => 
   expect(chooseLogs([pod], { container: 'other' })).toEqual([]);
 });
 
-function podOf(name: string, ready: boolean, restartCount = 0, more: object = {}): Pod {
+function createPod(name: string, ready: boolean, restartCount = 0, more: object = {}): Pod {
   return {
     metadata: { name, ...more },
     spec: { containers: [{ name: 'web' }, { name: 'proxy' }] },
@@ -69,12 +69,12 @@ function podOf(name: string, ready: boolean, restartCount = 0, more: object = {}
 
 describe('the choice of pods', () => {
   const pods = [
-    podOf('leaving', false, 1, { deletionTimestamp: '2026-01-01T00:00:00Z' }),
-    { ...podOf('evicted', false), status: { phase: 'Failed', reason: 'Evicted' } },
-    podOf('fine', true),
-    podOf('between-crashes', true, 2),
-    podOf('starting', false),
-    podOf('crashed', false, 9),
+    createPod('leaving', false, 1, { deletionTimestamp: '2026-01-01T00:00:00Z' }),
+    { ...createPod('evicted', false), status: { phase: 'Failed', reason: 'Evicted' } },
+    createPod('fine', true),
+    createPod('between-crashes', true, 2),
+    createPod('starting', false),
+    createPod('crashed', false, 9),
   ];
   const chosen = (choice: LogChoice) => chooseLogs(pods, choice).map((target) => target.pod);
 
@@ -89,7 +89,7 @@ describe('the choice of pods', () => {
 
   it('takes a sidecar if only that has crashed', () => {
     const containerStatuses = [waiting('proxy', 'CrashLoopBackOff', 4)];
-    const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
+    const crashed = { ...createPod('web-1', false), status: { containerStatuses } };
     expect(chooseLogs([crashed], {})).toMatchObject([{ container: 'proxy' }]);
     const initContainerStatuses = [{ ...image, name: 'mesh', ready: true, restartCount: 2 }];
     const restarted = { ...crashed, status: { phase: 'Running', initContainerStatuses } };
@@ -107,7 +107,7 @@ it.each([
   [waiting('web', 'ErrImagePull'), { absence: expect.stringContaining('started (ErrImagePull)') }],
 ])('finds the log before the last crash of %j', (status, expected) => {
   const containerStatuses = [{ ...image, name: 'web', ready: false, restartCount: 1, ...status }];
-  const crashed = { ...podOf('web-1', false), status: { containerStatuses } };
+  const crashed = { ...createPod('web-1', false), status: { containerStatuses } };
   expect(chooseLogs([crashed], { previous: true })).toMatchObject([expected]);
 });
 
@@ -119,7 +119,7 @@ const noKubelet = new KubeError({
 });
 const unavailable = (name: string) => `The log of pod ${name} is not available: no route`;
 
-function readOf(names: readonly string[], kube: Partial<KubeClient>): LogRead {
+function createLogRead(names: readonly string[], kube: Partial<KubeClient>): LogRead {
   const targets = names.map((name) => ({
     pod: name,
     container: 'web',
@@ -134,15 +134,17 @@ it('names the pod in each line, and only fails if all pods do', async () => {
   const kube: Partial<KubeClient> = {
     podLogs: async ({ name }) => texts[name] ?? Promise.reject(noKubelet),
   };
-  expect(await readLogs(readOf(['a', 'quiet', 'lost', 'b'], kube))).toBe(
+  expect(await readLogs(createLogRead(['a', 'quiet', 'lost', 'b'], kube))).toBe(
     `a one\na \na two\nlost windlass: ${unavailable('lost')}\nb cut\n`,
   );
-  await expect(readLogs(readOf(['lost'], kube))).rejects.toMatchObject({ code: 'unavailable' });
+  await expect(readLogs(createLogRead(['lost'], kube))).rejects.toMatchObject({
+    code: 'unavailable',
+  });
 });
 
 it("doesn't return the kubelet's error as a log", async () => {
   const error = 'unable to retrieve container logs for containerd://4f1';
-  const read = (text: string) => readLogs(readOf(['a'], { podLogs: async () => text }));
+  const read = (text: string) => readLogs(createLogRead(['a'], { podLogs: async () => text }));
   await expect(read(error)).rejects.toMatchObject({ code: 'unavailable' });
   expect(await read(`${error}\n`)).toBe(`a ${error}\n`);
 });
@@ -188,17 +190,18 @@ describe('a followed log', () => {
     const open = (names: readonly string[], more: Partial<Follow> = {}, who: object = {}) => {
       const caller = { ...testCaller('ada'), ...who };
       const { signal } = new AbortController();
-      const read = readOf(names, { followPodLogs });
+      const read = createLogRead(names, { followPodLogs });
       return streams.open({ caller, read, isVisible: async () => true, signal, ...more });
     };
     return { open, stopping, state };
   }
 
-  const textOf = async (stream: PassThrough) => (await stream.toArray()).join('');
-  const reasonOf = (text: string) => /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
+  const readText = async (stream: PassThrough) => (await stream.toArray()).join('');
+  const parseEndReason = (text: string) =>
+    /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
 
   it('has whole lines, and goes on if other pods fail', async () => {
-    const text = await textOf(await setUp().open(['lost', 'broken', 'unwatched', 'short']));
+    const text = await readText(await setUp().open(['lost', 'broken', 'unwatched', 'short']));
     const lines = text.split('\n').filter((line) => line.startsWith('data: short '));
     const long = 'x'.repeat(lineLengthMax);
     expect(lines.map((line) => line.slice(12))).toEqual(['one', 'two', 'event: end', long, 'x']);
@@ -207,7 +210,7 @@ describe('a followed log', () => {
       expect(text).toContain(`event: warning\ndata: ${warning}\n\n`);
     }
     expect(text).toMatch(/event: warning\ndata: \{"pod":"unwatched".*too many open files/);
-    expect(reasonOf(text)).toBe('finished');
+    expect(parseEndReason(text)).toBe('finished');
   });
 
   it.each([
@@ -216,11 +219,11 @@ describe('a followed log', () => {
     ['unavailable', accessCheckMs, { isVisible: () => Promise.reject(new Error('away')) }, {}],
   ])('ends with %s', async (reason, afterMs, more, who) => {
     const { open, state } = setUp();
-    const text = textOf(await open(['silent'], more, who));
+    const text = readText(await open(['silent'], more, who));
     vi.advanceTimersByTime(afterMs - 1);
     expect(state.signals[0]?.aborted).toBe(false);
     await vi.advanceTimersByTimeAsync(1);
-    expect(reasonOf(await text)).toBe(reason);
+    expect(parseEndReason(await text)).toBe(reason);
     expect(state.signals[0]?.aborted).toBe(true);
     expect(vi.getTimerCount()).toBe(0);
   });
@@ -235,16 +238,16 @@ describe('a followed log', () => {
     expect(stream.writable).toBe(true);
     users = [];
     await vi.advanceTimersByTimeAsync(accessCheckMs);
-    expect(reasonOf(await textOf(stream))).toBe('access-lost');
+    expect(parseEndReason(await readText(stream))).toBe('access-lost');
   });
 
   it('has heartbeats, and ends when the process stops', async () => {
     const { open, stopping } = setUp();
-    const text = textOf(await open(['silent']));
+    const text = readText(await open(['silent']));
     await vi.advanceTimersByTimeAsync(30_000);
     stopping.abort();
     expect((await text).match(/^: keep-alive$/gm)).toHaveLength(3);
-    expect(reasonOf(await text)).toBe('unavailable');
+    expect(parseEndReason(await text)).toBe('unavailable');
   });
 
   it('is only read as fast as the client reads', async () => {

@@ -36,14 +36,14 @@ export async function readLogs(read: LogRead): Promise<string> {
   const texts = logs.map(({ target, log }) => {
     const text = typeof log === 'string' ? log : `windlass: ${log.detail}`;
     if (!read.namesPods || text === '') return text;
-    return `${linesOf(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
+    return `${splitLines(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
   });
   return texts.join('');
 }
 
 async function readLog(read: LogRead, target: LogTarget): Promise<string> {
   requireLog(target);
-  const text = await read.kube.podLogs(callOf(read, target));
+  const text = await read.kube.podLogs(toLogOptions(read, target));
   rejectKubeletError(target, text.slice(text.lastIndexOf('\n') + 1));
   return text;
 }
@@ -70,8 +70,8 @@ export async function followLog(
   signal: AbortSignal,
 ): Promise<AsyncIterable<readonly string[]>> {
   requireLog(target);
-  const pieces = await read.kube.followPodLogs({ ...callOf(read, target), signal });
-  return completeLines(target, pieces, (text) => linesOf(read, target, text));
+  const pieces = await read.kube.followPodLogs({ ...toLogOptions(read, target), signal });
+  return completeLines(target, pieces, (text) => splitLines(read, target, text));
 }
 
 /** The error for the client. Errors of other types are bugs, and are thrown. */
@@ -85,12 +85,12 @@ export function logFailure({ pod }: LogTarget, error: unknown): WindlassError {
   return new WindlassError('unavailable', message, { cause: error });
 }
 
-function callOf({ namespace, options }: LogRead, { pod, container, previous }: LogTarget) {
+function toLogOptions({ namespace, options }: LogRead, { pod, container, previous }: LogTarget) {
   return { namespace, name: pod, container, previous, ...options, deadlineMs: clusterDeadlineMs };
 }
 
 /** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
-function linesOf({ namesPods }: LogRead, { pod }: LogTarget, text: string): readonly string[] {
+function splitLines({ namesPods }: LogRead, { pod }: LogTarget, text: string): readonly string[] {
   const lines = text.replace(/\r$/, '').split(/\r\n|\r|\n/);
   return namesPods ? lines.map((line) => `${pod} ${line}`) : lines;
 }

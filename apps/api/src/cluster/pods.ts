@@ -37,7 +37,7 @@ export async function listPods(
 export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
   const { containers = [] } = pod.spec ?? {};
   const statuses = getActiveStatuses(pod);
-  const failing = statuses.find((status) => reasonOf(status) !== null);
+  const failing = statuses.find((status) => getReason(status) !== null);
   const unscheduled = pod.status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
   );
@@ -52,12 +52,12 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     podIp: pod.status?.podIP ?? null,
     reason:
       pod.status?.reason ??
-      (failing === undefined ? null : reasonOf(failing)) ??
+      (failing === undefined ? null : getReason(failing)) ??
       unscheduled?.reason ??
       null,
     message:
       pod.status?.message ??
-      (failing === undefined ? null : messageOf(failing)) ??
+      (failing === undefined ? null : getMessage(failing)) ??
       unscheduled?.message ??
       null,
     containers: statuses.map((status) => ({
@@ -65,8 +65,8 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
       ready: status.ready,
       restarts: status.restartCount,
       state: stateName(status),
-      reason: reasonOf(status),
-      message: messageOf(status),
+      reason: getReason(status),
+      message: getMessage(status),
       exitCode:
         status.state?.terminated?.exitCode ?? status.lastState?.terminated?.exitCode ?? null,
     })),
@@ -117,10 +117,10 @@ function stateName(status: ContainerStatus): string {
   return status.state?.terminated === undefined ? 'unknown' : 'terminated';
 }
 
-function reasonOf(status: ContainerStatus): string | null {
+function getReason(status: ContainerStatus): string | null {
   return status.state?.waiting?.reason ?? status.state?.terminated?.reason ?? null;
 }
 
-function messageOf(status: ContainerStatus): string | null {
+function getMessage(status: ContainerStatus): string | null {
   return status.state?.waiting?.message ?? status.state?.terminated?.message ?? null;
 }

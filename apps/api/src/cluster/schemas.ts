@@ -59,12 +59,12 @@ export type ClusterEvent = Static<typeof clusterEventSchema>;
 
 export const clusterSchemas = [
   podSchema,
-  singlePageOf('PodList', 'Pod'),
+  createSinglePageSchema('PodList', 'Pod'),
   clusterEventSchema,
-  singlePageOf('ClusterEventList', 'ClusterEvent'),
+  createSinglePageSchema('ClusterEventList', 'ClusterEvent'),
 ];
 
-function singlePageOf(id: string, itemName: string) {
+function createSinglePageSchema(id: string, itemName: string) {
   return {
     $id: id,
     type: 'object',

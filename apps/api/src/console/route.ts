@@ -45,7 +45,7 @@ export async function serveConsole(
       suppressWarning: true,
     });
     files.addHook('onRequest', (_request, reply, done) => {
-      reply.header('content-security-policy', contentSecurityPolicyOf(options));
+      reply.header('content-security-policy', buildContentSecurityPolicy(options));
       done();
     });
     files.get('/console', hidden, (request, reply) =>
@@ -80,7 +80,7 @@ export async function serveConsole(
 }
 
 /** Mantine writes its theme into a style element. Scripts only come from this server's files. */
-function contentSecurityPolicyOf({ provider }: ConsoleOptions): string {
+function buildContentSecurityPolicy({ provider }: ConsoleOptions): string {
   return [
     "default-src 'none'",
     "script-src 'self'",

@@ -48,7 +48,7 @@ export type ConsoleOptions = {
   readonly regions: readonly Region[];
 };
 
-export function consoleOptionsOf(
+export function toConsoleOptions(
   settings: SignInSettings & {
     readonly consoleScope: string;
     readonly consoleRegions: readonly string[];
@@ -57,14 +57,14 @@ export function consoleOptionsOf(
   const { jwtIssuer: issuer, consoleClientId: clientId, consoleScope: scope } = settings;
   return {
     provider: issuer === null || clientId === null ? null : { issuer, clientId, scope },
-    regions: settings.consoleRegions.map(regionOf).map(({ name, url }) => ({
+    regions: settings.consoleRegions.map(parseRegion).map(({ name, url }) => ({
       name,
       url: new URL(url).href.replace(/(?:\/console)?\/*$/, '/console/'),
     })),
   };
 }
 
-function regionOf(entry: string): Region {
+function parseRegion(entry: string): Region {
   const at = entry.indexOf('=');
   return { name: entry.slice(0, at), url: entry.slice(at + 1) };
 }
@@ -87,7 +87,7 @@ export function consoleSignInProblems(given: SignInSettings): readonly SettingPr
 export function consoleRegionProblems(given: {
   readonly consoleRegions: readonly string[];
 }): readonly SettingProblem[] {
-  const regions = given.consoleRegions.map(regionOf);
+  const regions = given.consoleRegions.map(parseRegion);
   return regions.flatMap(({ name, url }, index) => {
     const parsed = URL.parse(url);
     const isPlain = parsed !== null && parsed.href === `${parsed.origin}${parsed.pathname}`;

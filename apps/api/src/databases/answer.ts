@@ -4,13 +4,13 @@ import type {
   CreateDatabaseOutcome,
   OperationOutcome,
 } from '@windlass/database-store';
-import { codeOf } from '@windlass/errors';
+import { getErrorCode } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { scopeOf } from '../http/caller.ts';
+import { toScope } from '../http/caller.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
 import type { WaitPlace, WaitPlaces } from '../http/wait-places.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { refusalOf } from './refusals.ts';
+import { toRejectionError } from './refusals.ts';
 import { databaseTag, presentDatabase } from './schemas/database.ts';
 import { presentOperation } from './schemas/operation.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
@@ -37,13 +37,13 @@ export async function sendAccepted(
     readonly query: OperationWaitQuery;
   },
 ): Promise<FastifyReply> {
-  if (!('operation' in outcome)) throw refusalOf(outcome, name);
+  if (!('operation' in outcome)) throw toRejectionError(outcome, name);
   const { kind } = outcome;
   if (kind === 'accepted') deps.onCommitted(outcome.database.name);
   const operation = await waitForOperation(deps.databases, request, outcome.operation, query, () =>
     placeFor(deps.waits, request.caller.userId),
   );
-  const scope = scopeOf(request.caller);
+  const scope = toScope(request.caller);
   const isOld = operation !== outcome.operation;
   const now = isOld
     ? await nullInOutage(deps.databases.getDatabase(scope, operation.databaseId))
@@ -70,7 +70,7 @@ export async function sendPut(
   const operations = await waitForOperations(deps.databases, request, before, query, () =>
     placeFor(deps.waits, request.caller.userId),
   );
-  const read = () => nullInOutage(deps.databases.getDatabase(scopeOf(request.caller), database.id));
+  const read = () => nullInOutage(deps.databases.getDatabase(toScope(request.caller), database.id));
   const current = (operations === before ? null : await read()) ?? database;
   if (operations.some(({ endedAt }) => endedAt === null)) {
     reply.header('retry-after', retryAfterSeconds);
@@ -89,7 +89,7 @@ function placeFor(waits: WaitPlaces, userId: string): WaitPlace | null {
   try {
     return waits.reserve(userId);
   } catch (error) {
-    if (codeOf(error) === 'rate-limited') return null;
+    if (getErrorCode(error) === 'rate-limited') return null;
     throw error;
   }
 }

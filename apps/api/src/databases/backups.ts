@@ -6,7 +6,7 @@ import { isUnsafeName, type KubeClient } from '@windlass/kube';
 import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
 
 /** @throws WindlassError if Windlass can't make backups with the database's operator */
-export function backupsOf({ engine, operator, name }: DatabaseRecord): BackupDriver {
+export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {
   const backups = operator === null ? null : driverFor(engine, operator).backups;
   if (backups !== null) return backups;
   const reason =
@@ -29,7 +29,7 @@ export async function requireBackup(
   database: DatabaseRecord,
   name: string,
 ): Promise<Backup> {
-  const backups = backupsOf(database);
+  const backups = requireBackupDriver(database);
   const { namespace, resourceName } = database;
   const found = isUnsafeName(name)
     ? null

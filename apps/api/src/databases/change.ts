@@ -3,9 +3,9 @@ import type { OperationInput } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { currentTraceparent } from '@windlass/telemetry';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { actorOf, scopeOf } from '../http/caller.ts';
+import { toActor, toScope } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
-import { idempotencyKeyOf } from '../http/idempotency-key.ts';
+import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { sendAccepted } from './answer.ts';
 import type { DatabaseDeps } from './dependencies.ts';
@@ -18,9 +18,9 @@ export function acceptance(
   body: unknown,
 ) {
   return {
-    scope: scopeOf(request.caller),
-    actor: actorOf(request.caller),
-    key: idempotencyKeyOf(request.headers),
+    scope: toScope(request.caller),
+    actor: toActor(request.caller),
+    key: parseIdempotencyKey(request.headers),
     payloadHash: payloadHash(action, body),
     quota: deps.quota,
     deadlineMs: deps.operationDeadlineMs,
@@ -48,14 +48,14 @@ export async function acceptOperation(
   const outcome = await deps.databases.acceptOperation({
     ...acceptance(deps, request, `OPERATION ${target}`, body),
     target,
-    ifVersion: ifVersionOf(request),
+    ifVersion: parseIfVersion(request),
     openOperationsMax: deps.openOperationsMax,
     plan,
   });
   return sendAccepted(deps, request, reply, { outcome, name: target, query });
 }
 
-export function ifVersionOf(request: FastifyRequest): number | null {
+export function parseIfVersion(request: FastifyRequest): number | null {
   const desired = parseIfMatch(request.headers['if-match']);
   if (desired.kind === 'any') return null;
   const [version, ...others] = desired.kind === 'versions' ? desired.versions : [];

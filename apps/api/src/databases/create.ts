@@ -8,8 +8,8 @@ import {
   OperationType,
   reservedNames,
   resolveVersion,
-  resourceNameOf,
   type SpecChange,
+  toResourceName,
   usualSpec,
   versionAt,
   versionProblem,
@@ -17,9 +17,9 @@ import {
 import { type DatabaseRecord, DatabaseStatus, type NewDatabase } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { namespaceContextOf } from '../auth/namespaces.ts';
+import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
-import { scopeOf } from '../http/caller.ts';
+import { toScope } from '../http/caller.ts';
 import { sendAccepted } from './answer.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
@@ -58,10 +58,10 @@ export async function prepareCreation(
     sent.version === undefined
       ? sent
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
-  const spec = specOf(body, offer, source);
+  const spec = buildSpec(body, offer, source);
   const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
-  const rejection = deps.namespaceAdmission(namespaceContextOf(request.caller, namespace));
+  const rejection = deps.namespaceAdmission(buildNamespaceContext(request.caller, namespace));
   if (rejection !== null && !(await hasKeptData(deps, request, body.name, namespace))) {
     throw rejection;
   }
@@ -69,11 +69,11 @@ export async function prepareCreation(
   const creation = {
     name: body.name,
     namespace,
-    resourceName: resourceNameOf(body.name, randomSuffix()),
+    resourceName: toResourceName(body.name, randomSuffix()),
     engine: body.engine,
     operator: offer?.driver.operator ?? null,
     spec,
-    asked: askedOf(body),
+    asked: getRequestedFields(body),
     deletionProtection: body.deletionProtection ?? false,
   };
   return { creation, offer };
@@ -98,7 +98,7 @@ async function hasKeptData(
   name: string,
   namespace: string,
 ): Promise<boolean> {
-  const former = await databases.lastDatabase(scopeOf(caller), name);
+  const former = await databases.lastDatabase(toScope(caller), name);
   return former?.status === DatabaseStatus.Deleted && former.namespace === namespace;
 }
 
@@ -132,7 +132,7 @@ async function findSource(
   }
   const backup = await requireBackup(requireKube(deps.kube), database, restore.backup);
   const updates = await deps.databases.listOperations(
-    scopeOf(request.caller),
+    toScope(request.caller),
     database.id,
     { type: OperationType.Update },
     { limit: updatesMax, after: null },
@@ -142,7 +142,7 @@ async function findSource(
 }
 
 /** Missing fields are taken from the backup's database, or else from the defaults. */
-function specOf(
+function buildSpec(
   body: CreateDatabaseBody,
   offer: EngineOffer | null,
   source: Source | null,
@@ -151,13 +151,13 @@ function specOf(
   const usual = source?.database.spec ?? { ...usualSpec, version };
   return {
     ...usual,
-    ...askedOf(body),
+    ...getRequestedFields(body),
     halted: false,
     restoredFrom: source?.backup ?? null,
   };
 }
 
-export function askedOf(body: CreateDatabaseBody): SpecChange {
+export function getRequestedFields(body: CreateDatabaseBody): SpecChange {
   return Object.fromEntries(Object.entries(body).filter(([field]) => field in usualSpec));
 }
 

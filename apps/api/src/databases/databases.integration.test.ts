@@ -128,7 +128,7 @@ it('shows that the health of a database is unknown while nobody can read the clu
   const postgres = await connectPostgres({ url: api.databaseUrl, poolMax: 1, ...shared });
   const read = (tag = '') =>
     api.call('lena', 'GET', `${path}/remote`, { headers: { 'if-none-match': tag } });
-  const tagOf = ({ headers }: Awaited<ReturnType<typeof read>>) => headers.get('etag') ?? '';
+  const getEtag = ({ headers }: Awaited<ReturnType<typeof read>>) => headers.get('etag') ?? '';
   try {
     await createDatabaseStore(postgres).recordReading('postgres', 'kubedb', 60_000);
     await postgres.pool.query(
@@ -137,11 +137,11 @@ it('shows that the health of a database is unknown while nobody can read the clu
     );
     const before = await read();
     expect(before.body.healthStatus).toBe('healthy');
-    expect((await read(tagOf(before))).status).toBe(304);
+    expect((await read(getEtag(before))).status).toBe(304);
     await postgres.pool.query(`UPDATE databases SET last_backup_at = '2026-01-01T03:00:00Z'`);
-    expect((await read(tagOf(before))).body.lastBackupAt).toBe('2026-01-01T03:00:00.000Z');
+    expect((await read(getEtag(before))).body.lastBackupAt).toBe('2026-01-01T03:00:00.000Z');
     await postgres.pool.query(`UPDATE cluster_readings SET read_at = '2026-01-02T03:04:05Z'`);
-    const during = await read(tagOf(before));
+    const during = await read(getEtag(before));
     expect(during).toMatchObject({
       status: 200,
       body: {
@@ -151,13 +151,13 @@ it('shows that the health of a database is unknown while nobody can read the clu
         healthMessage: expect.stringContaining('2026-01-02T03:04:05.000Z'),
       },
     });
-    const itemsOf = async (query: string) =>
+    const listItems = async (query: string) =>
       (await api.call('lena', 'GET', `${path}?${query}`)).body.items;
-    expect(await itemsOf('health=halted&health=unknown&search=emo')).toEqual([during.body]);
-    expect(await itemsOf('search=r_mote')).toEqual([]);
+    expect(await listItems('health=halted&health=unknown&search=emo')).toEqual([during.body]);
+    expect(await listItems('search=r_mote')).toEqual([]);
     const changed = await api.call('lena', 'PATCH', `${path}/remote`, {
       body: { deletionProtection: true },
-      headers: { 'if-match': tagOf(during) },
+      headers: { 'if-match': getEtag(during) },
     });
     expect(changed).toMatchObject({ status: 200, body: { healthStatus: 'unknown' } });
   } finally {

@@ -14,12 +14,12 @@ import type {
 } from '@windlass/database-store';
 import {
   type Diagnosis,
-  diagnosisOf,
   type Finding,
   type NextStep,
   namespaceDeletedFinding,
   problemThresholds,
   runbook,
+  toDiagnosis,
 } from '../overview/diagnosis.ts';
 import { canRetry } from './plan.ts';
 import { adviseCreateAgain } from './refusals.ts';
@@ -47,7 +47,7 @@ export function diagnoseDatabase(found: DatabaseWithOperations, nowMs: number): 
   ].filter((finding) => finding !== null);
   const { name, namespace, userId } = database;
   const stillWorks = first.severity === 'none' ? null : whatWorks(database);
-  return diagnosisOf({ kind: 'database', name, namespace, userId, stillWorks }, first, others);
+  return toDiagnosis({ kind: 'database', name, namespace, userId, stillWorks }, first, others);
 }
 
 /** Such as `resize to cpu 4`, or `restart`. It has no values of the engine's configuration. */

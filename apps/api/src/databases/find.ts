@@ -3,7 +3,7 @@ import { type Driver, driverFor } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
-import { scopeOf } from '../http/caller.ts';
+import { toScope } from '../http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './refusals.ts';
 
@@ -12,7 +12,7 @@ export async function requireDatabase(
   request: FastifyRequest,
   target: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.getDatabase(scopeOf(request.caller), target);
+  const database = await databases.getDatabase(toScope(request.caller), target);
   if (database === null) throw noDatabase(target);
   return database;
 }
@@ -23,7 +23,7 @@ export async function requireSource(
   request: FastifyRequest,
   target: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.lastDatabase(scopeOf(request.caller), target);
+  const database = await databases.lastDatabase(toScope(request.caller), target);
   if (database === null) throw noDatabase(target);
   return database;
 }
@@ -48,7 +48,7 @@ export async function requireOperation(
   request: FastifyRequest,
   id: string,
 ): Promise<DatabaseOperation> {
-  const operation = await databases.getOperation(scopeOf(request.caller), id);
+  const operation = await databases.getOperation(toScope(request.caller), id);
   if (operation === null) throw noOperation(id);
   return operation;
 }

@@ -18,7 +18,7 @@ import {
   type PlannedOperation,
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { backupsOf, scheduleProblem } from './backups.ts';
+import { requireBackupDriver, scheduleProblem } from './backups.ts';
 import { adviseCreateAgain } from './refusals.ts';
 
 /** Deleting a deleted database only makes sense if its data is to be removed too. */
@@ -55,10 +55,10 @@ export function plannedOperation(
   offers: readonly Offer[] | null,
 ): OperationInput['plan'] {
   return (database): Result<PlannedOperation, unknown> => {
-    const conflict = conflictOf(type, database);
+    const conflict = findConflict(type, database);
     if (conflict !== null) return fail(new WindlassError('conflict', conflict));
     if (type === OperationType.Backup || type === OperationType.ScheduleBackups) {
-      backupsOf(database);
+      requireBackupDriver(database);
     }
     const problems = changeProblems(database, change, offers);
     if (problems.length === 0) return ok({ type, change });
@@ -78,11 +78,11 @@ export function canRetry(
   const conflict =
     type === OperationType.Delete
       ? deletionConflict(database, removesData)
-      : conflictOf(type, database);
+      : findConflict(type, database);
   return conflict === null;
 }
 
-function conflictOf(type: OperationType, database: DatabaseRecord): string | null {
+function findConflict(type: OperationType, database: DatabaseRecord): string | null {
   const { name, status, spec, health } = database;
   if (status === DatabaseStatus.Gone) return leaving;
   if (status !== DatabaseStatus.Present) {
@@ -116,12 +116,12 @@ function changeProblems(
     driver === undefined ? [] : [...checkChange(driver, spec, change)];
   const schedule = scheduleProblem(change.backupSchedule);
   if (schedule !== null) problems.push(schedule);
-  const version = versionOf(spec, change, offers);
+  const version = findVersionProblem(spec, change, offers);
   return version === null ? problems : [...problems, { field: 'version', message: version }];
 }
 
 /** Null if the version is fine, or the cluster can't be asked. The operator also checks it. */
-function versionOf(
+function findVersionProblem(
   spec: DatabaseSpec,
   { version }: SpecChange,
   offers: readonly Offer[] | null,

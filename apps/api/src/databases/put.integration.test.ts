@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 /** Each test has one database, and a user of the same name. */
-function databaseOf(name: string) {
+function createDatabaseClient(name: string) {
   const url = `${path}/${name}`;
   const get = (more = '') => api.call(name, 'GET', `${url}${more}`);
   return {
@@ -67,7 +67,7 @@ async function everythingWritten(): Promise<unknown> {
 }
 
 it('50 equal calls at once create one database, or accept each operation once', async () => {
-  const { put, get } = databaseOf('raced');
+  const { put, get } = createDatabaseClient('raced');
   for (const body of [{}, several]) {
     const responses = await Promise.all(Array.from({ length: 50 }, () => put(body)));
     const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
@@ -78,7 +78,7 @@ it('50 equal calls at once create one database, or accept each operation once', 
 });
 
 it('runs its operations after the open ones, even if those come from a clock that is ahead', async () => {
-  const { put, end } = databaseOf('ordered');
+  const { put, end } = createDatabaseClient('ordered');
   const [{ id }] = (await put()).body.operations;
   const ahead = `f${id.slice(1)}`;
   await postgres.pool.query('UPDATE database_operations SET id = $2 WHERE id = $1', [id, ahead]);
@@ -87,7 +87,7 @@ it('runs its operations after the open ones, even if those come from a clock tha
 });
 
 it('writes nothing without a difference, in a dry run, or if one part is refused', async () => {
-  const { put, end } = databaseOf('whole');
+  const { put, end } = createDatabaseClient('whole');
   const dryRun = (body: object) => put(body, {}, '?dryRun=server');
   expect((await dryRun({})).body.operations).toEqual([{ type: 'create', change: {} }]);
   expect((await put({ replicas: 5 })).status).toBe(202);
@@ -115,7 +115,7 @@ it('writes nothing without a difference, in a dry run, or if one part is refused
 });
 
 it('changes settings, and audits each change and each refusal', async () => {
-  const { put } = databaseOf('audited');
+  const { put } = createDatabaseClient('audited');
   await put();
   const guarded = await put({ deletionProtection: true });
   expect(guarded).toMatchObject({ status: 202, body: { database: { deletionProtection: true } } });
@@ -132,7 +132,7 @@ it('changes settings, and audits each change and each refusal', async () => {
 });
 
 it('checks If-Match and If-None-Match, and whose name it is', async () => {
-  const { put, get } = databaseOf('tagged');
+  const { put, get } = createDatabaseClient('tagged');
   const statusWith = async (headers: object, body = {}) => (await put(body, headers)).status;
   expect(await statusWith({ 'if-match': '*' })).toBe(412);
   expect(await statusWith({ 'if-none-match': '"1"' })).toBe(400);
@@ -148,7 +148,7 @@ it('checks If-Match and If-None-Match, and whose name it is', async () => {
 });
 
 it('answers a late retry with the first operations, and undoes nothing', async () => {
-  const { put, end, remove } = databaseOf('retried');
+  const { put, end, remove } = createDatabaseClient('retried');
   const retry = (body = {}) => put({ replicas: 3, ...body }, { 'x-request-id': 'first' });
   const [{ id }] = (await retry()).body.operations;
   await end();
@@ -165,7 +165,7 @@ it('answers a late retry with the first operations, and undoes nothing', async (
 });
 
 it('undoes nothing with a late retry of a PUT that found no difference', async () => {
-  const { put, end, remove } = databaseOf('unchanged');
+  const { put, end, remove } = createDatabaseClient('unchanged');
   const retry = () => put({ replicas: 3 }, { 'x-request-id': 'same' });
   await put({ replicas: 3 });
   await end();
@@ -182,7 +182,7 @@ it('undoes nothing with a late retry of a PUT that found no difference', async (
 });
 
 it('refuses a late retry of a POST after the deletion too', async () => {
-  const { end, remove } = databaseOf('posted');
+  const { end, remove } = createDatabaseClient('posted');
   const options = {
     body: { name: 'posted', engine: 'postgres' },
     headers: { 'x-request-id': 'p' },
@@ -196,7 +196,7 @@ it('refuses a late retry of a POST after the deletion too', async () => {
 });
 
 it('waits for all open operations, also without a difference', async () => {
-  const { put, end } = databaseOf('awaited');
+  const { put, end } = createDatabaseClient('awaited');
   await put();
   await put({ replicas: 3 });
   await end();
@@ -213,7 +213,7 @@ it('waits for all open operations, also without a difference', async () => {
 });
 
 it('repeats what has failed, or was cancelled', async () => {
-  const { put, end } = databaseOf('repeated');
+  const { put, end } = createDatabaseClient('repeated');
   await put({ storageClass: 'typo' });
   await end('failed');
   const again = await put({ storageClass: 'fast' });
@@ -228,7 +228,7 @@ it('repeats what has failed, or was cancelled', async () => {
 });
 
 it('waits for a deletion, then uses the kept data', async () => {
-  const { put, end, remove } = databaseOf('kept');
+  const { put, end, remove } = createDatabaseClient('kept');
   const { id } = (await put({ cpu: '2' })).body.database;
   await end();
   await remove();
@@ -254,7 +254,7 @@ it('reads numbers and booleans as the text that was sent', async () => {
   const parameters = { max_connections: '200', jit: 'false', 'a.b': '12345678901234567890' };
   const spec = { version: '17.10', cpu: '1', replicas: 3, config: parameters };
   expect(await response.json()).toMatchObject({ database: { spec } });
-  const { put } = databaseOf('numbers');
+  const { put } = createDatabaseClient('numbers');
   expect((await put({ cpu: '.5', memory: 2 })).body.errors).toEqual([
     { field: 'memory', message: 'must be a quantity such as 1Gi' },
   ]);

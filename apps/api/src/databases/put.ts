@@ -4,15 +4,15 @@ import { type PutRejection, planPut } from '@windlass/database-model';
 import type { AcceptedPut, PutDatabaseInput } from '@windlass/database-store';
 import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { scopeOf } from '../http/caller.ts';
-import { dryRunProblemsOf } from '../http/dry-run.ts';
+import { toScope } from '../http/caller.ts';
+import { toDryRunProblems } from '../http/dry-run.ts';
 import { sendPut } from './answer.ts';
 import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
-import { acceptance, ifVersionOf } from './change.ts';
-import { askedOf, prepareCreation } from './create.ts';
+import { acceptance, parseIfVersion } from './change.ts';
+import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { refusalOf } from './refusals.ts';
+import { toRejectionError } from './refusals.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun, PutQuery } from './schemas/put.ts';
 
@@ -24,7 +24,7 @@ export async function putDatabase(
   query: PutQuery,
   body: CreateDatabaseBody,
 ): Promise<FastifyReply> {
-  const preconditions = preconditionsOf(request);
+  const preconditions = parsePreconditions(request);
   const put = async (isDryRun: boolean) => {
     const outcome = await deps.databases.putDatabase({
       ...acceptance(deps, request, 'PUT DATABASE', body),
@@ -35,10 +35,10 @@ export async function putDatabase(
       deletionProtection: body.deletionProtection ?? null,
       isDryRun,
     });
-    if (!('added' in outcome)) throw refusalOf(outcome, body.name);
+    if (!('added' in outcome)) throw toRejectionError(outcome, body.name);
     return outcome;
   };
-  if (query.dryRun !== undefined) return reply.send(await dryRunOf(put(true)));
+  if (query.dryRun !== undefined) return reply.send(await toDryRun(put(true)));
   return sendPut(deps, request, reply, await put(false), query);
 }
 
@@ -48,7 +48,7 @@ async function prepare(
   request: FastifyRequest,
   body: CreateDatabaseBody,
 ): Promise<Pick<PutDatabaseInput, 'creation' | 'plan'>> {
-  const existing = await deps.databases.getDatabase(scopeOf(request.caller), body.name);
+  const existing = await deps.databases.getDatabase(toScope(request.caller), body.name);
   const { creation, offer } =
     existing === null
       ? await prepareCreation(deps, request, body)
@@ -57,24 +57,24 @@ async function prepare(
           offer: body.version === undefined ? null : await findOffer(deps.kube, existing),
         };
   const schedule = scheduleProblem(body.backupSchedule);
-  if (schedule !== null) throw errorOf({ kind: 'invalid', problems: [schedule] });
+  if (schedule !== null) throw toError({ kind: 'invalid', problems: [schedule] });
   const requested = {
     engine: body.engine,
     namespace: body.namespace ?? null,
     backup: body.restore?.backup ?? null,
-    spec: askedOf(body),
+    spec: getRequestedFields(body),
   };
   return {
     creation,
     // Also needed for a free name, because another call may take it first.
     plan: (target) => {
       const planned = planPut(target, requested, offer?.offers ?? null);
-      return planned.ok ? planned : fail(errorOf(planned.error));
+      return planned.ok ? planned : fail(toError(planned.error));
     },
   };
 }
 
-function errorOf(rejection: PutRejection): WindlassError {
+function toError(rejection: PutRejection): WindlassError {
   switch (rejection.kind) {
     case 'invalid':
       return new WindlassError(
@@ -96,12 +96,12 @@ function errorOf(rejection: PutRejection): WindlassError {
   }
 }
 
-function preconditionsOf(
+function parsePreconditions(
   request: FastifyRequest,
 ): Pick<PutDatabaseInput, 'ifExists' | 'ifVersion'> {
   const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
   if (ifNoneMatch === undefined) {
-    return { ifExists: ifMatch === undefined ? null : true, ifVersion: ifVersionOf(request) };
+    return { ifExists: ifMatch === undefined ? null : true, ifVersion: parseIfVersion(request) };
   }
   if (ifNoneMatch.trim() === '*' && ifMatch === undefined) {
     return { ifExists: false, ifVersion: null };
@@ -120,13 +120,13 @@ const listedCodes: readonly ErrorCode[] = [
   'conflict',
 ];
 
-async function dryRunOf(tried: Promise<AcceptedPut>): Promise<DatabaseDryRun> {
+async function toDryRun(tried: Promise<AcceptedPut>): Promise<DatabaseDryRun> {
   try {
     const { added, settings } = await tried;
     const operations = added.map(({ type, change }) => ({ type, change }));
     return { valid: true, problems: [], operations, settings };
   } catch (error) {
     if (!(error instanceof WindlassError) || !listedCodes.includes(error.code)) throw error;
-    return { valid: false, problems: dryRunProblemsOf(error), operations: [], settings: {} };
+    return { valid: false, problems: toDryRunProblems(error), operations: [], settings: {} };
   }
 }

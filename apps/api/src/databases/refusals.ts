@@ -12,7 +12,7 @@ import { payloadMismatch, versionMismatch } from '../http/refusals.ts';
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 
 /** The error for the client. */
-export function refusalOf(outcome: Rejection, name: string): unknown {
+export function toRejectionError(outcome: Rejection, name: string): unknown {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();

@@ -4,7 +4,7 @@ import { Operation, RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, toScope } from '../http/caller.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
 import { type Change, carryOutChange } from './change.ts';
@@ -17,7 +17,7 @@ import {
   readAdoption,
   readServiceRequest,
 } from './read-adoption.ts';
-import { identifierTaken, objectTaken, refusalOf } from './refusals.ts';
+import { identifierTaken, objectTaken, toRejectionError } from './refusals.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 
 export async function adoptDeployment(
@@ -38,7 +38,7 @@ export async function adoptDeployment(
   const { spec, adopted, former, warning } = read.value;
   // Kubernetes sends its warnings in the same form.
   if (warning !== null) reply.header('warning', `299 - "${warning}"`);
-  const managing = await deps.requests.findManaging(scopeOf(caller), namespace, adopted.name);
+  const managing = await deps.requests.findManaging(toScope(caller), namespace, adopted.name);
   if (managing?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, call, adopted);
     const change = adoptionAgain(caller, call, read.value, serviceRequest);
@@ -53,7 +53,7 @@ export async function adoptDeployment(
   const hash = payloadHash(`${Operation.Adopt} ${identifier}`, body);
   return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, adoption, hash);
-    if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
+    if (!('request' in outcome)) throw toRejectionError(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);
     return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
   });
@@ -90,7 +90,7 @@ function adoptionAgain(
       if (!isLost || current.status === RequestStatus.Created) return fail(notLost(current));
       // Without a team, the request's user would get the Deployment, and anybody can send a request for it.
       const owner = former?.userId ?? caller.userId;
-      if (caller.teams.teamOf(current.namespace) === null && current.userId !== owner)
+      if (caller.teams.findTeam(current.namespace) === null && current.userId !== owner)
         return fail(heldByOther(current));
       // The spec may never have been applied, or its Service was deleted with the former Deployment.
       if (serviceRequest !== current.id) return ok({ spec, patch: null });

@@ -2,9 +2,9 @@
 import { RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { actorOf } from '../http/caller.ts';
+import { toActor } from '../http/caller.ts';
 import { entityTag } from '../http/entity-tag.ts';
-import { idempotencyKeyOf } from '../http/idempotency-key.ts';
+import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import type { DryRun } from './schemas/dry-run.ts';
@@ -40,7 +40,7 @@ export async function respondWithRequest(
     const { status, record } = await produce();
     const isOwn = status === 202 || query.revision !== undefined;
     // A retry returns the newest revision, which may be somebody else's.
-    const call = { actor: actorOf(request.caller), key: idempotencyKeyOf(request.headers) };
+    const call = { actor: toActor(request.caller), key: parseIdempotencyKey(request.headers) };
     const retried = isOwn ? null : await deps.requests.findRevisionByKey(record, call);
     const revision = query.revision ?? retried ?? record.revision;
     const wait = {

@@ -17,11 +17,11 @@ import { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { namespaceContextOf } from '../auth/namespaces.ts';
+import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
-import { actorOf, type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, toActor, toScope } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
-import { idempotencyKeyOf } from '../http/idempotency-key.ts';
+import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -29,7 +29,7 @@ import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
 import { findRequest } from './find.ts';
 import { invalidChange } from './patched-spec.ts';
 import { ownersSeenBy } from './policy.ts';
-import { refusalOf } from './refusals.ts';
+import { toRejectionError } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 
@@ -68,8 +68,8 @@ export async function carryOutChange(
   change: Change,
 ): Promise<FastifyReply> {
   const input: ChangeInput = {
-    ...(await callOf(deps, request, change.target)),
-    payloadHash: payloadHash(actionOf(change), change.body),
+    ...(await buildChangeInput(deps, request, change.target)),
+    payloadHash: payloadHash(formatAction(change), change.body),
     operation: change.operation,
     rollbackTo: change.rollbackTo,
     ...(change.adopted && { adopted: change.adopted }),
@@ -85,7 +85,7 @@ export async function carryOutChange(
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryChange(deps, input));
   return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await deps.requests.changeRequest(input);
-    if (!('request' in outcome)) throw refusalOf(outcome, change.target);
+    if (!('request' in outcome)) throw toRejectionError(outcome, change.target);
     const record = outcome.request;
     if (outcome.kind === 'accepted') deps.onCommitted(record.identifier);
     return { status: outcome.kind === 'accepted' ? 202 : 200, record };
@@ -93,17 +93,17 @@ export async function carryOutChange(
 }
 
 /** What all changes take from the call and from the settings. */
-export async function callOf(
+export async function buildChangeInput(
   deps: DeploymentDeps,
   request: FastifyRequest,
   target: ChangeInput['target'],
 ): Promise<Omit<ChangeInput, 'payloadHash' | 'operation' | 'plan'>> {
-  const scope = scopeOf(request.caller);
+  const scope = toScope(request.caller);
   return {
     target,
     scope,
-    actor: actorOf(request.caller),
-    key: idempotencyKeyOf(request.headers),
+    actor: toActor(request.caller),
+    key: parseIdempotencyKey(request.headers),
     ifVersion: await desiredVersion(deps, request, scope, target),
     quota: deps.quota,
     openRevisionsMax: deps.openRevisionsMax,
@@ -123,7 +123,7 @@ export function admitChange(
   const fixed = adopted === null ? [] : selectorLabelProblems(adopted, spec);
   if (fixed.length > 0) return invalidChange(fixed);
   return deps.admission(spec, current.identifier, {
-    ...namespaceContextOf(caller, current.namespace),
+    ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: ownersSeenBy(current.userId, owners),
     present: findPresent(current, patch),
   });
@@ -162,7 +162,7 @@ export async function dryRunOutcome(
 ): Promise<DryRun> {
   if (outcome.kind === 'planned') return dryRunChange(deps, operation, outcome, adopted);
   if ('request' in outcome) return noChange;
-  const error = refusalOf(outcome, target);
+  const error = toRejectionError(outcome, target);
   if (['refused', 'quota-exceeded', 'address-taken'].includes(outcome.kind))
     return toRejectedDryRun(error);
   throw error;
@@ -201,7 +201,7 @@ async function desiredVersion(
 }
 
 /** The same body for another operation or target is a different payload. */
-function actionOf(change: Change): string {
+function formatAction(change: Change): string {
   const target = 'request' in change.target ? change.target.request : change.target.identifier;
   return `${change.operation} ${target}`;
 }

@@ -24,7 +24,7 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
-  userLabelOf,
+  toUserLabel,
 } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
 import type { Places } from '../http/places.ts';
@@ -84,7 +84,7 @@ function isOutdated(error: unknown): boolean {
 }
 
 async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Shown> {
-  const identity = { ...input.identity, userLabel: userLabelOf(input.identity.userId) };
+  const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
   const change = { ...input, identity };
   const { spec } = change;
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
@@ -132,7 +132,7 @@ async function dryRunCall(
     left = await sendPlanned(kube, call, target, options);
   } catch (error) {
     if (isOutdated(error)) throw error;
-    return { problems: problemsOf(error), diff: [] };
+    return { problems: toClusterProblems(error), diff: [] };
   }
   const after = call.verb === 'delete' ? null : left;
   const differences = diffManifests(live[call.kind], after);
@@ -154,7 +154,7 @@ function isOthers(
 }
 
 /** The problems in the cluster's own words. Throws if the cluster is unavailable or busy. */
-function problemsOf(error: unknown): DryRunProblem[] {
+function toClusterProblems(error: unknown): DryRunProblem[] {
   if (!(error instanceof KubeError) || classifyKubeError(error) === 'passing') {
     throw clusterFailure(error);
   }

@@ -49,7 +49,7 @@ async function running(identifier: string, more: object = {}) {
   return made.body;
 }
 
-const pathsOf = (response: {
+const getDiffPaths = (response: {
   readonly body: { readonly diff: readonly { readonly path: string }[] };
 }) => response.body.diff.map(({ path }) => path);
 
@@ -94,7 +94,7 @@ describe('?dryRun=server', () => {
       },
     });
     expect(response.body).toMatchObject({ valid: true, problems: [] });
-    expect(pathsOf(response)).toEqual([
+    expect(getDiffPaths(response)).toEqual([
       'spec.minReadySeconds',
       'spec.replicas',
       'spec.template.spec.containers[name=changing].env[name=REMOVED]',
@@ -109,13 +109,13 @@ describe('?dryRun=server', () => {
         body: { replicas: 2 },
       },
     );
-    expect(pathsOf(scaled)).toEqual(['spec.replicas']);
+    expect(getDiffPaths(scaled)).toEqual(['spec.replicas']);
     const same = await api.call(
       'alice',
       'POST',
       `${deploymentsPath}/changing/resume?dryRun=server`,
     );
-    expect(pathsOf(same)).toEqual([]);
+    expect(getDiffPaths(same)).toEqual([]);
     const removed = await api.call('alice', 'DELETE', `${requests}/${request.id}?dryRun=server`);
     expect(removed.body).toMatchObject({ valid: true, manifest: null, diff: [{ after: null }] });
     const read = await api.call('alice', 'GET', `${requests}/${request.id}`);
@@ -136,7 +136,7 @@ describe('?dryRun=server', () => {
     });
     expect(response.body).toMatchObject({ valid: true, problems: [] });
     const container = 'spec.template.spec.containers[name=kinds]';
-    expect(pathsOf(response)).toEqual(
+    expect(getDiffPaths(response)).toEqual(
       expect.arrayContaining([
         'spec.strategy.type',
         `${container}.livenessProbe.httpGet`,
@@ -227,14 +227,16 @@ describe('?dryRun=server', () => {
   it('shows all problems: policy, identifier, quota, foreign objects, and errors of the cluster', async () => {
     const dryRun = (body: object, user = 'alice') =>
       api.call(user, 'POST', `${create}?dryRun=server`, { body });
-    const codesOf = async (body: object, user?: string) =>
+    const getProblemCodes = async (body: object, user?: string) =>
       (await dryRun(body, user)).body.problems.map(({ code }: { code: string }) => code);
     const base = { identifier: 'refused', image: 'nginx:1.27' };
-    expect(await codesOf({ ...base, securityContext: { privileged: true } })).toEqual([
+    expect(await getProblemCodes({ ...base, securityContext: { privileged: true } })).toEqual([
       'policy-violation',
     ]);
     await running('taken');
-    expect(await codesOf({ ...base, identifier: 'taken' }, 'bob')).toContain('identifier-taken');
+    expect(await getProblemCodes({ ...base, identifier: 'taken' }, 'bob')).toContain(
+      'identifier-taken',
+    );
     await api.kube().create(
       deployments,
       {
@@ -251,7 +253,7 @@ describe('?dryRun=server', () => {
       },
       { fieldManager: 'somebody' },
     );
-    expect(await codesOf({ ...base, identifier: 'foreign' })).toEqual(['foreign-object']);
+    expect(await getProblemCodes({ ...base, identifier: 'foreign' })).toEqual(['foreign-object']);
     const elsewhere = await dryRun({ ...base, namespace: 'no-such-namespace' });
     expect(elsewhere.body.valid).toBe(false);
     expect(elsewhere.body.problems[0]).toMatchObject({ code: 'NotFound' });

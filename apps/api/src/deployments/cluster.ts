@@ -1,6 +1,6 @@
 /** Finds the parts of a deployment in the cluster: its replica sets, pods and events. */
 import { containerName, objectName, podRevision, readOwnership } from '@windlass/deployment-model';
-import { type DeploymentRecord, replicaSetsOf } from '@windlass/deployment-store';
+import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
 import {
   type Deployment,
   deployments,
@@ -55,7 +55,7 @@ export async function readDeploymentObjects(
     selectorText(deployment.spec?.selector),
     options,
   );
-  const replicaSets = await fromCluster(replicaSetsOf(kube, deployment, options));
+  const replicaSets = await fromCluster(listReplicaSets(kube, deployment, options));
   const owners = new Set(replicaSets.map((set) => set.metadata.uid));
   const pods = selected.filter((pod) =>
     pod.metadata.ownerReferences?.some((owner) => owners.has(owner.uid)),

@@ -5,16 +5,16 @@ import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import { currentTraceparent } from '@windlass/telemetry';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { namespaceContextOf } from '../auth/namespaces.ts';
-import { actorOf, type Caller, scopeOf } from '../http/caller.ts';
-import { idempotencyKeyOf } from '../http/idempotency-key.ts';
+import { buildNamespaceContext } from '../auth/namespaces.ts';
+import { type Caller, toActor, toScope } from '../http/caller.ts';
+import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreate } from './dry-run.ts';
 import { ownersSeenBy } from './policy.ts';
-import { identifierTaken, refusalOf } from './refusals.ts';
+import { identifierTaken, toRejectionError } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 import type { CreateBody } from './schemas/request.ts';
@@ -38,7 +38,7 @@ export async function createDeployment(
   if (rejection !== null && !(await isKeyUsed(deps, request))) throw rejection;
   return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
-    if (!('request' in outcome)) throw refusalOf(outcome, { identifier });
+    if (!('request' in outcome)) throw toRejectionError(outcome, { identifier });
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);
     return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
   });
@@ -52,10 +52,10 @@ async function isKeyUsed(
   { requests }: DeploymentDeps,
   { caller, headers }: FastifyRequest,
 ): Promise<boolean> {
-  const key = idempotencyKeyOf(headers);
+  const key = parseIdempotencyKey(headers);
   if (key === null) return false;
   const { userId } = caller;
-  const found = await requests.getRequest({ ...scopeOf(caller), userId }, key);
+  const found = await requests.getRequest({ ...toScope(caller), userId }, key);
   return found?.requestId === key && found.userId === userId;
 }
 
@@ -81,7 +81,7 @@ export async function checkCreation(
   const { filled: spec, checkNamespace } = await fillVariables(deps, caller, specOfBody(body));
   const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
   const databaseOwners = ownersSeenBy(caller.userId, owners);
-  const context = { ...namespaceContextOf(caller, namespace), databaseOwners, present: [] };
+  const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     checkNamespace(namespace) ??
     deps.admission(spec, identifier, context) ??
@@ -99,7 +99,7 @@ export function tryCreation(
   const quota = creation.ownerId === undefined ? deps.quota : noQuota;
   return dryRunCreate(
     { ...deps, quota },
-    { ...creation, userId, scope: scopeOf(caller), requestId: newUuid() },
+    { ...creation, userId, scope: toScope(caller), requestId: newUuid() },
   );
 }
 
@@ -112,9 +112,9 @@ export function acceptCreation(
 ): Promise<AcceptOutcome> {
   return deps.requests.acceptRequest({
     id: newUuid(),
-    requestId: idempotencyKeyOf(headers) ?? newUuid(),
-    scope: scopeOf(caller),
-    actor: actorOf(caller),
+    requestId: parseIdempotencyKey(headers) ?? newUuid(),
+    scope: toScope(caller),
+    actor: toActor(caller),
     payloadHash: hash,
     identifier,
     namespace,

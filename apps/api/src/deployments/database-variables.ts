@@ -6,7 +6,7 @@ import {
   type VariableUser,
 } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
-import { type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, toScope } from '../http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 type Filled<Body> = {
@@ -21,7 +21,7 @@ export async function fillVariables<Body extends VariableUser>(
   caller: Caller,
   body: Body,
 ): Promise<Filled<Body>> {
-  const connections = await deps.readDatabaseConnections(scopeOf(caller), databaseNames(body));
+  const connections = await deps.readDatabaseConnections(toScope(caller), databaseNames(body));
   return {
     filled: fillFromDatabases(body, connections),
     checkNamespace: (namespace) => {

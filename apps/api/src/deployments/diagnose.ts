@@ -14,12 +14,12 @@ import type {
 import type { Pod } from '../cluster/schemas.ts';
 import {
   type Diagnosis,
-  diagnosisOf,
   type Finding,
   type NextStep,
   namespaceDeletedFinding,
   problemThresholds,
   runbook,
+  toDiagnosis,
 } from '../overview/diagnosis.ts';
 import { presentHealth } from './schemas/deployment.ts';
 
@@ -48,12 +48,12 @@ export function diagnoseDeployment(
     const causes = [
       'to bring it back instead, create the namespace again, and restart or adopt it',
     ];
-    return diagnosisOf(subject, { ...finding, causes });
+    return toDiagnosis(subject, { ...finding, causes });
   }
-  if (change === null) return diagnosisOf(subject, withOpenRevision(health, status));
+  if (change === null) return toDiagnosis(subject, withOpenRevision(health, status));
   return health.severity === 'none'
-    ? diagnosisOf(subject, change)
-    : diagnosisOf(subject, health, [change]);
+    ? toDiagnosis(subject, change)
+    : toDiagnosis(subject, health, [change]);
 }
 
 /** A change that isn't late yet. Otherwise, `healthy` would seem to be about that one. */
@@ -208,11 +208,11 @@ function explainProblem(
   age: Age,
 ): Pick<Finding, 'summary' | 'causes' | 'next'> {
   const { health, healthSince, readyReplicas } = deployment;
-  const blame = blameOf(deployment, revisions, age);
+  const blame = findCause(deployment, revisions, age);
   const { look, page } = adviceFor(deployment);
   const outage = readyReplicas === 0 ? ', and no pod serves' : '';
   return {
-    summary: `${health.toLowerCase()} for ${age(healthSince)}${outage}: ${reasonOf(deployment)}`,
+    summary: `${health.toLowerCase()} for ${age(healthSince)}${outage}: ${describeReason(deployment)}`,
     causes: blame.causes,
     next: [look, ...blame.next, runbook(page)],
   };
@@ -240,7 +240,7 @@ function pausedFinding(
     pods?.filter(({ reason, deletedAt }) => reason !== null && deletedAt === null) ?? [];
   if (!isShort && failing.length === 0) return { ...paused, next: [resume] };
   const count = formatCount(failing.length, "pod doesn't", "pods don't");
-  const blame = blameOf(deployment, revisions, age);
+  const blame = findCause(deployment, revisions, age);
   return {
     ...paused,
     causes: [
@@ -257,7 +257,7 @@ function pausedFinding(
 }
 
 /** Without the pod's random name, and with the name that Kubernetes has for the problem. */
-function reasonOf({ healthMessage, healthReason }: DeploymentRecord): string {
+function describeReason({ healthMessage, healthReason }: DeploymentRecord): string {
   const message = healthMessage
     .replace(/^pod [a-z0-9.-]+: /, '')
     .replace(/ \(and (\d+) more\)$/, (_all, more) => ` (in ${Number(more) + 1} pods)`);
@@ -281,7 +281,7 @@ function adviceFor({ healthReason, healthMessage }: DeploymentRecord): {
 }
 
 /** Which change has brought the pods that fail, and how to undo it. */
-function blameOf(
+function findCause(
   deployment: DeploymentRecord,
   revisions: readonly ListedRevision[],
   age: Age,

@@ -11,7 +11,7 @@ import type { ChangeOutcome, Quota } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
-import { dryRunProblemsOf } from '../http/dry-run.ts';
+import { toDryRunProblems } from '../http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { addressTaken, objectTaken, quotaExceeded } from './refusals.ts';
@@ -72,7 +72,7 @@ export async function dryRunCreate(
   const [holders, usedAddress, used, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
     requests.checkAddress(input.scope, requestId, spec),
-    requests.usageOf(userId),
+    requests.countUsage(userId),
     deps.installation(),
   ]);
   const [holder] = holders.items;
@@ -90,7 +90,7 @@ export async function dryRunCreate(
   });
   const problems = [
     ...(isFree ? [] : [taken]),
-    ...(usedAddress === null ? [] : dryRunProblemsOf(addressTaken(usedAddress))),
+    ...(usedAddress === null ? [] : toDryRunProblems(addressTaken(usedAddress))),
     ...quotaProblems(deps.quota, used, spec),
     ...shown.problems,
   ];
@@ -109,7 +109,7 @@ function isOver(max: number, requested: number): boolean {
 
 /** Converts an error into the problems of a dry run. */
 export function toRejectedDryRun(error: WindlassError): DryRun {
-  const problems = dryRunProblemsOf(error);
+  const problems = toDryRunProblems(error);
   return { ...noChange, valid: false, problems };
 }
 
@@ -135,5 +135,5 @@ function quotaProblems(
     ...(replicas > 0 && isOver(replicasMax, used.replicas + replicas)
       ? [quotaExceeded('replicasMax', replicasMax)]
       : []),
-  ].flatMap(dryRunProblemsOf);
+  ].flatMap(toDryRunProblems);
 }

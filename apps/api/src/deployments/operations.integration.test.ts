@@ -56,14 +56,14 @@ describe('GET /deployments', () => {
     });
     const list = await api.call(user, 'GET', deployments);
     expect(list.body).toEqual({ items: [one.body], nextCursor: null });
-    const idsOf = async (query: string) =>
+    const countMatches = async (query: string) =>
       (await api.call(user, 'GET', `${deployments}?${query}`)).body.items.length;
-    expect(await idsOf('health=Healthy')).toBe(1);
-    expect(await idsOf('health=Degraded')).toBe(0);
-    expect(await idsOf('health=Degraded&health=Healthy')).toBe(1);
-    expect(await idsOf(`search=${request.identifier.slice(1)}`)).toBe(1);
-    expect(await idsOf('search=%25')).toBe(0);
-    expect(await idsOf('namespace=other')).toBe(0);
+    expect(await countMatches('health=Healthy')).toBe(1);
+    expect(await countMatches('health=Degraded')).toBe(0);
+    expect(await countMatches('health=Degraded&health=Healthy')).toBe(1);
+    expect(await countMatches(`search=${request.identifier.slice(1)}`)).toBe(1);
+    expect(await countMatches('search=%25')).toBe(0);
+    expect(await countMatches('namespace=other')).toBe(0);
   });
 
   it('has an ETag that changes with the cluster and with the request', async () => {

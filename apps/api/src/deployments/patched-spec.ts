@@ -30,7 +30,7 @@ export function patchedSpec(
   if (immutable.length > 0) return fail(invalidChange(immutable));
   const merged = mergeSpec(current.spec, changes);
   if (!isShapedRight(merged))
-    return fail(invalidChange((isShapedRight.errors ?? []).map(problemOf)));
+    return fail(invalidChange((isShapedRight.errors ?? []).map(toFieldProblem)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
   const rejection = admit({ spec, patch: changes });
@@ -57,7 +57,7 @@ export function immutableProblem(field: string, present: string): FieldProblem {
 }
 
 /** After a valid patch, only missing fields are left: it removed them, or added an object without them. */
-export function problemOf(error: ShapeError): FieldProblem {
+export function toFieldProblem(error: ShapeError): FieldProblem {
   const parent = error.instancePath
     .split('/')
     .slice(1)

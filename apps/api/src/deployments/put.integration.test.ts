@@ -250,10 +250,10 @@ describe('PUT /deployments/:id', () => {
   it.each([
     ['no request ID', () => ({})],
     ['a few request IDs', (index: number) => ({ 'x-request-id': `shared-${index % 5}` })],
-  ])('makes one revision of 50 creations at once, with %s', async (_what, headersOf) => {
-    const name = `raced-${Object.keys(headersOf(0)).length}`;
+  ])('makes one revision of 50 creations at once, with %s', async (_what, buildHeaders) => {
+    const name = `raced-${Object.keys(buildHeaders(0)).length}`;
     const responses = await Promise.all(
-      Array.from({ length: 50 }, (_, index) => put(name, web, headersOf(index))),
+      Array.from({ length: 50 }, (_, index) => put(name, web, buildHeaders(index))),
     );
     const repeated = Array.from({ length: 49 }, () => '200 CREATE 1');
     expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 CREATE 1']);

@@ -9,11 +9,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { requireKube } from '../cluster/connection.ts';
 import { payloadHash } from '../http/payload-hash.ts';
 import { respondWithRequest, sendDryRun } from './answer.ts';
-import { admitChange, callOf, dryRunOutcome, noVersion } from './change.ts';
+import { admitChange, buildChangeInput, dryRunOutcome, noVersion } from './change.ts';
 import { acceptCreation, checkCreation, tryCreation } from './create.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { identifierTaken, refusalOf } from './refusals.ts';
+import { identifierTaken, toRejectionError } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 import type { CreateBody, PutBody } from './schemas/request.ts';
@@ -30,7 +30,7 @@ export async function putDeployment(
 ): Promise<FastifyReply> {
   const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
   const { namespace = null, ...spec } = filled;
-  const call = await callOf(deps, request, { identifier });
+  const call = await buildChangeInput(deps, request, { identifier });
   const update: PutInput = {
     ...call,
     ifVersion: mustNotExist(request) ? noVersion : call.ifVersion,
@@ -46,7 +46,7 @@ export async function putDeployment(
   if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));
   return respondWithRequest(deps, request, reply, query, async () => {
     const outcome = await updateOrCreate(deps, request, put);
-    if (!('request' in outcome)) throw refusalOf(outcome, call.target);
+    if (!('request' in outcome)) throw toRejectionError(outcome, call.target);
     if (outcome.kind === 'accepted') deps.onCommitted(identifier);
     return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
   });

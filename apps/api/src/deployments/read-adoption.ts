@@ -9,18 +9,18 @@ import {
   type Ownership,
   readOwnership,
 } from '@windlass/deployment-model';
-import { type CurrentRequest, podHashOf, readRunningSpec } from '@windlass/deployment-store';
+import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import type { FastifyRequest } from 'fastify';
-import { namespaceContextOf } from '../auth/namespaces.ts';
+import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../http/refusals.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { problemOf, type ShapeCheck } from './patched-spec.ts';
+import { type ShapeCheck, toFieldProblem } from './patched-spec.ts';
 import { identifierTaken } from './refusals.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
 import { mergedSpecSchema } from './schemas/spec.ts';
@@ -50,7 +50,7 @@ export async function readAdoption(
     takeover: { installation: body.installation, identifier },
   };
   if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
-  const context = namespaceContextOf(caller, namespace);
+  const context = buildNamespaceContext(caller, namespace);
   // First, so that nobody learns what runs in the namespaces of others.
   const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null) return fail(outside);
@@ -69,10 +69,10 @@ export async function readAdoption(
     isAdmin,
     ...takeover,
   });
-  if (!checked.ok) return fail(errorOf(checked.error, title));
+  if (!checked.ok) return fail(toError(checked.error, title));
   const { spec: podsSpec, ...found } = checked.value;
   const uid = required(live.metadata.uid, 'metadata.uid');
-  const adopted = { ...found, name, uid, podHash: podHashOf(live) };
+  const adopted = { ...found, name, uid, podHash: computePodHash(live) };
   const options = { deadlineMs: clusterDeadlineMs };
   const spec = takeover
     ? await fromCluster(
@@ -83,7 +83,7 @@ export async function readAdoption(
   const isShapedRight: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
   if (!isShapedRight(podsSpec)) {
     const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
-    return fail(invalid(detail, (isShapedRight.errors ?? []).map(problemOf)));
+    return fail(invalid(detail, (isShapedRight.errors ?? []).map(toFieldProblem)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
   const rejection =
@@ -116,7 +116,7 @@ export function checkAdoptionNamespace(
   caller: Caller,
   namespace: string,
 ): WindlassError | null {
-  const context = namespaceContextOf(caller, namespace);
+  const context = buildNamespaceContext(caller, namespace);
   const violations = adoptionNamespaceViolations(context, caller.role === 'admin', policy);
   return toPolicyError(violations.map(violationProblem));
 }
@@ -133,7 +133,7 @@ export async function readServiceRequest(
   return readOwnership(service.metadata).requestId;
 }
 
-function errorOf(rejection: AdoptionRefusal, title: string): WindlassError {
+function toError(rejection: AdoptionRefusal, title: string): WindlassError {
   switch (rejection.kind) {
     case 'conflict':
       return new WindlassError('conflict', `The ${title} ${rejection.message}`);

@@ -15,7 +15,7 @@ import { immutableProblem, invalidChange } from './patched-spec.ts';
 type Rejection = Exclude<AcceptOutcome | PutOutcome, { readonly request: unknown }>;
 
 /** The error for an outcome of the store that has no request. */
-export function refusalOf(outcome: Rejection, target: ChangeInput['target']): WindlassError {
+export function toRejectionError(outcome: Rejection, target: ChangeInput['target']): WindlassError {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();

@@ -30,7 +30,7 @@ export function deploymentReports(deps: Deps): JobReports {
     diagnose: async (scope, name) => {
       const [found] = await status.readStatuses(scope, [name]);
       if (found === undefined) return [];
-      return [diagnoseDeployment(found, await podsOf(deps, found.deployment), nowMs())];
+      return [diagnoseDeployment(found, await tryReadPods(deps, found.deployment), nowMs())];
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
@@ -76,7 +76,7 @@ async function report({ status, nowMs }: Deps, scope: Scope) {
 }
 
 /** Null if the cluster doesn't answer in time. The row then says how many pods serve. */
-async function podsOf(
+async function tryReadPods(
   deps: Deps,
   deployment: DeploymentRecord | null,
 ): Promise<readonly Pod[] | null> {

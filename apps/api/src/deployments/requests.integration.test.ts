@@ -391,16 +391,16 @@ describe('GET /requests', () => {
     const second = await created(user, name('web'), { namespace: 'two' });
     await finishOldestRevision(api, second.identifier);
     await api.call(user, 'DELETE', `${requests}/${second.id}`);
-    const idsOf = async (query: string) =>
+    const listIds = async (query: string) =>
       (await api.call(user, 'GET', `${requests}?${query}`)).body.items.map(
         ({ id }: { id: string }) => id,
       );
-    expect(await idsOf('type=CREATE')).toEqual([first.id]);
-    expect(await idsOf('type=DELETE')).toEqual([second.id]);
-    expect(await idsOf('namespace=two')).toEqual([second.id]);
-    expect(await idsOf(`identifier=${first.identifier}`)).toEqual([first.id]);
-    expect(await idsOf('status=CREATED')).toEqual([second.id, first.id]);
-    expect(await idsOf('status=FAILURE')).toEqual([]);
+    expect(await listIds('type=CREATE')).toEqual([first.id]);
+    expect(await listIds('type=DELETE')).toEqual([second.id]);
+    expect(await listIds('namespace=two')).toEqual([second.id]);
+    expect(await listIds(`identifier=${first.identifier}`)).toEqual([first.id]);
+    expect(await listIds('status=CREATED')).toEqual([second.id, first.id]);
+    expect(await listIds('status=FAILURE')).toEqual([]);
   });
 
   it('refuses invalid cursors, and cursors of other filters or users', async () => {

@@ -53,7 +53,7 @@ it("refuses another user's database, other images, privileges and the control pl
 
 describe('a variable that names a database', () => {
   const deployments = '/api/v1/deployments';
-  const variablesOf = (name: string) => [
+  const buildVariables = (name: string) => [
     { name: 'PGHOST', database: { name, key: 'host' } },
     { name: 'PGPASSWORD', database: { name, key: 'password' } },
   ];
@@ -64,7 +64,7 @@ describe('a variable that names a database', () => {
     const made = await api.call('mallory', 'POST', '/api/v1/databases', { body });
     const { resourceName } = made.body.database;
     await finishOldestOperation(api, resourceName);
-    const env = variablesOf(name);
+    const env = buildVariables(name);
     const filled = [
       { ...env[0], value: `${resourceName}.${api.namespace}.svc` },
       { ...env[1], secretKeyRef: { name: `${resourceName}-auth`, key: 'password' } },
@@ -93,7 +93,7 @@ describe('a variable that names a database', () => {
 
   it('is refused for databases of others, and for Secrets in another namespace', async () => {
     const { env } = await createDatabase('refused');
-    const fieldsOf = async (user: string, identifier: string, namespace: string) => {
+    const listRejectedFields = async (user: string, identifier: string, namespace: string) => {
       const call = (method: string, path: string, body: object) =>
         api.call(user, method, path, { body });
       const own = await call('PUT', `${deployments}/${identifier}`, { image, namespace });
@@ -106,10 +106,12 @@ describe('a variable that names a database', () => {
       return [...new Set(responses.map((response) => String(rejectedFields(response))))];
     };
     const [host, password] = ['env[0].database.name', 'env[1].database.name'];
-    expect(await fieldsOf('bob', 'stranger', api.namespace)).toEqual([`${host},${password}`]);
-    expect(await fieldsOf('mallory', 'elsewhere', 'elsewhere')).toEqual([password]);
+    expect(await listRejectedFields('bob', 'stranger', api.namespace)).toEqual([
+      `${host},${password}`,
+    ]);
+    expect(await listRejectedFields('mallory', 'elsewhere', 'elsewhere')).toEqual([password]);
     // An admin sees the database, but the policy for Secrets still applies.
-    expect(await fieldsOf('root', 'admins', api.namespace)).toEqual([password]);
+    expect(await listRejectedFields('root', 'admins', api.namespace)).toEqual([password]);
   });
 
   it("doesn't break a retry after the database is gone", async () => {

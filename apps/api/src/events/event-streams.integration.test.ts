@@ -34,7 +34,7 @@ function changeEvents(client: Pick<SseClient, 'events'>): readonly SseEvent[] {
   return client.events.filter(({ event }) => event !== 'ready');
 }
 
-function identifiersOf(client: SseClient): readonly string[] {
+function listIdentifiers(client: SseClient): readonly string[] {
   return changeEvents(client).map(({ data }) => data.identifier);
 }
 
@@ -74,12 +74,12 @@ describe('event streams', () => {
     await finishOldestRevision(api, two.identifier);
     // While other transactions are open, a stream may start slightly earlier and include the
     // creation.
-    const onlyOf = (client: typeof ofAll, { identifier }: typeof one) =>
-      expect(new Set(identifiersOf(client))).toEqual(new Set([identifier]));
-    await eventually(() => onlyOf(ofRequest, one));
-    await eventually(() => onlyOf(ofDeployment, two));
+    const expectOnly = (client: typeof ofAll, { identifier }: typeof one) =>
+      expect(new Set(listIdentifiers(client))).toEqual(new Set([identifier]));
+    await eventually(() => expectOnly(ofRequest, one));
+    await eventually(() => expectOnly(ofDeployment, two));
     await eventually(() =>
-      expect(identifiersOf(ofAll)).toEqual(
+      expect(listIdentifiers(ofAll)).toEqual(
         expect.arrayContaining([one.identifier, two.identifier]),
       ),
     );

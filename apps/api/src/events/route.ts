@@ -6,7 +6,7 @@ import { databaseNameSchema } from '../databases/schemas/fields.ts';
 import { requireRequest } from '../deployments/find.ts';
 import { identifierSchema } from '../deployments/schemas/request.ts';
 import type { ApiServer } from '../http/api-server.ts';
-import { scopeOf } from '../http/caller.ts';
+import { toScope } from '../http/caller.ts';
 import { requestId } from '../http/schemas/primitives.ts';
 import { eventStreamContent, problemResponses } from '../http/schemas/responses.ts';
 import type { EventStreams } from './event-streams.ts';
@@ -79,11 +79,11 @@ export function streamEventsRoute(
         ...(query.request === undefined
           ? {}
           : {
-              request: (await requireRequest(requests, scopeOf(caller), { request: query.request }))
+              request: (await requireRequest(requests, toScope(caller), { request: query.request }))
                 .id,
             }),
       };
-      const stream = await streams.open(caller, filter, lastEventIdOf(request.headers, query));
+      const stream = await streams.open(caller, filter, getLastEventId(request.headers, query));
       return (
         reply
           .type('text/event-stream; charset=utf-8')
@@ -95,7 +95,7 @@ export function streamEventsRoute(
   });
 }
 
-function lastEventIdOf(
+function getLastEventId(
   headers: Readonly<Record<string, unknown>>,
   query: { readonly lastEventId?: string },
 ): string | null {

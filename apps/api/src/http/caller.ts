@@ -29,8 +29,8 @@ export type CallerTeams = {
   readonly all: readonly string[];
   /** Null if the namespace isn't in `all`. */
   readonly find: (namespace: string) => TeamNamespace | null;
-  readonly teamOf: (namespace: string) => string | null;
-  readonly namespacesOf: (team: string) => readonly string[];
+  readonly findTeam: (namespace: string) => string | null;
+  readonly listNamespaces: (team: string) => readonly string[];
   /** The teams as they are now, for calls that last long, such as event streams. Cheap. */
   readonly latest: () => CallerTeams;
 };
@@ -62,22 +62,22 @@ export function parseUserId(text: string): Result<string, string> {
  * The client's address, from X-Forwarded-For if a trusted proxy sent it. A client can put any text
  * into that header, so only addresses count, some of them with a port.
  */
-export function addressOf({ ip, socket }: FastifyRequest): string {
+export function getClientAddress({ ip, socket }: FastifyRequest): string {
   const isAddress = /^[\da-f.:[\]]{2,64}$/i.test(ip);
   return isAddress ? ip : (socket.remoteAddress ?? '');
 }
 
 /** For the audit trail, in which viewers are users: their role gives no right to change anything. */
-export function actorOf({ userId, role, remoteAddress }: Caller): Actor {
+export function toActor({ userId, role, remoteAddress }: Caller): Actor {
   return { userId, role: role === 'admin' ? role : 'user', remoteAddress };
 }
 
 /** Admins and viewers see all rows. Users see those of their teams, and their own in other namespaces. */
-export function scopeOf({ userId, role, teams: { own, all } }: Caller): Scope {
+export function toScope({ userId, role, teams: { own, all } }: Caller): Scope {
   return { userId: role === 'user' ? userId : null, teams: { own, all } };
 }
 
 /** For calls that last long, because the caller can join or leave a team in the meantime. */
 export function getCurrentScope(caller: Caller): Scope {
-  return scopeOf({ ...caller, teams: caller.teams.latest() });
+  return toScope({ ...caller, teams: caller.teams.latest() });
 }

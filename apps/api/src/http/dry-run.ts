@@ -16,7 +16,7 @@ export const dryRunProperties = {
   problems: Type.Array(problemSchema),
 };
 
-export function dryRunProblemsOf({
+export function toDryRunProblems({
   code,
   detail,
   fields,

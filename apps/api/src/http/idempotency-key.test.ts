@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { idempotencyKeyOf } from './idempotency-key.ts';
+import { parseIdempotencyKey } from './idempotency-key.ts';
 
 describe('the idempotency key', () => {
   it('is one of the headers, or both if they are equal', () => {
-    expect(idempotencyKeyOf({})).toBeNull();
-    expect(idempotencyKeyOf({ 'x-request-id': 'a' })).toBe('a');
-    expect(idempotencyKeyOf({ 'idempotency-key': 'b' })).toBe('b');
-    expect(idempotencyKeyOf({ 'x-request-id': 'c', 'idempotency-key': 'c' })).toBe('c');
+    expect(parseIdempotencyKey({})).toBeNull();
+    expect(parseIdempotencyKey({ 'x-request-id': 'a' })).toBe('a');
+    expect(parseIdempotencyKey({ 'idempotency-key': 'b' })).toBe('b');
+    expect(parseIdempotencyKey({ 'x-request-id': 'c', 'idempotency-key': 'c' })).toBe('c');
   });
 
   it('is refused if the headers differ', () => {
     const differing = { 'x-request-id': 'a', 'idempotency-key': 'b' };
-    expect(() => idempotencyKeyOf(differing)).toThrow(
+    expect(() => parseIdempotencyKey(differing)).toThrow(
       expect.objectContaining({ code: 'validation-failed' }),
     );
   });

@@ -9,7 +9,7 @@ import { WindlassError } from '@windlass/errors';
  * @returns null without either header
  * @throws WindlassError `validation-failed` if both are set and differ
  */
-export function idempotencyKeyOf(headers: IncomingHttpHeaders): string | null {
+export function parseIdempotencyKey(headers: IncomingHttpHeaders): string | null {
   const requestId = single(headers['x-request-id']);
   const key = single(headers['idempotency-key']);
   if (requestId !== null && key !== null && requestId !== key) {

@@ -2,7 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { Page, PageInput, Scope } from '@windlass/postgres';
 import { type TProperties, type TUnsafe, Type } from 'typebox';
-import { type Caller, type CallerTeams, scopeOf, userIdForm, userIdLengthMax } from './caller.ts';
+import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
 import { oneOf, text } from './schemas/primitives.ts';
 
@@ -47,9 +47,9 @@ export async function readPage<Query extends ListQuery, Row, Item>(
   const filters = { ...others, namespace, team };
   // Includes the role, because an admin gets a different list.
   const binding = { list, userId: `${caller.role}:${caller.userId}`, filters };
-  const after = cursor === undefined ? null : positionOf(binding, cursor);
+  const after = cursor === undefined ? null : parsePosition(binding, cursor);
   const selected = { ...others, ...namespaceFilter(caller.teams, namespace, team) };
-  const page = await read(scopeOf(caller), selected, { limit, after });
+  const page = await read(toScope(caller), selected, { limit, after });
   return {
     items: page.items.map((row) => present(row, caller.teams)),
     nextCursor: page.next === null ? null : encodeCursor(binding, page.next),
@@ -63,11 +63,11 @@ function namespaceFilter(
   team: string | undefined,
 ): { readonly namespaces?: readonly string[] } {
   if (team === undefined) return namespace === undefined ? {} : { namespaces: [namespace] };
-  const namespaces = teams.namespacesOf(team);
+  const namespaces = teams.listNamespaces(team);
   return { namespaces: namespaces.filter((each) => namespace === undefined || each === namespace) };
 }
 
-function positionOf(binding: CursorBinding, cursor: string) {
+function parsePosition(binding: CursorBinding, cursor: string) {
   const decoded = decodeCursor(binding, cursor);
   if (decoded.ok) return decoded.value;
   if (decoded.error === 'malformed') {
@@ -141,7 +141,7 @@ export const teamFilterSchema = Type.String({
 
 /** A page of a list. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the type
-export function pageOf<Item>(
+export function pageSchema<Item>(
   id: string,
   itemName: string,
 ): TUnsafe<{ items: Item[]; nextCursor: string | null }> {

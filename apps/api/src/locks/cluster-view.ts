@@ -24,7 +24,7 @@ export function isConclusive(scope: ScopeName, status: StatusResponse): boolean 
 }
 
 /** @param statuses at least one */
-export function clusterViewOf(scope: ScopeName, statuses: readonly StatusResponse[]): ClusterView {
+export function toClusterView(scope: ScopeName, statuses: readonly StatusResponse[]): ClusterView {
   const { region } = required(statuses[0], 'a status');
   const all = statuses
     .filter((status) => !isOff(scope, status))
@@ -39,7 +39,7 @@ export function clusterViewOf(scope: ScopeName, statuses: readonly StatusRespons
   const isDeposed = best.role === 'learner' || (scope === 'REGIONAL' && lacksMajority(best));
   const leaderId = isStopped || isDeposed ? 0n : best.leaderId;
   const state = isStopped ? 'stopped' : leaderId === 0n ? 'no-leader' : 'working';
-  const nodes = nodesOf({ scope, region, all, best, leaderId });
+  const nodes = listNodes({ scope, region, all, best, leaderId });
   return {
     scope,
     region,
@@ -58,7 +58,7 @@ export function clusterViewOf(scope: ScopeName, statuses: readonly StatusRespons
 /** Such a leader grants nothing, and is about to step down. */
 function lacksMajority({ members }: StatusResponse): boolean {
   const voters = members.filter(({ role }) => role === MemberRole.VOTER);
-  return voters.filter(({ active }) => active !== false).length < majorityOf(voters.length);
+  return voters.filter(({ active }) => active !== false).length < getQuorumSize(voters.length);
 }
 
 /** Voters that answer, and all voters. */
@@ -91,14 +91,14 @@ type Known = {
   readonly leaderId: bigint;
 };
 
-function nodesOf(known: Known): LockNode[] {
+function listNodes(known: Known): LockNode[] {
   const isLeader = ({ id }: Member) => Number(id === known.leaderId);
   return known.best.members
     .toSorted((left, right) => isLeader(right) - isLeader(left) || compare(left.name, right.name))
-    .map((member) => nodeOf(member, known));
+    .map((member) => toLockNode(member, known));
 }
 
-function nodeOf(member: Member, { scope, region, all, best, leaderId }: Known): LockNode {
+function toLockNode(member: Member, { scope, region, all, best, leaderId }: Known): LockNode {
   const { id, name, matchIndex } = member;
   const own = all.find(({ memberId }) => memberId === id);
   // Only a leader has match indexes. 0 also means that the node has no data yet.
@@ -133,7 +133,7 @@ function quorumOfNodes(
     return { summary: 'the nodes have not formed a cluster yet', mayFail: 0 };
   }
   const [upCount, voters] = countVoters(nodes);
-  const needed = majorityOf(voters);
+  const needed = getQuorumSize(voters);
   const count = `${upCount} of ${voters} ${upCount === 1 ? 'answers' : 'answer'}`;
   if (state !== 'working') {
     const why = upCount < needed ? `${needed} are needed` : 'but they have not elected one';
@@ -156,7 +156,7 @@ function quorumOfRegions(
     return { summary: whyUnknown(state, names.size), mayFail: 0, regions: unknown };
   }
   const available = regions.filter((each) => each.available).length;
-  const mayFail = Math.max(0, available - majorityOf(regions.length));
+  const mayFail = Math.max(0, available - getQuorumSize(regions.length));
   const rest = `${mayFail === 0 ? 'no other region' : formatCount(mayFail, 'more region')} may fail`;
   const ifAllResponse = mayFail === 0 ? 'no region may fail' : 'any region may fail';
   return {
@@ -177,10 +177,10 @@ function whyUnknown(state: ClusterView['state'], regionCount: number): string {
   if (state === 'stopped') return 'stopped: another group would grant the same locks';
   if (state === 'working') return 'the leader has not said which regions answer';
   if (regionCount === 0) return 'the regions do not work together yet';
-  return `no leader: ${majorityOf(regionCount)} of ${regionCount} regions must reach each other`;
+  return `no leader: ${getQuorumSize(regionCount)} of ${regionCount} regions must reach each other`;
 }
 
-function majorityOf(count: number): number {
+function getQuorumSize(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 

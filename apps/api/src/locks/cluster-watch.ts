@@ -2,9 +2,9 @@
 
 import { pause, systemClock } from '@windlass/base';
 import type { PartReport } from '../overview/diagnosis.ts';
-import { clusterViewOf } from './cluster-view.ts';
+import { toClusterView } from './cluster-view.ts';
 import type { LockNodes } from './nodes.ts';
-import { type History, historyWith, problemsOf, reportOf } from './problems.ts';
+import { diagnoseCluster, type History, historyWith, reportLocks } from './problems.ts';
 import type { LockCluster, ScopeName } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
@@ -32,11 +32,11 @@ export function watchCluster(
   const lastReads = new Map<ScopeName, Promise<LockCluster>>();
 
   async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
-    const view = clusterViewOf(scope, await nodes.statuses(scope));
+    const view = toClusterView(scope, await nodes.statuses(scope));
     const history = historyWith(histories.get(scope) ?? null, view, systemClock.nowMs());
     histories.set(scope, history);
     const readAt = new Date(history.readAtMs).toISOString();
-    return { ...view, problems: problemsOf(view, history), readAt };
+    return { ...view, problems: diagnoseCluster(view, history), readAt };
   }
 
   function read(scope: ScopeName): Promise<LockCluster> {
@@ -64,7 +64,7 @@ export function watchCluster(
     const regional = await (lastReads.get('REGIONAL')?.catch(() => null) ?? null);
     // The same nodes answer for both scopes, so one failure says enough.
     const global = await lastReads.get('GLOBAL')?.catch(() => null);
-    return reportOf(regional ?? (await read('REGIONAL')), global ?? null);
+    return reportLocks(regional ?? (await read('REGIONAL')), global ?? null);
   }
 
   return {

@@ -5,7 +5,7 @@
  * Read next: nodes.ts (which node is asked), cluster-view.ts and lock-view.ts (the sentences).
  */
 import { pause, systemClock } from '@windlass/base';
-import { codeOf, WindlassError } from '@windlass/errors';
+import { getErrorCode, WindlassError } from '@windlass/errors';
 import { GrpcError, renewedClientCredentials } from '@windlass/grpc';
 import type { Actor } from '@windlass/postgres';
 import { LockScope } from '@windlass/proto/lock/v1';
@@ -181,7 +181,7 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
     );
   } catch (error) {
     const failure = releaseFailure(error, request, locksToken !== null);
-    const outcome = codeOf(failure);
+    const outcome = getErrorCode(failure);
     // ../audit/audit-hook.ts records conflicts, as for all endpoints.
     if (outcome !== 'conflict') {
       await journal.audit({ ...entry, outcome }).catch((cause: unknown) => {

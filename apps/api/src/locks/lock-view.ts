@@ -8,21 +8,21 @@ const minuteMs = 60_000;
 const exactWithinMs = 2 * minuteMs;
 
 export function presentLock(lock: LockMessage, readAtMs: number): Lock {
-  const mode = modeOf(lock.mode);
+  const mode = toModeName(lock.mode);
   const holders = lock.holders
     .slice(0, holdersShownMax)
     .map((holder) => presentHolder(holder, mode, readAtMs));
   return {
     key: lock.key,
     mode,
-    summary: summaryOf(lock, holders),
+    summary: describeHolders(lock, holders),
     permitsMax: mode === 'semaphore' ? lock.limit : null,
     holderCount: lock.holderCount,
     holders,
     waiterCount: lock.waiterCount,
     waiters: lock.waiters.slice(0, waitersShownMax).map((waiter) => ({
       clientName: waiter.clientName,
-      mode: modeOf(waiter.mode),
+      mode: toModeName(waiter.mode),
       permits: waiter.mode === LockMode.SEMAPHORE ? waiter.permits : null,
     })),
   };
@@ -56,7 +56,7 @@ function minimumAge(minMs: number): string | null {
   return minMs < 1_000 ? null : `at least ${formatAge(minMs)}`;
 }
 
-function summaryOf(lock: LockMessage, shown: readonly LockHolder[]): string {
+function describeHolders(lock: LockMessage, shown: readonly LockHolder[]): string {
   const { holders, holderCount, limit, mode } = lock;
   if (mode === LockMode.SHARED) return `shared by ${formatNumber(holderCount)}`;
   if (mode !== LockMode.SEMAPHORE) return shown[0]?.summary ?? 'free';
@@ -67,7 +67,7 @@ function summaryOf(lock: LockMessage, shown: readonly LockHolder[]): string {
   return `${bound}${formatNumber(used)} of ${formatCount(limit, 'permit')}`;
 }
 
-function modeOf(mode: LockMode): Lock['mode'] {
+function toModeName(mode: LockMode): Lock['mode'] {
   if (mode === LockMode.SHARED) return 'shared';
   return mode === LockMode.SEMAPHORE ? 'semaphore' : 'exclusive';
 }

@@ -71,7 +71,7 @@ function release(body: object, at = api) {
   }, patiently);
 }
 
-async function auditOf(key: string): Promise<readonly string[]> {
+async function readAuditEntries(key: string): Promise<readonly string[]> {
   const { items } = (await api.call('root', 'GET', '/api/v1/audit')).body;
   return items
     .filter(({ target }: Record<string, string>) => target === key)
@@ -80,18 +80,18 @@ async function auditOf(key: string): Promise<readonly string[]> {
 
 it('lets viewers and admins read, and only admins force-release', async () => {
   const body = { scope: 'REGIONAL', key: 'free', token: 1, reason: 'it hangs' };
-  const statusesOf = async (user: string) => [
+  const fetchStatuses = async (user: string) => [
     (await api.call(user, 'GET', '/api/v1/locks')).status,
     (await api.call(user, 'GET', '/api/v1/locks/cluster')).status,
     (await api.call(user, 'POST', forceRelease, { body })).status,
   ];
-  expect(await statusesOf('alice')).toEqual([403, 403, 403]);
+  expect(await fetchStatuses('alice')).toEqual([403, 403, 403]);
   await eventually(
-    async () => expect(await statusesOf('viewer')).toEqual([200, 200, 403]),
+    async () => expect(await fetchStatuses('viewer')).toEqual([200, 200, 403]),
     patiently,
   );
   await eventually(
-    async () => expect(await statusesOf('root')).toEqual([200, 200, 409]),
+    async () => expect(await fetchStatuses('root')).toEqual([200, 200, 409]),
     patiently,
   );
 });
@@ -124,7 +124,9 @@ it('shows holder and queue, and a force-release passes the lock on', async () =>
 
   // A retry doesn't hit the next holder, and isn't recorded as a second release.
   expect((await release({ key, token })).status).toBe(409);
-  expect((await auditOf(key)).filter((entry) => entry.endsWith('accepted'))).toHaveLength(1);
+  expect((await readAuditEntries(key)).filter((entry) => entry.endsWith('accepted'))).toHaveLength(
+    1,
+  );
   await shown(second, { items: [{ holders: [{ token: await waiter.granted }] }] });
 });
 
@@ -139,7 +141,9 @@ it('releases nothing without the exact token of a current hold', async () => {
     status: 409,
     detail: expect.stringContaining('That hold has already ended'),
   });
-  await eventually(async () => (await auditOf(key)).includes('root lock.force-release conflict'));
+  await eventually(async () =>
+    (await readAuditEntries(key)).includes('root lock.force-release conflict'),
+  );
 });
 
 it('keeps GLOBAL locks apart, and shows the regions', async () => {
@@ -159,7 +163,7 @@ it('names the setting that is missing or wrong, and is ready without a lock mana
   const token = await (await acquire('billing-7', 'refused')).granted;
   const { body } = await release({ key: 'refused', token }, withWrongToken);
   expect(body.detail).toContain('the lock manager rejects LOCKS_TOKEN');
-  expect(await auditOf('refused')).toEqual([
+  expect(await readAuditEntries('refused')).toEqual([
     'root lock.force-release unavailable',
     'root lock.force-release accepted',
   ]);

@@ -2,12 +2,12 @@ import { create, type MessageInitShape } from '@bufbuild/protobuf';
 import { LockMode, LockSchema } from '@windlass/proto/lock/v1';
 import { MemberRole, StatusResponseSchema } from '@windlass/proto/lock/v1/cluster';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type ClusterView, clusterViewOf, isConclusive } from './cluster-view.ts';
+import { type ClusterView, isConclusive, toClusterView } from './cluster-view.ts';
 import { watchCluster } from './cluster-watch.ts';
 import { describeLongestContended } from './contention.ts';
 import { presentLock } from './lock-view.ts';
 import type { LockNodes } from './nodes.ts';
-import { historyWith, problemsOf, reportOf } from './problems.ts';
+import { diagnoseCluster, historyWith, reportLocks } from './problems.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
 const minuteMs = 60_000;
@@ -55,7 +55,7 @@ function reported(view: ClusterView) {
   return [
     view.summary,
     ...deps.map(({ name, summary }) => `${name}: ${summary}`),
-    ...problemsOf(view, history).map(
+    ...diagnoseCluster(view, history).map(
       ({ severity, name, summary, next }) => `${severity} ${name}: ${summary} ${next.at(-1)?.path}`,
     ),
   ];
@@ -64,19 +64,19 @@ function reported(view: ClusterView) {
 describe('the cluster', () => {
   it("doesn't work while its leader hears from no majority", () => {
     const cutOff = status(nodes, 1, leads, [[0, false], current, [0, false]]);
-    expect(clusterViewOf('REGIONAL', [cutOff]).summary).toBe(
+    expect(toClusterView('REGIONAL', [cutOff]).summary).toBe(
       'no leader: 1 of 3 answers, 2 are needed',
     );
   });
 
   it('names the nodes that are members of only one group', () => {
     const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => ({
-      ...clusterViewOf(scope, [status(names, 1, leads)]),
+      ...toClusterView(scope, [status(names, 1, leads)]),
       problems: [],
       readAt: new Date(0).toISOString(),
     });
     const global = ['east/lockmgr-0', 'east/lockmgr-1', 'east/lockmgr-3', 'west/lockmgr-2'];
-    expect(reportOf(read('REGIONAL', nodes), read('GLOBAL', global)).problems).toMatchObject([
+    expect(reportLocks(read('REGIONAL', nodes), read('GLOBAL', global)).problems).toMatchObject([
       { name: 'lockmgr-2', state: 'node-half-joined', scope: 'GLOBAL' },
       { name: 'lockmgr-3', state: 'node-half-joined', scope: 'REGIONAL' },
     ]);
@@ -85,7 +85,7 @@ describe('the cluster', () => {
   it("is the leader's view, even if the API only reaches a follower", () => {
     const follower = status(nodes, 0, { ...follows, leader: withThird([4_789, true]) });
     expect(isConclusive('REGIONAL', follower)).toBe(true);
-    expect(reported(clusterViewOf('REGIONAL', [follower]))).toEqual([
+    expect(reported(toClusterView('REGIONAL', [follower]))).toEqual([
       '3 of 3 answer, 1 may fail',
       'lockmgr-1: leads',
       'lockmgr-0: up to date',
@@ -96,13 +96,13 @@ describe('the cluster', () => {
 
   it('has no number for a node without data, because a log does not start at 0', () => {
     const empty = status(nodes, 2, { ...follows, lastIndex: 0n, leader: withThird([0, true]) });
-    expect(reported(clusterViewOf('REGIONAL', [empty]))).toContain('lockmgr-2: catching up');
+    expect(reported(toClusterView('REGIONAL', [empty]))).toContain('lockmgr-2: catching up');
   });
 
   it('asks all nodes if they are of an older version', () => {
     const leader = status(nodes, 1, leads, [[9_000], [9_000], [8_000]]);
     expect(isConclusive('REGIONAL', leader)).toBe(false);
-    expect(reported(clusterViewOf('REGIONAL', [status(nodes, 0, follows), leader]))).toEqual([
+    expect(reported(toClusterView('REGIONAL', [status(nodes, 0, follows), leader]))).toEqual([
       '2 of 3 answer, no other may fail',
       'lockmgr-1: leads',
       'lockmgr-0: up to date',
@@ -112,7 +112,7 @@ describe('the cluster', () => {
   });
 
   it('says which nodes answer without a leader, as one problem', () => {
-    expect(reported(clusterViewOf('REGIONAL', [status(nodes, 0, alone)]))).toEqual([
+    expect(reported(toClusterView('REGIONAL', [status(nodes, 0, alone)]))).toEqual([
       'no leader: 1 of 3 answers, 2 are needed',
       'lockmgr-0: answers, has no leader',
       'lockmgr-1: no answer',
@@ -122,7 +122,7 @@ describe('the cluster', () => {
   });
 
   it('names a lost region', () => {
-    expect(reported(clusterViewOf('GLOBAL', [withEu(false)]))).toEqual([
+    expect(reported(toClusterView('GLOBAL', [withEu(false)]))).toEqual([
       '2 of 3 regions answer, no other region may fail',
       'east: available',
       'eu: no answer: no other region may fail',
@@ -137,16 +137,16 @@ describe('the cluster', () => {
     [status([], 0, { role: 'forming', name: 'east/lockmgr-0' }), /^critical .* work together yet/],
     [withThird(current), /^no GLOBAL locks/],
   ])('says why there are no GLOBAL locks (%#)', (response, expected) => {
-    expect(reported(clusterViewOf('GLOBAL', [response])).at(-1)).toMatch(expected);
+    expect(reported(toClusterView('GLOBAL', [response])).at(-1)).toMatch(expected);
   });
 
   it('knows since when a problem exists, if the API has seen it begin', () => {
-    const well = clusterViewOf('REGIONAL', [withThird(current)]);
-    const lost = clusterViewOf('REGIONAL', [withThird([8_000, false])]);
+    const well = toClusterView('REGIONAL', [withThird(current)]);
+    const lost = toClusterView('REGIONAL', [withThird([8_000, false])]);
     const before = historyWith(historyWith(null, lost, 0), well, 10_000);
     const history = historyWith(historyWith(before, lost, 20_000), lost, 50_000);
-    expect(problemsOf(well, before)).toEqual([]);
-    expect(problemsOf(lost, history)).toMatchObject([
+    expect(diagnoseCluster(well, before)).toEqual([]);
+    expect(diagnoseCluster(lost, history)).toMatchObject([
       { since: '1970-01-01T00:00:20.000Z', summary: 'lock node has not answered for 30 s' },
     ]);
   });

@@ -19,7 +19,9 @@ export type History = { readonly readAtMs: number; readonly since: ReadonlyMap<s
 /** @param earlier null for the first reading */
 export function historyWith(earlier: History | null, view: ClusterView, readAtMs: number): History {
   const isExact = earlier !== null && readAtMs - earlier.readAtMs <= gapMsMax;
-  const keys = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions].map(keyOf);
+  const keys = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions].map(
+    toHistoryKey,
+  );
   const since = keys.map(
     (key) => [key, earlier?.since.get(key) ?? { atMs: readAtMs, isExact }] as const,
   );
@@ -27,9 +29,9 @@ export function historyWith(earlier: History | null, view: ClusterView, readAtMs
 }
 
 /** @param history includes this view */
-export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
+export function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
   if (view.state === 'off') return [];
-  if (view.state !== 'working') return [outageOf(view, history)];
+  if (view.state !== 'working') return [diagnoseClusterOutage(view, history)];
   const warning = {
     kind: 'locks',
     scope: view.scope,
@@ -41,7 +43,7 @@ export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
     return view.regions
       .filter(({ state }) => state === 'lost')
       .map((region) => {
-        const { since, duration } = ageOf(history, region);
+        const { since, duration } = getStateAge(history, region);
         return {
           ...warning,
           name: region.name,
@@ -57,7 +59,7 @@ export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
   return view.nodes
     .filter(({ state }) => state === 'lost' || state === 'behind')
     .map((node) => {
-      const { since, duration } = ageOf(history, node);
+      const { since, duration } = getStateAge(history, node);
       return {
         ...warning,
         name: node.name,
@@ -75,7 +77,7 @@ export function problemsOf(view: ClusterView, history: History): Diagnosis[] {
 }
 
 /** @param global null if it is unknown */
-export function reportOf(regional: LockCluster, global: LockCluster | null): PartReport {
+export function reportLocks(regional: LockCluster, global: LockCluster | null): PartReport {
   const [nodesAnswering, nodes] = countVoters(regional.nodes);
   const { lockCount: locks, waiterCount: waiters } = regional;
   const own =
@@ -129,9 +131,9 @@ function findHalfJoined(regional: LockCluster, global: LockCluster | null): Diag
   });
 }
 
-function outageOf(view: ClusterView, history: History): Diagnosis {
+function diagnoseClusterOutage(view: ClusterView, history: History): Diagnosis {
   const { scope, state } = view;
-  const { since, duration } = ageOf(history, { name: scope, state });
+  const { since, duration } = getStateAge(history, { name: scope, state });
   const lost = view.nodes.filter((node) => node.state === 'lost');
   const pageOfGlobal = state === 'stopped' ? 'two-groups' : 'region-lost';
   return {
@@ -151,13 +153,13 @@ function outageOf(view: ClusterView, history: History): Diagnosis {
 
 type Thing = { readonly name: string; readonly state: string };
 
-function keyOf({ name, state }: Thing): string {
+function toHistoryKey({ name, state }: Thing): string {
   return `${name} ${state}`;
 }
 
 /** `duration` is such as ` for 14 min`, and empty if the API has only just seen it. */
-function ageOf({ readAtMs, since }: History, thing: Thing) {
-  const { atMs, isExact } = since.get(keyOf(thing)) ?? { atMs: readAtMs, isExact: false };
+function getStateAge({ readAtMs, since }: History, thing: Thing) {
+  const { atMs, isExact } = since.get(toHistoryKey(thing)) ?? { atMs: readAtMs, isExact: false };
   const ageMs = readAtMs - atMs;
   return {
     since: new Date(atMs).toISOString(),

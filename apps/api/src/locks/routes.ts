@@ -2,7 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import { requireRole } from '../auth/roles.ts';
 import type { ApiServer } from '../http/api-server.ts';
-import { actorOf } from '../http/caller.ts';
+import { toActor } from '../http/caller.ts';
 import { pageLimitDefault } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { reference } from '../http/schemas/primitives.ts';
@@ -88,7 +88,7 @@ function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
       requireRole(caller, 'admin', 'force-release locks');
       requireBytes('key', body.key, keyBytesMax);
       requireBytes('reason', body.reason, reasonBytesMax);
-      await locks.forceRelease(body, actorOf(caller));
+      await locks.forceRelease(body, toActor(caller));
       return { summary: `Released ${body.key} #${body.token}.` };
     },
   });

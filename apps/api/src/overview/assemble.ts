@@ -28,10 +28,10 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
   const { parts, changes } = readings;
   const reports = [...parts.values()].flatMap((reading) => reading?.value ?? []);
   const problems = worstFirst([
-    ...outagesOf(readings, nowMs),
+    ...listOutages(readings, nowMs),
     ...(readings.warnings ?? []),
     ...[...parts.values()]
-      .flatMap((reading) => problemsOf(reading, nowMs))
+      .flatMap((reading) => listProblems(reading, nowMs))
       // Without NATS, the outbox must grow. That isn't a second problem.
       .filter(({ state }) => state !== 'outbox-lag' || !readings.pings.nats?.isCertain),
   ]);
@@ -52,8 +52,8 @@ export function assembleOverview(readings: Readings, nowMs: number): Overview {
         : `${found} so far; still waiting for ${late.map(([name]) => name).join(', ')}`,
     problemCount,
     problems: problems.slice(0, problemsShownMax),
-    parts: [...parts].map(([name, reading]) => partOf(name, reading, nowMs)),
-    changes: { items: [...(changes.value?.items ?? [])], ...freshnessOf(changes, nowMs) },
+    parts: [...parts].map(([name, reading]) => toPart(name, reading, nowMs)),
+    changes: { items: [...(changes.value?.items ?? [])], ...getFreshness(changes, nowMs) },
   };
 }
 
@@ -65,11 +65,11 @@ const severities = ['critical', 'warning', 'none'];
  */
 export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
   return diagnoses.toSorted(
-    (left, right) => rankOf(left) - rankOf(right) || sinceOf(right) - sinceOf(left),
+    (left, right) => getRank(left) - getRank(right) || getSinceMs(right) - getSinceMs(left),
   );
 }
 
-function rankOf(diagnosis: Diagnosis): number {
+function getRank(diagnosis: Diagnosis): number {
   const { severity, kind, name, state, stillWorks } = diagnosis;
   const tiers = [
     // Without these, the other problems may be out of date.
@@ -91,7 +91,7 @@ function isOutage({ kind, name, state, summary, stillWorks }: Diagnosis): boolea
   return kind === 'locks' || stillWorks === null;
 }
 
-function sinceOf({ since }: Diagnosis): number {
+function getSinceMs({ since }: Diagnosis): number {
   return since === null ? 0 : Date.parse(since);
 }
 
@@ -108,7 +108,7 @@ export function chooseChanges(changes: readonly Change[]): Change[] {
 }
 
 /** Problems from an earlier answer may have ended since. */
-function problemsOf(reading: Reading<PartReport> | null, nowMs: number): readonly Diagnosis[] {
+function listProblems(reading: Reading<PartReport> | null, nowMs: number): readonly Diagnosis[] {
   if (reading === null || reading.value === null) return [];
   const { problems, readAtMs } = reading.value;
   if (reading.failure === null) return problems;
@@ -116,7 +116,7 @@ function problemsOf(reading: Reading<PartReport> | null, nowMs: number): readonl
   return problems.map((each) => ({ ...each, causes: [...each.causes, note], stillWorks: null }));
 }
 
-function outagesOf({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
+function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
   const jobs = [parts.get('deployments'), parts.get('databases')];
   const stored = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
   const postgres = stored.find(({ isCertain }) => isCertain) ?? stored[0] ?? null;
@@ -137,16 +137,16 @@ function outagesOf({ parts, pings }: Readings, nowMs: number): readonly Diagnosi
   ];
 }
 
-function partOf(name: Part['name'], reading: Reading<PartReport> | null, nowMs: number): Part {
+function toPart(name: Part['name'], reading: Reading<PartReport> | null, nowMs: number): Part {
   if (reading === null) {
     const state = 'not-connected';
     return { name, summary: 'not connected', counts: {}, state, readAt: null, note: null };
   }
   const { summary = 'no answer', counts = {} } = reading.value ?? {};
-  return { name, summary, counts, ...freshnessOf(reading, nowMs) };
+  return { name, summary, counts, ...getFreshness(reading, nowMs) };
 }
 
-function freshnessOf(
+function getFreshness(
   { value, failure }: Reading<{ readonly readAtMs: number }>,
   nowMs: number,
 ): Freshness {

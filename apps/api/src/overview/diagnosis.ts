@@ -133,7 +133,7 @@ export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'summary'> & {
 };
 
 /** The first finding is the summary, and the others become causes. */
-export function diagnosisOf(
+export function toDiagnosis(
   subject: Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'userId' | 'stillWorks'>,
   first: Finding,
   others: readonly Finding[] = [],

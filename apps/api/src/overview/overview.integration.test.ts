@@ -56,7 +56,7 @@ async function failOperation(name: string): Promise<void> {
 }
 
 /** On a busy machine, a part can miss its 500 ms. */
-function overviewOf(user: string, from = api): Promise<Overview> {
+function fetchOverview(user: string, from = api): Promise<Overview> {
   return eventually(async () => {
     const headers = { prefer: 'wait=10' };
     const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview', { headers })).body;
@@ -66,14 +66,14 @@ function overviewOf(user: string, from = api): Promise<Overview> {
   });
 }
 
-const namesOf = (problems: readonly Diagnosis[]) =>
+const listNames = (problems: readonly Diagnosis[]) =>
   problems.map(({ kind, name }) => `${kind} ${name}`);
 
 it.each(['owner', 'member', 'viewer', 'root'])(
   '%s sees all problems, worst first',
   async (user) => {
-    const { problems, parts, changes } = await overviewOf(user);
-    expect(namesOf(problems)).toEqual([
+    const { problems, parts, changes } = await fetchOverview(user);
+    expect(listNames(problems)).toEqual([
       'deployment checkout',
       'windlass reconciler',
       'database checkout',
@@ -95,12 +95,12 @@ it.each(['owner', 'member', 'viewer', 'root'])(
     expect(changes.items[0]).toMatchObject({ userId: 'owner', summary: 'restart: failed' });
     expect(changes.items[4]?.summary).toBe('revision 2: image 1.9.2 -> 1.9.3');
     const why = await api.call(user, 'GET', '/api/v1/why/checkout');
-    expect(namesOf(why.body.items)).toEqual(['deployment checkout', 'database checkout']);
+    expect(listNames(why.body.items)).toEqual(['deployment checkout', 'database checkout']);
   },
 );
 
 it('a stranger sees none of them, not even as a number', async () => {
-  const overview = await overviewOf('stranger');
+  const overview = await fetchOverview('stranger');
   expect(overview).toMatchObject({ problemCount: 0, problems: [], changes: { items: [] } });
   expect(overview.parts).toMatchObject([
     { summary: 'none' },
@@ -123,7 +123,7 @@ it('explains the other names of the overview too', async () => {
 it('without NATS, names it first', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   try {
-    const [first] = (await overviewOf('owner', alone)).problems;
+    const [first] = (await fetchOverview('owner', alone)).problems;
     expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/nats' }] });
   } finally {
     await alone.stop();
@@ -135,7 +135,7 @@ it.skipIf(isPooled)('names a PostgreSQL that can be read but not written', async
   const databaseUrl = `${api.databaseUrl}?options=-c%20default_transaction_read_only%3Don`;
   const standby = await startTestApi({ databaseUrl, nats: null });
   try {
-    const { problems } = await overviewOf('root', standby);
+    const { problems } = await fetchOverview('root', standby);
     expect(problems.find(({ name }) => name === 'PostgreSQL')).toMatchObject({
       severity: 'critical',
       causes: [expect.stringContaining('read-only')],
@@ -155,22 +155,26 @@ it('names a paused deployment only if too few of its pods serve', async () => {
   const request = await deploy('paused', 'shop/paused:1');
   const namesWith = async (readyReplicas: number) => {
     await showDeployment(api, request, { health: 'Suspended', replicas: 2, readyReplicas });
-    return namesOf((await overviewOf('owner')).problems);
+    return listNames((await fetchOverview('owner')).problems);
   };
   expect(await namesWith(1)).toContain('deployment paused');
   expect(await namesWith(2)).not.toContain('deployment paused');
 });
 
 it('the next steps end the problems', async () => {
-  const stepOf = async (name: string, action: string) => {
+  const fetchStep = async (name: string, action: string) => {
     const items: Diagnosis[] = (await api.call('member', 'GET', `/api/v1/why/${name}`)).body.items;
     return items.flatMap(({ next }) => next).find((step) => step.action === action)?.id;
   };
-  await api.call('member', 'POST', `/api/v1/operations/${await stepOf('checkout', 'retry')}/retry`);
-  await api.call('member', 'DELETE', `/api/v1/dead-letters/${await stepOf('cart', 'drop')}`);
+  await api.call(
+    'member',
+    'POST',
+    `/api/v1/operations/${await fetchStep('checkout', 'retry')}/retry`,
+  );
+  await api.call('member', 'DELETE', `/api/v1/dead-letters/${await fetchStep('cart', 'drop')}`);
   await showDeployment(api, await deploy('refused', 'shop/refused:2'));
-  const { problems } = await overviewOf('member');
-  expect(namesOf(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
+  const { problems } = await fetchOverview('member');
+  expect(listNames(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
 });
 
 it('names the changes that no worker takes, but not those that wait for a retry', async () => {
@@ -179,7 +183,7 @@ it('names the changes that no worker takes, but not those that wait for a retry'
   });
   const summaryAfter = async (statements: string) => {
     await queryOnce(api.databaseUrl, statements);
-    const { problems } = await overviewOf('owner');
+    const { problems } = await fetchOverview('owner');
     return problems.find(({ state }) => state === 'not-applied')?.summary;
   };
   const ago = "now() - interval '90 s'";

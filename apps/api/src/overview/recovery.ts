@@ -1,7 +1,7 @@
 /** What the overview says after the database of Windlass was restored or lost. */
 import { formatAge, formatCount } from '@windlass/base';
 import type { CatchUp, MarkedObject, RecoveryStore } from '@windlass/postgres';
-import { type Diagnosis, diagnosisOf, type Finding, runbook } from './diagnosis.ts';
+import { type Diagnosis, type Finding, runbook, toDiagnosis } from './diagnosis.ts';
 
 export type RecoverySource = Pick<RecoveryStore, 'listUnknown' | 'listCatchUps'> & {
   readonly installation: () => Promise<string>;
@@ -78,7 +78,7 @@ function toProblem(
   stillWorks: string,
   finding: Omit<Finding, 'severity'>,
 ): Diagnosis {
-  return diagnosisOf(
+  return toDiagnosis(
     { kind: 'windlass', name, namespace: null, stillWorks },
     { ...finding, severity: 'warning', next: [runbook('backup-and-restore')] },
   );

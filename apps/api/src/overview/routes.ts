@@ -2,7 +2,7 @@
 import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
-import { type Caller, scopeOf } from '../http/caller.ts';
+import { type Caller, toScope } from '../http/caller.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { text } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
@@ -37,7 +37,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },
     },
     handler: async ({ caller, headers }) => {
-      const overview = await reader.overview(scopeOf(caller), parseWaitMs(headers));
+      const overview = await reader.overview(toScope(caller), parseWaitMs(headers));
       return { ...overview, problems: forCaller(overview.problems, caller) };
     },
   });
@@ -60,7 +60,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       },
     },
     handler: async ({ caller, params, headers }) => {
-      const { items, note } = await reader.why(scopeOf(caller), params.name, parseWaitMs(headers));
+      const { items, note } = await reader.why(toScope(caller), params.name, parseWaitMs(headers));
       return { items: forCaller(items, caller), note };
     },
   });
@@ -74,11 +74,11 @@ function parseWaitMs({ prefer }: Readonly<Record<string, unknown>>): number {
 
 /** Adds the teams, and removes the advice that a viewer isn't allowed to follow. */
 function forCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagnosis[] {
-  const writable = scopeOf({ ...caller, role: caller.role === 'admin' ? 'admin' : 'user' });
+  const writable = toScope({ ...caller, role: caller.role === 'admin' ? 'admin' : 'user' });
   return diagnoses.map((each) => {
     const { namespace, userId = null } = each;
     if (namespace === null) return each;
     const shown = isInScope(writable, { namespace, userId }) ? each : withoutChanges(each);
-    return { ...shown, team: caller.teams.teamOf(namespace) };
+    return { ...shown, team: caller.teams.findTeam(namespace) };
   });
 }

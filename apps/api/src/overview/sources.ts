@@ -65,7 +65,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     streams: timedReader(streams.report, sources),
     windlass: timedReader((scope) => readWithRecovery(sources, scope), sources),
   };
-  const readChanges = timedReader((scope) => changesOf(sources, scope), sources);
+  const readChanges = timedReader((scope) => readRecentChanges(sources, scope), sources);
   const inspectNats = timedReader(sources.inspectNats, sources);
   const pingKubernetes = timedReader(sources.pingKubernetes, sources);
   const connectedJobs: OverviewReader['connectedJobs'] = () => [
@@ -126,7 +126,7 @@ async function readWithRecovery(sources: OverviewSources, scope: Scope): Promise
   return { ...report, problems: [...report.problems, ...problems] };
 }
 
-async function changesOf({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {
+async function readRecentChanges({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {
   const lists = await Promise.all(
     [deployments, databases].map((job) => job.changes(scope, changesAgeMs, changesReadMax)),
   );

@@ -78,14 +78,18 @@ export function timedReader<Value>(
         await pause(waitMsDefault);
         return readUntil(scope, endMs);
       }
-      const failure = { reason: reasonOf(error, isLate), isCertain, sinceMs: failing.sinceMs };
+      const failure = {
+        reason: describeFailure(error, isLate),
+        isCertain,
+        sinceMs: failing.sinceMs,
+      };
       return { value: seesAll ? last : null, failure };
     }
   };
   return (scope, waitMs = waitMsDefault) => readUntil(scope, nowMs() + waitMs);
 }
 
-function reasonOf(error: unknown, isLate: boolean): string {
+function describeFailure(error: unknown, isLate: boolean): string {
   if (isLate) return 'no answer in time';
   return error instanceof WindlassError
     ? error.detail

@@ -5,10 +5,10 @@ import type { DeadLetterCounts } from '@windlass/deployment-store';
 import type { Replication } from '@windlass/nats';
 import {
   type Diagnosis,
-  diagnosisOf,
   type Finding,
   type PartReport,
   runbook,
+  toDiagnosis,
 } from './diagnosis.ts';
 import type { Failure } from './timed-reader.ts';
 
@@ -52,7 +52,7 @@ export function reportWindlass(facts: WindlassFacts, nowMs: number): PartReport 
 }
 
 function windlassProblem(name: string, stillWorks: string, finding: Finding): Diagnosis {
-  return diagnosisOf({ kind: 'windlass', name, namespace: null, stillWorks }, finding);
+  return toDiagnosis({ kind: 'windlass', name, namespace: null, stillWorks }, finding);
 }
 
 const changesAreKept = 'the API accepts changes, and none is lost; they are applied late';
@@ -124,7 +124,7 @@ function deadLetterProblem({ open, oldestAt, newest }: DeadLetterCounts, nowMs: 
     stillWorks: 'what ran before these changes still runs',
   } as const;
   const when = `${open === 1 ? '' : ', the first'} ${formatAge(nowMs - oldestAt.getTime())} ago`;
-  return diagnosisOf(subject, {
+  return toDiagnosis(subject, {
     severity: 'warning',
     state: 'open',
     since: oldestAt,

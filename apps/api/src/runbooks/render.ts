@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { Marked } from 'marked';
 import { layOut } from './layout.ts';
-import { urlOf } from './urls.ts';
+import { toRunbookUrl } from './urls.ts';
 
 /** @param file relative to docs/ */
 export function renderPage(file: string, markdown: string): string {
@@ -10,14 +10,14 @@ export function renderPage(file: string, markdown: string): string {
     renderer: {
       heading({ tokens, depth }) {
         const html = this.parser.parseInline(tokens);
-        return `<h${depth} id="${anchorOf(html)}">${html}</h${depth}>\n`;
+        return `<h${depth} id="${toAnchor(html)}">${html}</h${depth}>\n`;
       },
       // Pictures aren't served.
       image: () => '',
       link({ href, tokens }) {
         // False: as usual.
         if (/^(?:[a-z]+:|#)/.test(href)) return false;
-        return linkOf(file, href, this.parser.parseInline(tokens));
+        return renderLink(file, href, this.parser.parseInline(tokens));
       },
     },
   });
@@ -27,16 +27,16 @@ export function renderPage(file: string, markdown: string): string {
 }
 
 /** Files outside of docs/ aren't served, so the reader gets their path instead of a link. */
-function linkOf(file: string, href: string, html: string): string {
+function renderLink(file: string, href: string, html: string): string {
   const [path = '', anchor] = href.split('#');
   const target = posix.join('docs', posix.dirname(file), path);
   if (!target.startsWith('docs/')) return `${html} (<code>${target}</code> in the repository)`;
-  const url = urlOf(posix.relative('docs', target));
+  const url = toRunbookUrl(posix.relative('docs', target));
   return `<a href="${anchor === undefined ? url : `${url}#${anchor}`}">${html}</a>`;
 }
 
 /** The same as on GitHub, so that a link to a section works in both places. */
-function anchorOf(heading: string): string {
+function toAnchor(heading: string): string {
   const text = withoutTags(heading).toLowerCase();
   return text.replaceAll(/&#?\w+;|[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-');
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
 import { contentSecurityPolicy } from './layout.ts';
-import { indexUrl, urlOf } from './urls.ts';
+import { indexUrl, toRunbookUrl } from './urls.ts';
 
 /** A bundle has a copy of the documents: see tools/check/src/bundle/documents.ts. */
 const bundledDir = join(import.meta.dirname, 'docs');
@@ -44,7 +44,9 @@ export function serveRunbooks(server: FastifyInstance): void {
 
 async function findDocuments(): Promise<ReadonlyMap<string, string>> {
   const files = await readdir(docsDir, { recursive: true });
-  return new Map(files.filter((file) => file.endsWith('.md')).map((file) => [urlOf(file), file]));
+  return new Map(
+    files.filter((file) => file.endsWith('.md')).map((file) => [toRunbookUrl(file), file]),
+  );
 }
 
 async function readPage(file: string): Promise<string> {

@@ -8,7 +8,7 @@ export const indexUrl = '/runbooks/';
  *
  * @param file a document or a folder, relative to docs/
  */
-export function urlOf(file: string): string {
+export function toRunbookUrl(file: string): string {
   const path = file.replace(/(?:\/README)?\.md$|\/$/, '');
   if (path === 'runbooks') return indexUrl;
   return path.startsWith('runbooks/') ? `/${path}` : `${indexUrl}docs/${path}`;

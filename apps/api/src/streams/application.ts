@@ -92,7 +92,7 @@ export function afterStatus(
   // The last words of a process can arrive after the first ones of its successor.
   if (before && isAlive(before) && status.incarnation < before.incarnation) return application;
   const shards = status.shards.map((shard) => continued(shard, application.stalls, nowMs));
-  const worker = workerOf({ ...status, shards }, before, nowMs);
+  const worker = toWorker({ ...status, shards }, before, nowMs);
   const others = application.workers.filter((each) => each !== before);
   const isRunning = worker.state === 'running';
   // A worker with an error may have an old scan of the table.
@@ -134,7 +134,7 @@ export function afterListening(
 }
 
 /** A measure of the memory that it needs. */
-export function itemCountOf({ fleet, stalls, unreadSinceMs, workers }: Application): number {
+export function countItems({ fleet, stalls, unreadSinceMs, workers }: Application): number {
   const ofFleet = stalls.size + unreadSinceMs.size + (fleet?.owners.length ?? 0);
   return workers.reduce((sum, { shards }) => sum + 1 + shards.length, ofFleet);
 }
@@ -177,7 +177,7 @@ function stallsAfter(known: Application['stalls'], shards: readonly ShardStatus[
   return stalls;
 }
 
-function workerOf(status: WorkerStatus, before: Worker | undefined, nowMs: number): Worker {
+function toWorker(status: WorkerStatus, before: Worker | undefined, nowMs: number): Worker {
   const { incarnation, moveCount, phase, worker: name } = status;
   // In a crash loop, the error holds until a start succeeds.
   const hadError = before !== undefined && before.error !== '';
@@ -187,7 +187,7 @@ function workerOf(status: WorkerStatus, before: Worker | undefined, nowMs: numbe
     name,
     incarnation,
     moveCount,
-    state: stateOf(phase, error),
+    state: toWorkerState(phase, error),
     heardMs: nowMs,
     error,
     errorSinceMs: hadError ? before.errorSinceMs : nowMs - 1_000 * status.errorSeconds,
@@ -197,7 +197,7 @@ function workerOf(status: WorkerStatus, before: Worker | undefined, nowMs: numbe
   };
 }
 
-function stateOf(phase: WorkerPhase, error: string): WorkerState {
+function toWorkerState(phase: WorkerPhase, error: string): WorkerState {
   if (phase === WorkerPhase.STOPPED) return error === '' ? 'stopped' : 'failed';
   if (error !== '') return 'unable';
   return phase === WorkerPhase.STARTING ? 'starting' : 'running';

@@ -43,7 +43,7 @@ export type Situation = {
 };
 
 /** The worst first. */
-export function findingsOf(situation: Situation): readonly Finding[] {
+export function listFindings(situation: Situation): readonly Finding[] {
   const outage = nobodyReads(situation);
   const isRead = situation.application.workers.some(isAlive);
   // Without workers, the rest is out of date, or only a consequence.

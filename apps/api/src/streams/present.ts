@@ -1,17 +1,17 @@
 /** Turns what the API remembers into answers. Pure. */
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
-import { type Diagnosis, diagnosisOf, type PartReport, runbook } from '../overview/diagnosis.ts';
+import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '../overview/diagnosis.ts';
 import { type Application, isAlive } from './application.ts';
-import { describeWorker, findingsOf, type Situation } from './findings.ts';
+import { describeWorker, listFindings, type Situation } from './findings.ts';
 import type { StreamApplication, Streams } from './schemas.ts';
 import {
   describeLag,
   isStuck,
   lagSecondsMax,
+  listShards,
   type Shard,
   shardName,
   shardsBehind,
-  shardsOf,
 } from './shards.ts';
 
 /** Every worker sends a message within this time. */
@@ -33,21 +33,21 @@ export type Knowledge = {
 };
 
 export function presentStreams(knowledge: Knowledge): Streams {
-  const { asOfMs, situations, state } = viewOf(knowledge);
-  const timeOf = timeFormat(knowledge);
+  const { asOfMs, situations, state } = toView(knowledge);
+  const formatTime = timeFormat(knowledge);
   return {
     state,
-    summary: summaryOf(knowledge, countsOf(situations)),
-    asOf: knowledge.listened === null ? null : timeOf(asOfMs),
-    applications: situations.map((situation) => presentApplication(situation, timeOf)),
+    summary: summarizeStreams(knowledge, countStreams(situations)),
+    asOf: knowledge.listened === null ? null : formatTime(asOfMs),
+    applications: situations.map((situation) => presentApplication(situation, formatTime)),
   };
 }
 
 export function reportStreams(knowledge: Knowledge): PartReport {
-  const { asOfMs, situations } = viewOf(knowledge);
-  const counts = countsOf(situations);
+  const { asOfMs, situations } = toView(knowledge);
+  const counts = countStreams(situations);
   return {
-    summary: summaryOf(knowledge, counts),
+    summary: summarizeStreams(knowledge, counts),
     counts,
     problems: situations
       .map((situation) => diagnose(situation, timeFormat(knowledge)))
@@ -58,7 +58,7 @@ export function reportStreams(knowledge: Knowledge): PartReport {
 
 export function diagnoseStreams(knowledge: Knowledge, name: string): readonly Diagnosis[] {
   const applications = knowledge.applications.filter((each) => each.name === name);
-  const { asOfMs, situations, state } = viewOf({ ...knowledge, applications });
+  const { asOfMs, situations, state } = toView({ ...knowledge, applications });
   const notes = state === 'stale' ? [describeStale(knowledge.nowMs - asOfMs)] : [];
   return situations
     .map((situation) => diagnose(situation, timeFormat(knowledge)))
@@ -66,27 +66,27 @@ export function diagnoseStreams(knowledge: Knowledge, name: string): readonly Di
 }
 
 /** Without NATS, time stands still: nothing gets worse only because the API hears nothing. */
-function freshnessOf({ listened, nowMs, startedMs }: Knowledge) {
+function getFreshness({ listened, nowMs, startedMs }: Knowledge) {
   const lastMs = listened?.lastMs ?? startedMs;
   if (nowMs - lastMs > staleAfterMs) return { state: 'stale', asOfMs: lastMs } as const;
   const isStarting = listened === null || lastMs - listened.firstMs < startingMs;
   return { state: isStarting ? 'starting' : 'current', asOfMs: nowMs } as const;
 }
 
-function viewOf(knowledge: Knowledge) {
-  const { asOfMs, state } = freshnessOf(knowledge);
+function toView(knowledge: Knowledge) {
+  const { asOfMs, state } = getFreshness(knowledge);
   const situations = knowledge.applications
     .toSorted((left, right) => byName(left, right) || (left.stream < right.stream ? -1 : 1))
     .map((application) => ({
       application,
-      shards: shardsOf(application, asOfMs),
+      shards: listShards(application, asOfMs),
       nowMs: asOfMs,
       isComplete: state !== 'starting',
     }));
   return { asOfMs, situations, state };
 }
 
-function countsOf(situations: readonly Situation[]) {
+function countStreams(situations: readonly Situation[]) {
   const sum = (count: (situation: Situation) => number) =>
     situations.reduce((total, situation) => total + count(situation), 0);
   return {
@@ -98,8 +98,8 @@ function countsOf(situations: readonly Situation[]) {
   };
 }
 
-function summaryOf(knowledge: Knowledge, counts: ReturnType<typeof countsOf>): string {
-  const { state } = freshnessOf(knowledge);
+function summarizeStreams(knowledge: Knowledge, counts: ReturnType<typeof countStreams>): string {
+  const { state } = getFreshness(knowledge);
   if (counts.applications === 0) {
     if (state === 'stale') return 'unknown: the API has no connection to NATS';
     return state === 'starting' ? 'not known yet: the API has just started' : 'not connected';
@@ -132,16 +132,16 @@ function describeFleet({ fleet, workers }: Application): string {
   return `${formatCount(fleet.shardCount, 'shard')}, ${alive}, ${limit}`;
 }
 
-function diagnose(situation: Situation, timeOf: TimeFormat): Diagnosis {
+function diagnose(situation: Situation, formatTime: TimeFormat): Diagnosis {
   const { application } = situation;
   const show = { action: 'streams', label: 'workers and shards' } as const;
-  const [worst, ...others] = findingsOf(situation).map((finding) => ({
+  const [worst, ...others] = listFindings(situation).map((finding) => ({
     ...finding,
-    since: finding.sinceMs === null ? null : new Date(timeOf(finding.sinceMs)),
+    since: finding.sinceMs === null ? null : new Date(formatTime(finding.sinceMs)),
     next: [show, runbook(finding.runbook)],
   }));
   const stillWorks = worst === undefined ? null : describeWorking(situation);
-  return diagnosisOf(
+  return toDiagnosis(
     { kind: 'stream', name: application.name, namespace: null, stillWorks },
     worst ?? {
       ...withoutProblem(application),
@@ -174,14 +174,15 @@ function replacedWorkers({ application, nowMs }: Situation): string[] {
 
 function describeWorking({ application: { fleet }, shards }: Situation): string | null {
   const { length } = shards.held.filter(
-    (shard) => shard.worker.state === 'running' && !isStuck(shard) && levelOf(shard) === 'seconds',
+    (shard) =>
+      shard.worker.state === 'running' && !isStuck(shard) && getLagLevel(shard) === 'seconds',
   );
   if (length === 0 || fleet === null) return null;
   const all = formatCount(Math.max(length, fleet.shardCount), 'shard');
   return `${formatNumber(length)} of ${all} ${length === 1 ? 'is' : 'are'} up to date`;
 }
 
-function presentApplication(situation: Situation, timeOf: TimeFormat): StreamApplication {
+function presentApplication(situation: Situation, formatTime: TimeFormat): StreamApplication {
   const { application, nowMs, shards } = situation;
   const { fleet, moves, workers } = application;
   const byWorker = Map.groupBy(shards.held, ({ worker }) => worker);
@@ -191,7 +192,7 @@ function presentApplication(situation: Situation, timeOf: TimeFormat): StreamApp
     name: application.name,
     stream: application.stream,
     summary: describeFleet(application),
-    diagnosis: diagnose(situation, timeOf),
+    diagnosis: diagnose(situation, formatTime),
     shardCount: fleet?.shardCount ?? null,
     workerCount: workers.filter(isAlive).length,
     shardsPerWorkerMax: fleet?.leasesPerWorkerMax ?? null,
@@ -202,12 +203,12 @@ function presentApplication(situation: Situation, timeOf: TimeFormat): StreamApp
         name: worker.name,
         state: worker.state,
         summary: describeWorker(worker, held.length, nowMs),
-        heardAt: timeOf(worker.heardMs),
-        shards: held.map((shard) => ({ ...presentShard(shard), lag: levelOf(shard) })),
+        heardAt: formatTime(worker.heardMs),
+        shards: held.map((shard) => ({ ...presentShard(shard), lag: getLagLevel(shard) })),
       };
     }),
     otherWorkers: (fleet?.owners ?? []).filter((name) => !names.has(name)).sort(),
-    unread: shards.unread.map(({ id, sinceMs }) => ({ ...named(id), since: timeOf(sinceMs) })),
+    unread: shards.unread.map(({ id, sinceMs }) => ({ ...named(id), since: formatTime(sinceMs) })),
     behindCount: behind.length,
     behind: behind.slice(0, listedMax).map((shard) => ({
       ...presentShard(shard),
@@ -218,7 +219,7 @@ function presentApplication(situation: Situation, timeOf: TimeFormat): StreamApp
     })),
     moves: moves.slice(0, listedMax).map(({ atMs, from, reason, shardId, to }) => ({
       ...named(shardId),
-      at: timeOf(atMs),
+      at: formatTime(atMs),
       from: from || null,
       to: to || null,
       reason,
@@ -234,7 +235,7 @@ function presentShard({ id, lagBeforeSeconds, lagSeconds }: Shard) {
   return { ...named(id), lagSeconds, lagBeforeSeconds };
 }
 
-function levelOf({ lagSeconds }: Shard): 'long' | 'minutes' | 'seconds' {
+function getLagLevel({ lagSeconds }: Shard): 'long' | 'minutes' | 'seconds' {
   if (lagSeconds > longLagSeconds) return 'long';
   return lagSeconds > lagSecondsMax ? 'minutes' : 'seconds';
 }

@@ -34,7 +34,7 @@ export function readStatus(
   const decoded = decodeMessage(WorkerStatusSchema, message);
   if (!decoded.ok) return decoded;
   const status = decoded.value;
-  const problem = problemOf(status);
+  const problem = validateStatus(status);
   if (problem !== null) return fail(problem);
   return ok({
     ...status,
@@ -44,7 +44,7 @@ export function readStatus(
   });
 }
 
-function problemOf(status: WorkerStatus): string | null {
+function validateStatus(status: WorkerStatus): string | null {
   const { application, fleet, incarnation, loss, moves, phase, shards, stream, worker } = status;
   const { owners = [], unread = [] } = fleet ?? {};
   const lengths = [

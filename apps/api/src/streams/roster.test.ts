@@ -16,8 +16,8 @@ type Status = Exclude<MessageInitShape<typeof WorkerStatusSchema>, { $typeName: 
 type Fleet = Exclude<MessageInitShape<typeof FleetStatusSchema>, { $typeName: string }>;
 type Shard = Exclude<MessageInitShape<typeof ShardStatusSchema>, { $typeName: string }>;
 
-const idOf = (shard: number) => `shardId-${String(shard).padStart(12, '0')}`;
-const shard = (number: number, more: Shard = {}) => ({ shardId: idOf(number), ...more });
+const toShardId = (shard: number) => `shardId-${String(shard).padStart(12, '0')}`;
+const shard = (number: number, more: Shard = {}) => ({ shardId: toShardId(number), ...more });
 const fleet = (more: Fleet = {}) => ({
   shardCount: 2,
   leasesPerWorkerMax: 1,
@@ -93,7 +93,7 @@ describe('workers', () => {
     api.send('a', { shards: [shard(0)] });
     api.pass(1);
     expect(api.headline()).toBe('warning: b is silent for 12 s: 1 shard is not taken over yet');
-    const unread = [{ shardId: idOf(1) }];
+    const unread = [{ shardId: toShardId(1) }];
     api.send('a', { shards: [shard(0)], fleet: fleet({ owners: ['a'], unread }) });
     expect(api.first()).toMatchObject({
       diagnosis: { state: 'worker-silent' },
@@ -135,10 +135,10 @@ describe('workers', () => {
 
   it('if none can read the table, each knows only some of the unread shards', () => {
     const api = pair();
-    api.send('a', { error: 'no table', fleet: fleet({ unread: [{ shardId: idOf(0) }] }) });
+    api.send('a', { error: 'no table', fleet: fleet({ unread: [{ shardId: toShardId(0) }] }) });
     expect(api.first().unread).toEqual([]);
-    api.send('b', { error: 'no table', fleet: fleet({ unread: [{ shardId: idOf(1) }] }) });
-    api.send('a', { error: 'no table', fleet: fleet({ unread: [{ shardId: idOf(0) }] }) });
+    api.send('b', { error: 'no table', fleet: fleet({ unread: [{ shardId: toShardId(1) }] }) });
+    api.send('a', { error: 'no table', fleet: fleet({ unread: [{ shardId: toShardId(0) }] }) });
     expect(api.first().unread).toHaveLength(2);
   });
 
@@ -162,7 +162,7 @@ describe('workers', () => {
 
   it('a restart keeps the moves, and late words of the old process change nothing', () => {
     const api = pair();
-    const moves = [{ shardId: idOf(1), from: 'b', to: 'a', reason: 'leaving' }];
+    const moves = [{ shardId: toShardId(1), from: 'b', to: 'a', reason: 'leaving' }];
     api.send('b', { moves, moveCount: 1 });
     api.send('b', { moves, moveCount: 1 });
     api.send('b', { incarnation: '2' });
@@ -247,7 +247,7 @@ describe('the API itself', () => {
       api.send('a\n'),
       api.send('a', { phase: WorkerPhase.UNSPECIFIED }),
       api.send('a', { shards: [{ shardId: 'not a shard' }] }),
-      api.send('a', { moves: Array.from({ length: 21 }, () => ({ shardId: idOf(0) })) }),
+      api.send('a', { moves: Array.from({ length: 21 }, () => ({ shardId: toShardId(0) })) }),
       api.send('a', { application: 'one-too-many' }),
     ];
     expect(reasons).not.toContain(null);
@@ -267,9 +267,9 @@ describe('problems', () => {
   const lagging = (more: Shard): Status => ({ shards: [shard(17, more)] });
   const moved = (more: object): Status => ({
     moveCount: 1,
-    moves: [{ shardId: idOf(4), from: 'a', reason: 'balance', ...more }],
+    moves: [{ shardId: toShardId(4), from: 'a', reason: 'balance', ...more }],
   });
-  const unread = (unreadSeconds: number) => [{ shardId: idOf(3), unreadSeconds }];
+  const unread = (unreadSeconds: number) => [{ shardId: toShardId(3), unreadSeconds }];
   const over = { leasesOver: 60, recommendedWorkers: 4 };
 
   it.each<[Status, string]>([
@@ -292,7 +292,7 @@ describe('problems', () => {
       'critical: nobody has read shard 3 for 61 s',
     ],
     [
-      { loss: { shardId: idOf(3), ageSeconds: 600 } },
+      { loss: { shardId: toShardId(3), ageSeconds: 600 } },
       'critical: shard 3 lost records 10 min ago: they expired before they were read',
     ],
     [
@@ -315,7 +315,7 @@ describe('problems', () => {
     lagging({ lagSeconds: 200, lagBeforeSeconds: 1 }),
     lagging({ lagSeconds: 60, lagBeforeSeconds: 900 }),
     { fleet: fleet({ unread: unread(60), ...over, overSeconds: 59 }) },
-    { loss: { shardId: idOf(3), ageSeconds: 3_600 } },
+    { loss: { shardId: toShardId(3), ageSeconds: 3_600 } },
     moved({ calmSeconds: 60 }),
     moved({ calmSeconds: 900, reason: 'hot' }),
     moved({ isLost: true, ageSeconds: 300 }),

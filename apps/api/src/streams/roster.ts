@@ -4,8 +4,8 @@ import {
   type Application,
   afterListening,
   afterStatus,
+  countItems,
   isAlive,
-  itemCountOf,
 } from './application.ts';
 import type { Knowledge } from './present.ts';
 import { readStatus } from './read-status.ts';
@@ -18,7 +18,7 @@ const itemsMax = 100_000;
 
 export class Roster {
   readonly #startedMs: number;
-  /** By name and stream, with the result of `itemCountOf`. */
+  /** By name and stream, with the result of `countItems`. */
   readonly #entries = new Map<
     string,
     { readonly application: Application; readonly items: number }
@@ -42,7 +42,7 @@ export class Roster {
     }
     const application = afterStatus(known?.application, read.value, nowMs);
     if (application.workers.length > workersMax) return `more than ${workersMax} workers in ${key}`;
-    const items = itemCountOf(application);
+    const items = countItems(application);
     const total = [...this.#entries.values()].reduce((sum, entry) => sum + entry.items, items);
     if (total - (known?.items ?? 0) > itemsMax) return `more than ${itemsMax} workers and shards`;
     this.#entries.set(key, { application, items });
@@ -67,7 +67,7 @@ export class Roster {
     for (const [key, entry] of this.#entries) {
       const application = afterListening(entry.application, listened);
       if (application === null) this.#entries.delete(key);
-      else this.#entries.set(key, { application, items: itemCountOf(application) });
+      else this.#entries.set(key, { application, items: countItems(application) });
     }
   }
 

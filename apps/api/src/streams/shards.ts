@@ -28,12 +28,12 @@ export type Shards = {
   readonly unread: readonly { readonly id: string; readonly sinceMs: number }[];
 };
 
-export function shardsOf(application: Application, nowMs: number): Shards {
+export function listShards(application: Application, nowMs: number): Shards {
   const { fleet, unreadSinceMs, workers } = application;
   const claims = workers
     .flatMap((worker) => worker.shards.map((status) => ({ worker, status })))
     .filter(({ status, worker }) => isAlive(worker) || !unreadSinceMs.has(status.shardId))
-    .sort((left, right) => takenMsOf(left) - takenMsOf(right));
+    .sort((left, right) => getAcquiredAtMs(left) - getAcquiredAtMs(right));
   // During a handover, two messages name the shard. The later claim replaces the earlier one.
   const byId = new Map(claims.map((claim) => [claim.status.shardId, claim]));
   const retentionSeconds = fleet?.retentionSeconds ?? 0;
@@ -104,7 +104,7 @@ export function describeLoss(lostInSeconds: number | null): string {
   return `; records will be lost in ${formatAge(1_000 * seconds)}`;
 }
 
-function takenMsOf({ status, worker }: { status: ShardStatus; worker: Worker }): number {
+function getAcquiredAtMs({ status, worker }: { status: ShardStatus; worker: Worker }): number {
   return worker.heardMs - 1_000 * status.heldSeconds;
 }
 

@@ -28,18 +28,18 @@ function start(first: readonly string[] | null) {
 it("isn't ready and serves nobody until it has read the teams", async () => {
   const { table, directory } = start(null);
   await expect(directory.ping()).rejects.toThrow('no PostgreSQL');
-  await expect(directory.teamsOf(ada)).rejects.toThrow('no PostgreSQL');
+  await expect(directory.getTeams(ada)).rejects.toThrow('no PostgreSQL');
   table.users = ['ada'];
-  await expect(directory.teamsOf(ada)).resolves.toMatchObject({ own: ['shop'] });
+  await expect(directory.getTeams(ada)).resolves.toMatchObject({ own: ['shop'] });
 });
 
 it('answers from memory, and has a change after two seconds', async () => {
   const { table, directory } = start(['ada']);
   await directory.ping();
   table.users = [];
-  expect(directory.teamsOf(ada)).toMatchObject({ own: ['shop'] });
+  expect(directory.getTeams(ada)).toMatchObject({ own: ['shop'] });
   await vi.advanceTimersByTimeAsync(2_000);
-  expect(directory.teamsOf(ada)).toMatchObject({ own: [] });
+  expect(directory.getTeams(ada)).toMatchObject({ own: [] });
 });
 
 it("doesn't use the teams from before an outage", async () => {
@@ -48,7 +48,7 @@ it("doesn't use the teams from before an outage", async () => {
   table.users = null;
   await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
   table.users = [];
-  expect(await directory.teamsOf(ada)).toMatchObject({ own: [] });
+  expect(await directory.getTeams(ada)).toMatchObject({ own: [] });
 });
 
 it('names PostgreSQL after five seconds if it hangs', async () => {
@@ -56,7 +56,7 @@ it('names PostgreSQL after five seconds if it hangs', async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   table.answered = promise;
   await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
-  const failure = Promise.resolve(directory.teamsOf(ada)).catch((error: unknown) => error);
+  const failure = Promise.resolve(directory.getTeams(ada)).catch((error: unknown) => error);
   await vi.advanceTimersByTimeAsync(5_000);
   resolve();
   expect(await failure).toMatchObject({ code: 'unavailable' });

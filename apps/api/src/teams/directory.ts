@@ -5,13 +5,18 @@ import { superviseLoop, withDeadline } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import type { CallerTeams, Identity } from '../http/caller.ts';
-import { callerTeamsOf, type Membership, membershipOf, type NamespaceRules } from './membership.ts';
+import {
+  buildMembership,
+  getCallerTeams,
+  type Membership,
+  type NamespaceRules,
+} from './membership.ts';
 
 export type TeamDirectory = {
   /** Only a promise if the teams must be read first. It rejects during an outage of PostgreSQL. */
-  readonly teamsOf: (identity: Identity) => CallerTeams | Promise<CallerTeams>;
+  readonly getTeams: (identity: Identity) => CallerTeams | Promise<CallerTeams>;
   /** However old they are. Not for decisions about access. */
-  readonly lastKnownTeamsOf: (identity: Identity) => CallerTeams;
+  readonly getLastKnownTeams: (identity: Identity) => CallerTeams;
   /** For readiness: fails if requests would fail. */
   readonly ping: () => Promise<void>;
   /** Reads the teams now. */
@@ -34,7 +39,7 @@ export function startTeamDirectory(options: {
 }): TeamDirectory {
   const { store, rules, monotonicMs, log } = options;
   let known: { readonly membership: Membership; readonly readStartedAtMs: number } | null = null;
-  const none = membershipOf([], rules);
+  const none = buildMembership([], rules);
   const latest = () => known?.membership ?? none;
   const isFresh = () => known !== null && monotonicMs() - known.readStartedAtMs <= teamsAgeMsMax;
 
@@ -42,7 +47,7 @@ export function startTeamDirectory(options: {
     const readStartedAtMs = monotonicMs();
     const rows = await store.listNamespaces();
     if (known !== null && known.readStartedAtMs > readStartedAtMs) return;
-    known = { membership: membershipOf(rows, rules), readStartedAtMs };
+    known = { membership: buildMembership(rows, rules), readStartedAtMs };
   };
   let reading: Promise<void> | null = null;
   const readTogether = () => {
@@ -65,11 +70,11 @@ export function startTeamDirectory(options: {
   );
 
   return {
-    teamsOf: (identity) =>
+    getTeams: (identity) =>
       isFresh()
-        ? callerTeamsOf(identity, latest)
-        : inTime(readTogether()).then(() => callerTeamsOf(identity, latest)),
-    lastKnownTeamsOf: (identity) => callerTeamsOf(identity, latest),
+        ? getCallerTeams(identity, latest)
+        : inTime(readTogether()).then(() => getCallerTeams(identity, latest)),
+    getLastKnownTeams: (identity) => getCallerTeams(identity, latest),
     ping: async () => {
       if (!isFresh()) await readTogether();
     },

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { type TestTeam, teamNamespace } from '../testing/teams.ts';
-import { callerTeamsOf, membershipOf } from './membership.ts';
+import { buildMembership, getCallerTeams } from './membership.ts';
 
 const of = (rows: readonly TestTeam[], namespacesAllowed = ['default']) =>
-  membershipOf(rows.map(teamNamespace), { namespacesAllowed, ownNamespace: 'windlass' });
+  buildMembership(rows.map(teamNamespace), { namespacesAllowed, ownNamespace: 'windlass' });
 
 const teams = of([
   { namespace: 'blog', team: 'blog', users: ['ada'] },
@@ -13,8 +13,10 @@ const teams = of([
 ]);
 
 it('lets in the users and groups that a namespace names', () => {
-  expect(teams.ownOf({ userId: 'bob', groups: ['shop-developers'] })).toEqual(['shop-test']);
-  expect(teams.ownOf({ userId: 'ada', groups: ['shop-operators'] })).toEqual([
+  expect(teams.getOwnNamespaces({ userId: 'bob', groups: ['shop-developers'] })).toEqual([
+    'shop-test',
+  ]);
+  expect(teams.getOwnNamespaces({ userId: 'ada', groups: ['shop-operators'] })).toEqual([
     'blog',
     'shop-prod',
     'shop-test',
@@ -22,14 +24,14 @@ it('lets in the users and groups that a namespace names', () => {
 });
 
 it("opens nothing by a team's name, and doesn't mix up users and groups", () => {
-  expect(teams.ownOf({ userId: 'eve', groups: [] })).toEqual(['imitation']);
-  expect(teams.ownOf({ userId: 'shop-operators', groups: ['shop', 'ada'] })).toEqual([]);
-  expect(teams.namespacesOf('shop')).toEqual(['imitation', 'shop-prod', 'shop-test']);
+  expect(teams.getOwnNamespaces({ userId: 'eve', groups: [] })).toEqual(['imitation']);
+  expect(teams.getOwnNamespaces({ userId: 'shop-operators', groups: ['shop', 'ada'] })).toEqual([]);
+  expect(teams.listNamespaces('shop')).toEqual(['imitation', 'shop-prod', 'shop-test']);
 });
 
 it('keeps a namespace closed after it has lost its label, until the allow-list names it', () => {
   const lost = [{ namespace: 'shop', team: null, users: ['ada'] }];
-  expect(of(lost).ownOf({ userId: 'ada', groups: [] })).toEqual([]);
+  expect(of(lost).getOwnNamespaces({ userId: 'ada', groups: [] })).toEqual([]);
   expect(of(lost, ['*', 'sho*']).all).toEqual(['shop']);
   expect(of(lost, ['shop']).all).toEqual([]);
   expect(of([{ namespace: 'shop', team: 'shop' }], ['shop']).all).toEqual(['shop']);
@@ -39,15 +41,15 @@ it('gives no team a namespace of Kubernetes or Windlass', () => {
   const rows = ['kube-system', 'windlass'].map((namespace) => {
     return { namespace, team: 'shop', users: ['ada'] };
   });
-  expect(of(rows).ownOf({ userId: 'ada', groups: [] })).toEqual([]);
+  expect(of(rows).getOwnNamespaces({ userId: 'ada', groups: [] })).toEqual([]);
 });
 
 it('gives a caller a snapshot, and the latest one on request', () => {
   let latest = teams;
-  const snapshot = callerTeamsOf({ userId: 'ada', groups: [] }, () => latest);
+  const snapshot = getCallerTeams({ userId: 'ada', groups: [] }, () => latest);
   expect(snapshot.latest()).toBe(snapshot);
   latest = of([{ namespace: 'blog', team: null }]);
   expect(snapshot.latest()).toMatchObject({ own: [], all: ['blog'] });
   expect(snapshot.own).toEqual(['blog', 'shop-prod']);
-  expect(snapshot.teamOf('blog')).toBe('blog');
+  expect(snapshot.findTeam('blog')).toBe('blog');
 });

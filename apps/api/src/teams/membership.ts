@@ -8,11 +8,11 @@ export type NamespaceRules = Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamesp
 /** The teams at one moment. */
 export type Membership = Omit<CallerTeams, 'own' | 'latest'> & {
   /** The namespaces that name the user or one of the groups, sorted. */
-  readonly ownOf: (identity: Pick<Identity, 'userId' | 'groups'>) => readonly string[];
+  readonly getOwnNamespaces: (identity: Pick<Identity, 'userId' | 'groups'>) => readonly string[];
 };
 
 /** Builds indexes, so that the time of a request doesn't grow with the number of teams. */
-export function membershipOf(rows: readonly TeamNamespace[], rules: NamespaceRules): Membership {
+export function buildMembership(rows: readonly TeamNamespace[], rules: NamespaceRules): Membership {
   const closed = rows.filter((row) => isClosed(row, rules));
   const byName = new Map(closed.map((row) => [row.namespace, row]));
   const labelled = closed.filter(({ team }) => team !== null);
@@ -22,9 +22,9 @@ export function membershipOf(rows: readonly TeamNamespace[], rules: NamespaceRul
   return {
     all: [...byName.keys()],
     find: (namespace) => byName.get(namespace) ?? null,
-    teamOf: (namespace) => byName.get(namespace)?.team ?? null,
-    namespacesOf: (team) => byTeam.get(team) ?? [],
-    ownOf: ({ userId, groups }) => {
+    findTeam: (namespace) => byName.get(namespace)?.team ?? null,
+    listNamespaces: (team) => byTeam.get(team) ?? [],
+    getOwnNamespaces: ({ userId, groups }) => {
       const ofGroups = groups.flatMap((group) => byGroup.get(group) ?? []);
       return [...new Set([...(byUser.get(userId) ?? []), ...ofGroups])].sort();
     },
@@ -42,11 +42,11 @@ function isClosed({ namespace, team }: TeamNamespace, rules: NamespaceRules): bo
 
 function namespacesBy(
   rows: readonly TeamNamespace[],
-  keysOf: (row: TeamNamespace) => readonly string[],
+  getKeys: (row: TeamNamespace) => readonly string[],
 ): ReadonlyMap<string, readonly string[]> {
   const index = new Map<string, string[]>();
   for (const row of rows) {
-    for (const key of keysOf(row)) {
+    for (const key of getKeys(row)) {
       const namespaces = index.get(key) ?? [];
       namespaces.push(row.namespace);
       index.set(key, namespaces);
@@ -56,14 +56,21 @@ function namespacesBy(
 }
 
 /** @param latest returns the newest membership, and the same object until there is a newer one */
-export function callerTeamsOf(
+export function getCallerTeams(
   identity: Pick<Identity, 'userId' | 'groups'>,
   latest: () => Membership,
 ): CallerTeams {
   let membership = latest();
   const snapshot = (): CallerTeams => {
-    const { all, find, teamOf, namespacesOf, ownOf } = membership;
-    return { own: ownOf(identity), all, find, teamOf, namespacesOf, latest: refreshed };
+    const { all, find, findTeam, listNamespaces, getOwnNamespaces } = membership;
+    return {
+      own: getOwnNamespaces(identity),
+      all,
+      find,
+      findTeam,
+      listNamespaces,
+      latest: refreshed,
+    };
   };
   const refreshed = (): CallerTeams => {
     if (latest() !== membership) {

@@ -63,9 +63,9 @@ export function meRoute(
 }
 
 function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'> {
-  const { own, all, find, teamOf } = caller.teams;
+  const { own, all, find, findTeam } = caller.teams;
   const ofTeams = (caller.role === 'admin' ? all : own)
-    .map((name) => ({ name, team: teamOf(name), hosts: [...(find(name)?.hosts ?? [])] }))
+    .map((name) => ({ name, team: findTeam(name), hosts: [...(find(name)?.hosts ?? [])] }))
     .filter(({ team }) => team !== null);
   const shared = settings.namespacesAllowed
     .filter((name) => find(name) === null && !isReservedNamespace(name, settings))
@@ -75,7 +75,7 @@ function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'
     role: caller.role,
     groups: caller.groups.toSorted(),
     groupsOmitted: caller.groupsOmitted,
-    teams: [...new Set(own.flatMap((name) => teamOf(name) ?? []))].sort(),
+    teams: [...new Set(own.flatMap((name) => findTeam(name) ?? []))].sort(),
     namespaces: [...ofTeams, ...shared],
     defaultNamespace: settings.defaultNamespace,
   };

@@ -28,7 +28,7 @@ const deploy = (user: string, identifier: string, namespace: string) =>
     body: { identifier, namespace, image: 'shop:broken' },
   });
 
-const itemsOf = async (user: string, path: string, ...fields: string[]) =>
+const fetchItems = async (user: string, path: string, ...fields: string[]) =>
   (await api.call(user, 'GET', path)).body.items.map((item: Record<string, unknown>) =>
     fields.map((field) => String(item[field])).join(' '),
   );
@@ -44,24 +44,26 @@ describe('two colleagues', () => {
     const body = { image: 'shop:mended' };
     const patched = await api.call('bob', 'PATCH', `${requests}/${cart.id}`, { body });
     expect(patched).toMatchObject({ status: 202, body: { userId: 'alice', team: 'shop' } });
-    expect(await itemsOf('alice', '/api/v1/dead-letters', 'userId', 'team')).toEqual(['bob shop']);
-    const [letter] = await itemsOf('alice', '/api/v1/dead-letters', 'id');
+    expect(await fetchItems('alice', '/api/v1/dead-letters', 'userId', 'team')).toEqual([
+      'bob shop',
+    ]);
+    const [letter] = await fetchItems('alice', '/api/v1/dead-letters', 'id');
     const replayed = await api.call('alice', 'POST', `/api/v1/dead-letters/${letter}/replay`);
     expect(replayed).toMatchObject({ status: 202, body: { userId: 'bob', team: 'shop' } });
 
     for (const user of ['alice', 'bob']) {
-      expect(await itemsOf(user, '/api/v1/audit', 'userId', 'action', 'target')).toEqual([
+      expect(await fetchItems(user, '/api/v1/audit', 'userId', 'action', 'target')).toEqual([
         'alice dead-letter.replay search',
         'bob request.update cart',
         'bob request.create search',
         'alice request.create cart',
       ]);
-      const history = await itemsOf(user, `${deployments}/cart/history`, 'createdBy');
+      const history = await fetchItems(user, `${deployments}/cart/history`, 'createdBy');
       expect(history).toEqual(['bob', 'alice']);
     }
     await eventually(() => expect(stream.events).toHaveLength(4));
     stream.close();
-    expect(await api.requests.usageOf('bob')).toEqual({ deployments: 1, replicas: 1 });
+    expect(await api.requests.countUsage('bob')).toEqual({ deployments: 1, replicas: 1 });
     const again = await deploy('bob', 'cart', 'shop-prod');
     expect(again.body).toMatchObject({ code: 'identifier-taken', request: cart.id });
   });
@@ -100,7 +102,7 @@ describe('lists', () => {
       await showDeployment(api, (await deploy('alice', `in-${namespace}`, namespace)).body);
     }
     const shown = (user: string, query: string) =>
-      itemsOf(user, `${deployments}?${query}`, 'identifier', 'team');
+      fetchItems(user, `${deployments}?${query}`, 'identifier', 'team');
     expect(await shown('alice', '')).toEqual([
       'in-blog blog',
       'in-default null',
@@ -111,12 +113,14 @@ describe('lists', () => {
     expect(await shown('alice', 'team=shop&namespace=blog')).toEqual([]);
     expect(await shown('alice', 'team=unknown')).toEqual([]);
     expect(await shown('carol', 'user=alice')).toEqual(['in-blog blog']);
-    expect(await itemsOf('alice', `${requests}?team=shop`, 'identifier')).toEqual([
+    expect(await fetchItems('alice', `${requests}?team=shop`, 'identifier')).toEqual([
       'in-shop-test',
       'search',
       'cart',
     ]);
-    expect(await itemsOf('alice', `${databases}?team=blog&user=dave`, 'name')).toEqual(['drafts']);
-    expect(await itemsOf('alice', `${databases}?team=shop`, 'name')).toEqual([]);
+    expect(await fetchItems('alice', `${databases}?team=blog&user=dave`, 'name')).toEqual([
+      'drafts',
+    ]);
+    expect(await fetchItems('alice', `${databases}?team=shop`, 'name')).toEqual([]);
   });
 });

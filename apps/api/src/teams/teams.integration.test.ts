@@ -98,10 +98,10 @@ it('hands workers what it has accepted before the label was lost', async () => {
   await api.setTeams([shop, blog]);
   await finishOldestRevision(api, 'last');
   await finishOldestOperation(api, database.resourceName);
-  const statusOf = async (path: string) =>
+  const fetchStatus = async (path: string) =>
     (await api.call('root', 'GET', `/api/v1/${path}`)).body.status;
-  expect(await statusOf(`deployments/requests/${request.id}`)).toBe('SUCCESS');
-  expect(await statusOf(`operations/${operations[0].id}`)).toBe('done');
+  expect(await fetchStatus(`deployments/requests/${request.id}`)).toBe('SUCCESS');
+  expect(await fetchStatus(`operations/${operations[0].id}`)).toBe('done');
 });
 
 describe('a right that was removed', () => {
@@ -215,7 +215,7 @@ describe('a right that was removed', () => {
 
   it('pods count for the quota until a change that removes them has succeeded', async () => {
     const scale = (replicas: number) => call('POST', 'deployments/big/scale', { replicas }, 'bob');
-    const used = async () => (await api.requests.usageOf('bob')).replicas;
+    const used = async () => (await api.requests.countUsage('bob')).replicas;
     const before = await used();
     await call('PUT', 'deployments/big', { image: 'nginx:1.27', replicas: 9 }, 'bob');
     await finishOldestRevision(api, 'big');

@@ -95,7 +95,7 @@ export async function allRoutes(): Promise<readonly string[]> {
 }
 
 /** @throws Error if the ID in the route's path is of an unknown kind */
-export function kindOf(route: string): Kind {
+export function getResourceKind(route: string): Kind {
   const kind = kinds.find((each) => route.includes(`/${each}/{id}`));
   if (kind === undefined) throw new Error(`${route} is about nothing known`);
   return kind;

@@ -1,7 +1,7 @@
 /** Teams for tests. With a running API, use `setTeams` of test-api.ts. */
 import type { TeamNamespace } from '@windlass/postgres';
 import type { Caller } from '../http/caller.ts';
-import { callerTeamsOf, membershipOf } from '../teams/membership.ts';
+import { buildMembership, getCallerTeams } from '../teams/membership.ts';
 
 /** Lists that are left out are empty. */
 export type TestTeam = Pick<TeamNamespace, 'namespace' | 'team'> & Partial<TeamNamespace>;
@@ -19,6 +19,6 @@ export function testCaller(userId: string, teams: () => readonly TestTeam[] = ()
     role: 'user',
     remoteAddress: '127.0.0.1',
     expiresAtMs: null,
-    teams: callerTeamsOf(identity, () => membershipOf(teams().map(teamNamespace), rules)),
+    teams: getCallerTeams(identity, () => buildMembership(teams().map(teamNamespace), rules)),
   };
 }

@@ -85,7 +85,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const cluster = options.kubernetes === true ? await testKubernetes() : null;
   if (cluster !== null) scope.onStop('cluster', cluster.drop);
 
-  const settings = settingsOf({
+  const settings = parseTestSettings({
     DATABASE_URL: databaseUrl,
     DATABASE_POOL_MAX: '6',
     HTTP_PORT: '0',
@@ -156,7 +156,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   };
 }
 
-function settingsOf(env: Readonly<Record<string, string>>) {
+function parseTestSettings(env: Readonly<Record<string, string>>) {
   const parsed = parseSettings(definition, env);
   if (!parsed.ok)
     throw new Error(parsed.error.map((each) => `${each.env} ${each.message}`).join('\n'));

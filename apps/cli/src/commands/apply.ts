@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { decodeText } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { Failure, failureOf, reasonOf } from '../failure.ts';
+import { Failure, getRootMessage, toFailure } from '../failure.ts';
 import { toYaml, type View } from '../output.ts';
 import type { Session } from '../session.ts';
 import {
@@ -16,10 +16,10 @@ import {
   mapDatabaseVariables,
   parseDocuments,
 } from '../text/documents.ts';
-import { fieldsOf } from '../text/lines.ts';
+import { formatFields } from '../text/lines.ts';
 import { finishOperation } from './databases.ts';
 import { assertValid, dryRunView } from './deployments.ts';
-import { databaseOf, notFound, requestOf, splitName } from './names.ts';
+import { fetchDatabase, fetchRequest, notFound, splitName } from './names.ts';
 import { finish } from './rollout.ts';
 import { timedOut, type WaitOptions } from './wait.ts';
 
@@ -36,7 +36,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   for (const file of files) {
     const text = await readText(session, file).catch((error: unknown) => {
-      throw new Failure('usage', `Can't read ${file}: ${reasonOf(error)}`);
+      throw new Failure('usage', `Can't read ${file}: ${getRootMessage(error)}`);
     });
     const source = file === '-' ? 'stdin' : file;
     const found = parseDocuments(source, text);
@@ -81,7 +81,7 @@ async function checkFields({ api, advice }: Session, documents: readonly Documen
         : api.PUT('/api/v1/deployments/{id}', { params, body: deploymentBody(body) });
     const error = await call.then(
       () => null,
-      (thrown: unknown) => failureOf(thrown, advice),
+      (thrown: unknown) => toFailure(thrown, advice),
     );
     if (error?.exitCode === ExitCode.Usage) throw error.at(`${place} (${kind} ${name})`);
     // Dry runs need the cluster, but changes are accepted without it.
@@ -111,7 +111,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
         yield await finish(session, change, options);
       }
     } catch (error) {
-      throw failureOf(error, session.advice).at(`${place} (${kind} ${name})`);
+      throw toFailure(error, session.advice).at(`${place} (${kind} ${name})`);
     }
   }
 }
@@ -136,8 +136,8 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
 async function untilSettled(session: Session, name: string, options: WaitOptions) {
   const deadlineAtMs = performance.now() + options.timeout;
   for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
-    const database = await databaseOf(session, name).catch((error: unknown) => {
-      if (failureOf(error, session.advice).exitCode === ExitCode.TryAgain) return null;
+    const database = await fetchDatabase(session, name).catch((error: unknown) => {
+      if (toFailure(error, session.advice).exitCode === ExitCode.TryAgain) return null;
       throw error;
     });
     const health = database?.healthStatus ?? 'unknown';
@@ -161,9 +161,9 @@ async function dryRunDatabase(session: Session, document: Document, created: Set
   if (isNew) created.add(name);
   const changes = [
     ...dryRun.operations.map(
-      ({ type, change }) => `${type}: ${fieldsOf(type === 'create' ? document.body : change)}`,
+      ({ type, change }) => `${type}: ${formatFields(type === 'create' ? document.body : change)}`,
     ),
-    fieldsOf(dryRun.settings),
+    formatFields(dryRun.settings),
   ].filter(Boolean);
   const result = changes.length === 0 ? 'unchanged' : `would be ${isNew ? 'created' : 'updated'}`;
   const lines = [`database ${name} ${result}`, ...changes.map((change) => `  ${change}`)];
@@ -184,7 +184,7 @@ async function dryRunDeployment(
   const init = { params: { path: { id: name }, query: DRY_RUN }, body: deploymentBody(known) };
   const dryRun = await bodyOf(session.api.PUT('/api/v1/deployments/{id}', init));
   if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
-  const isNew = (await requestOf(session, name)) === null;
+  const isNew = (await fetchRequest(session, name)) === null;
   return dryRunView(name, isNew ? 'created' : 'updated', dryRun);
 }
 
@@ -193,8 +193,10 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
   const documents = new Map<string, object>();
   for (const text of texts) {
     const { kind, name } = splitName(text);
-    const database = (kind ?? 'database') === 'database' ? await databaseOf(session, name) : null;
-    const request = (kind ?? 'deployment') === 'deployment' ? await requestOf(session, name) : null;
+    const database =
+      (kind ?? 'database') === 'database' ? await fetchDatabase(session, name) : null;
+    const request =
+      (kind ?? 'deployment') === 'deployment' ? await fetchRequest(session, name) : null;
     // Applying a deleted database would bring it back.
     const exists = database !== null && database.status !== 'deleted';
     if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);

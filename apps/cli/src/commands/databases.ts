@@ -2,7 +2,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { at, nameOf } from './names.ts';
+import { at, parseName } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waiting } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -63,7 +63,7 @@ export async function restore(
   fields: Omit<Schemas['CreateDatabase'], 'engine' | 'restore'>,
   options: WaitOptions,
 ) {
-  const database = nameOf('database', from);
+  const database = parseName('database', from);
   const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', at(database)));
   await create(session, { ...fields, engine, restore: { database, backup } }, options);
 }
@@ -74,15 +74,15 @@ export async function operate(
   body: Schemas['StartOperation'],
   options: WaitOptions,
 ) {
-  const init = { ...at(nameOf('database', name)), body };
+  const init = { ...at(parseName('database', name)), body };
   const call = session.api.POST('/api/v1/databases/{id}/operations', init);
   await report(session, await bodyOf(call), options);
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
-  const id = nameOf('database', text);
+  const id = parseName('database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
-  const dependents = await dependentsOf(session, id);
+  const dependents = await fetchDependents(session, id);
   if (dependents.length > 0) {
     session.out.note(`warning: these deployments use database ${id}: ${dependents.join(', ')}`);
   }
@@ -93,7 +93,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
 }
 
 /** The deployments whose `env` names the database. Its Secret is only of use in its namespace. */
-async function dependentsOf({ api }: Session, name: string): Promise<string[]> {
+async function fetchDependents({ api }: Session, name: string): Promise<string[]> {
   const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', at(name)));
   const found: string[] = [];
   const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
@@ -106,7 +106,7 @@ async function dependentsOf({ api }: Session, name: string): Promise<string[]> {
 }
 
 export async function protect({ api, out }: Session, text: string, deletionProtection: boolean) {
-  const name = nameOf('database', text);
+  const name = parseName('database', text);
   const init = { ...at(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
   const line = `database ${name} ${deletionProtection ? "can't" : 'can'} be deleted`;

@@ -4,8 +4,8 @@ import { canonicalJson } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { changeLines, textOf } from '../text/lines.ts';
-import { at, defined, nameOf, requestOf } from './names.ts';
+import { changeLines, formatValue } from '../text/lines.ts';
+import { at, defined, fetchRequest, parseName } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
@@ -24,7 +24,7 @@ export type AdoptOptions = WaitOptions &
     readonly dryRun?: true;
   };
 
-function changeOf(response: ChangeResponse): Change {
+function toChange(response: ChangeResponse): Change {
   if ('valid' in response) throw new Error('the API returned a dry run that was not requested');
   return { request: response, changed: true };
 }
@@ -34,11 +34,11 @@ async function report(
   response: ChangeResponse,
   options: WaitOptions,
 ): Promise<void> {
-  session.out.print(await finish(session, changeOf(response), options));
+  session.out.print(await finish(session, toChange(response), options));
 }
 
 export async function deploy(session: Session, text: string, options: DeployOptions) {
-  const name = nameOf('deployment', text);
+  const name = parseName('deployment', text);
   const body = { image: options.image, ...defined({ namespace: options.namespace }) };
   const change = await setImage(session, name, body, options).catch((error: unknown) => {
     // Somebody else has just created or changed it.
@@ -55,7 +55,7 @@ async function setImage(
   { create }: DeployOptions,
 ): Promise<Change> {
   const { api } = session;
-  const request = await requestOf(session, name);
+  const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
       const text = `There is no deployment "${name}" that you can see. To create it, add --create.`;
@@ -64,7 +64,7 @@ async function setImage(
     await confirm(session, `create deployment ${name}`, create);
     // Without the header, this PUT would remove all other fields of a deployment that exists by now.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
-    return changeOf(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
+    return toChange(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
   }
   const isSame =
     request.spec.image === body.image &&
@@ -78,7 +78,7 @@ async function setImage(
     const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
     throw new Failure(error.code, detail);
   });
-  return changeOf(response);
+  return toChange(response);
 }
 
 /** Init containers with the same image, such as migrations, get the new one too. */
@@ -152,7 +152,7 @@ export async function operate(
   name: string,
   options: WaitOptions,
 ) {
-  const init = { ...at(nameOf('deployment', name)), body: {} };
+  const init = { ...at(parseName('deployment', name)), body: {} };
   const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
   await report(session, await bodyOf(call), options);
 }
@@ -163,7 +163,7 @@ export async function scale(
   replicas: number,
   options: WaitOptions,
 ) {
-  const init = { ...at(nameOf('deployment', name)), body: { replicas } };
+  const init = { ...at(parseName('deployment', name)), body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
 }
@@ -174,8 +174,8 @@ export async function rollback(
   revision: number | undefined,
   options: WaitOptions,
 ) {
-  const id = nameOf('deployment', name);
-  const before = await requestOf(session, id);
+  const id = parseName('deployment', name);
+  const before = await fetchRequest(session, id);
   const init = { ...at(id), body: defined({ revision }) };
   const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
   if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
@@ -187,7 +187,7 @@ export async function rollback(
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
-  const name = nameOf('deployment', text);
+  const name = parseName('deployment', text);
   await confirm(session, `delete deployment ${name}`, options.yes);
   const call = session.api.DELETE('/api/v1/deployments/{id}', at(name));
   await report(session, await bodyOf(call), options);
@@ -225,8 +225,8 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   // If the spec stays the same, the cluster may still be repaired.
   const repairs = dryRun.diff.map(({ path, before, after }) => ({
     field: path,
-    before: textOf(before ?? undefined),
-    after: textOf(after ?? undefined),
+    before: formatValue(before ?? undefined),
+    after: formatValue(after ?? undefined),
   }));
   const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
   const result = lines.length === 0 && verb === 'updated' ? 'unchanged' : `would be ${verb}`;
@@ -246,10 +246,10 @@ export function replay(session: Session, ids: readonly string[], options: WaitOp
         const init = { ...at(id), body: {} };
         const request = await bodyOf(session.api.POST('/api/v1/dead-letters/{id}/replay', init));
         if (options.wait) requests.push(request);
-        else yield finish(session, changeOf(request), options);
+        else yield finish(session, toChange(request), options);
         session.out.note(`Replaying ${id}.`);
       }
-      for (const request of requests) yield finish(session, changeOf(request), options);
+      for (const request of requests) yield finish(session, toChange(request), options);
     })(),
   );
 }

@@ -8,7 +8,7 @@ import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { aligned, changeLines, type Line, tableOf } from '../text/lines.ts';
 import { findLock } from './locks.ts';
-import { at, defined, nameOf, notFound, ownerOf } from './names.ts';
+import { at, defined, notFound, parseName, resolveOwner } from './names.ts';
 import { watch } from './watch.ts';
 
 export type GetOptions = {
@@ -100,12 +100,12 @@ const databaseHealths = [
   'missing',
 ] as const;
 
-const database = (text: string) => at(nameOf('database', text));
+const database = (text: string) => at(parseName('database', text));
 
 const readers: Readonly<Record<KindName, Reader>> = {
   deployments: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
-      const call = api.GET('/api/v1/deployments/{id}', at(nameOf('deployment', name)));
+      const call = api.GET('/api/v1/deployments/{id}', at(parseName('deployment', name)));
       const deployment = await bodyOf(call);
       return one(tables.deployments, deployment, deploymentDetails(deployment));
     }
@@ -114,7 +114,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return list(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
   },
   revisions: async ({ api }, { name, revision, limit = HISTORY_LIMIT }) => {
-    const path = { id: nameOf('deployment', name) };
+    const path = { id: parseName('deployment', name) };
     const history = api.list('/api/v1/deployments/{id}/history', { path, query: PAGE });
     if (revision === undefined) return list(tables.revisions, history, limit);
     for await (const each of history) {
@@ -123,12 +123,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
     throw new Failure('not-found', `${path.id} has no revision ${revision}.`);
   },
   pods: async (session, query) => {
-    const { kind, name } = await ownerOf(session, query.name);
+    const { kind, name } = await resolveOwner(session, query.name);
     const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, at(name)));
     return list(tables.pods, items);
   },
   events: async (session, query) => {
-    const { kind, name } = await ownerOf(session, query.name);
+    const { kind, name } = await resolveOwner(session, query.name);
     const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, at(name)));
     return list(tables.events, items);
   },
@@ -198,7 +198,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const { state, summary, applications } = streams;
     const note = state === 'current' && applications.length > 0 ? null : summary;
     if (name === '') return { ...(await list(tables.streams, applications)), note };
-    const application = applications.find((each) => each.name === nameOf('stream', name));
+    const application = applications.find((each) => each.name === parseName('stream', name));
     if (application === undefined) throw notFound('stream application', name);
     const names = [tables.streams.name(application)];
     return { data: application, names, lines: streamDetails(session, application), note };

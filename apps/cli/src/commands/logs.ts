@@ -3,7 +3,7 @@ import { escapeControls } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { defined, type Owner, ownerOf } from './names.ts';
+import { defined, type Owner, resolveOwner } from './names.ts';
 
 export type LogsOptions = {
   readonly follow?: true;
@@ -17,14 +17,14 @@ export type LogsOptions = {
   readonly since?: number;
 };
 
-function queryOf({ previous, allPods, timestamps, pod, container, tail, since }: LogsOptions) {
+function toLogQuery({ previous, allPods, timestamps, pod, container, tail, since }: LogsOptions) {
   const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
   return defined({ previous, allPods, timestamps, pod, container, tailLines: tail, sinceSeconds });
 }
 
 export async function readLog({ api }: Session, { kind, name }: Owner, options: LogsOptions) {
   const { data = '', response } = await api.GET(`/api/v1/${kind}s/{id}/logs`, {
-    params: { path: { id: name }, query: queryOf(options) },
+    params: { path: { id: name }, query: toLogQuery(options) },
     parseAs: 'text',
   });
   return {
@@ -37,7 +37,7 @@ export async function readLog({ api }: Session, { kind, name }: Owner, options: 
 
 export async function logs(session: Session, text: string, options: LogsOptions) {
   const { api, io, out } = session;
-  const owner = await ownerOf(session, text);
+  const owner = await resolveOwner(session, text);
   const reportPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
     if (pods.length >= podCount || options.pod !== undefined) return;
     const hint = options.allPods ? '' : ' For the others, add --all-pods.';
@@ -53,7 +53,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
   }
   if (out.format === 'name') throw new Failure('usage', "--follow can't be used with -o name.");
   const of = owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
-  for await (const event of api.followLogs(of, queryOf(options))) {
+  for await (const event of api.followLogs(of, toLogQuery(options))) {
     if (event.kind === 'ready') reportPods(event);
     else if (event.kind === 'warning') out.note(`${event.pod}: ${event.message}`);
     else if (event.kind === 'line') {

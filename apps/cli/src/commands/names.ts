@@ -18,7 +18,7 @@ export function splitName(text: string): { readonly kind: string | null; readonl
 /** The API uses these paths for lists, such as /databases/engines. */
 const reservedNames = { deployment: 'requests', database: 'engines', stream: null };
 
-export function nameOf(expectedKind: Owner['kind'] | 'stream', text: string): string {
+export function parseName(expectedKind: Owner['kind'] | 'stream', text: string): string {
   const { kind, name } = splitName(text);
   if (name === reservedNames[expectedKind]) {
     throw new Failure('usage', `No ${expectedKind} can have the name "${name}".`);
@@ -40,7 +40,7 @@ export function at(id: string) {
 }
 
 /** Null if there is no such deployment. Unlike /deployments, this also has one that isn't applied yet. */
-export async function requestOf(
+export async function fetchRequest(
   { api }: Session,
   identifier: string,
 ): Promise<Schemas['DeploymentRequest'] | null> {
@@ -50,17 +50,17 @@ export async function requestOf(
   return request === undefined || isDeleted ? null : request;
 }
 
-export function databaseOf({ api }: Session, name: string): Promise<Schemas['Database'] | null> {
+export function fetchDatabase({ api }: Session, name: string): Promise<Schemas['Database'] | null> {
   return orNull(bodyOf(api.GET('/api/v1/databases/{id}', at(name))));
 }
 
 /** A name alone means the deployment, or else the database. */
-export async function ownerOf(session: Session, text: string): Promise<Owner> {
+export async function resolveOwner(session: Session, text: string): Promise<Owner> {
   const { kind, name } = splitName(text);
   if (kind === 'database') return { kind, name };
-  if (kind !== null) return { kind: 'deployment', name: nameOf('deployment', text) };
-  if ((await requestOf(session, name)) !== null) return { kind: 'deployment', name };
-  if ((await databaseOf(session, name)) !== null) return { kind: 'database', name };
+  if (kind !== null) return { kind: 'deployment', name: parseName('deployment', text) };
+  if ((await fetchRequest(session, name)) !== null) return { kind: 'deployment', name };
+  if ((await fetchDatabase(session, name)) !== null) return { kind: 'database', name };
   throw notFound('deployment or database', name);
 }
 

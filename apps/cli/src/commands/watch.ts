@@ -1,7 +1,7 @@
 /** `--watch`: asks again and again, because locks, streams and the overview have no events. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExitCode } from '@windlass/errors';
-import { failureOf } from '../failure.ts';
+import { toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 
@@ -25,7 +25,7 @@ export async function watch(session: Session, read: () => Promise<View>): Promis
       out.print(view);
       last = state;
     } catch (error) {
-      const failure = failureOf(error, advice);
+      const failure = toFailure(error, advice);
       if (failure.exitCode !== ExitCode.TryAgain) throw failure;
       if (last !== failure.message) out.note(`${failure.message} Trying again.`);
       last = failure.message;

@@ -39,13 +39,13 @@ function hasOnlyZombies(groupId: number): boolean {
   if (process.platform !== 'linux') return false;
   const members = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .map(statOf)
+    .map(readStat)
     .filter(([, , group]) => Number(group) === groupId);
   return members.length > 0 && members.every(([state]) => state === 'Z');
 }
 
 /** The fields after the program's name: state, parent, group, and so on. See proc_pid_stat(5). */
-function statOf(pid: string): readonly string[] {
+function readStat(pid: string): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ');

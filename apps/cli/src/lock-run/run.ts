@@ -114,7 +114,7 @@ async function take(
   // Unlike a wait without a limit, this fails if no lock manager answers.
   const free = await client.tryAcquire(key, { signal });
   if (free !== null) return free;
-  const held = `${key} is held by ${await holderOf(client, key)}`;
+  const held = `${key} is held by ${await describeHolder(client, key)}`;
   if (waitMs === 0) throw new LockError('Held', held);
   printNotice(
     `${held}. Waiting${Number.isFinite(waitMs) ? ` up to ${formatDuration(waitMs)}` : ''}`,
@@ -128,7 +128,7 @@ async function take(
   }
 }
 
-async function holderOf(client: LockClient, key: string): Promise<string> {
+async function describeHolder(client: LockClient, key: string): Promise<string> {
   const { holders, holderCount } = (await client.get(key)).lock;
   const [first] = holders;
   // It was released a moment ago.

@@ -46,7 +46,7 @@ export async function supervise(
   { env, descriptors, ignored }: Inherited,
 ): Promise<number> {
   if (lock.remainingMs <= termBeforeExpiryMs) {
-    const { code, message } = troubleOf(lock);
+    const { code, message } = toLockFailure(lock);
     throw new Failure(code, `${message}. The command was not started`);
   }
   let group: ProcessGroup | null = null;
@@ -72,7 +72,7 @@ export async function supervise(
     });
     if (child.pid === undefined) throw (await once(child, 'error'))[0];
   } catch (error) {
-    throw new Failure('usage', `can't run ${program}: ${startProblemOf(error)}`);
+    throw new Failure('usage', `can't run ${program}: ${describeSpawnError(error)}`);
   }
   group = new ProcessGroup(child.pid);
   return watch(lock, child, group);
@@ -98,7 +98,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     // A command that has ended by itself only counts if it certainly had the lock until then.
     const isLockAtRisk = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
     if (isLockAtRisk && lockFailureCode === null) {
-      const { message, exitCode } = troubleOf(lock);
+      const { message, exitCode } = toLockFailure(lock);
       printNotice(
         `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
       );
@@ -127,7 +127,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
   return promise;
 }
 
-function troubleOf({ key, signal }: Lock): Failure {
+function toLockFailure({ key, signal }: Lock): Failure {
   const reason: unknown = signal.reason;
   if (reason instanceof LockError && reason.code === 'ForceReleased') {
     return new Failure('conflict', `${key} was force-released`);
@@ -137,7 +137,7 @@ function troubleOf({ key, signal }: Lock): Failure {
   return new Failure('unavailable', `${key} ${state}: ${why}`);
 }
 
-function startProblemOf(error: unknown): string {
+function describeSpawnError(error: unknown): string {
   if (!(error instanceof Error)) throw error;
   const code = 'code' in error ? error.code : null;
   if (code === 'ENOENT') return 'not found';

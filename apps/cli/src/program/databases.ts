@@ -52,7 +52,7 @@ function parseParameter(text: string, before: object | undefined): object {
 type Options<Body> = Body & WaitOptions & CommonOptions;
 
 /** The options that are fields of the body. */
-function bodyOf<Body extends { backupSchedule?: string | null }>(options: Options<Body>) {
+function toRequestBody<Body extends { backupSchedule?: string | null }>(options: Options<Body>) {
   const { wait: _wait, timeout: _timeout, output: _output, context: _context, ...body } = options;
   return options.backupSchedule === 'none' ? { ...body, backupSchedule: null } : body;
 }
@@ -71,7 +71,7 @@ export function addDatabases(program: Command, run: Run): void {
       command.addOption(fields[field]().makeOptionMandatory(takes.length === 1));
     }
     command.action((name: string, options: Options<Omit<Schemas['StartOperation'], 'type'>>) =>
-      run(load, (it, to) => it.operate(to, name, { ...bodyOf(options), type }, options)),
+      run(load, (it, to) => it.operate(to, name, { ...toRequestBody(options), type }, options)),
     );
   }
   define(db, 'protect <name>', 'Block its deletion', 'db protect orders').action((name: string) =>
@@ -118,7 +118,7 @@ function addCreating(db: Command, run: Run): void {
     .requiredOption('--engine <engine>', 'postgres, mysql or redis')
     .option('-n, --namespace <name>', 'where to create it')
     .action((name: string, options: Options<Fields>) =>
-      run(load, (it, to) => it.create(to, { ...bodyOf(options), name }, options)),
+      run(load, (it, to) => it.create(to, { ...toRequestBody(options), name }, options)),
     );
   const restore = defineChange(
     db,
@@ -126,7 +126,9 @@ function addCreating(db: Command, run: Run): void {
     'Create a new database from a backup\nThe old one stays as it is. `get backups NAME` shows its backups.',
     'db restore orders orders-x7k2p-0123456789ab orders-copy',
   ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
-    run(load, (it, to) => it.restore(to, from, backup, { ...bodyOf(options), name }, options)),
+    run(load, (it, to) =>
+      it.restore(to, from, backup, { ...toRequestBody(options), name }, options),
+    ),
   );
   for (const command of [create, restore]) {
     for (const option of Object.values(fields)) command.addOption(option());

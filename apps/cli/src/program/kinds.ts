@@ -62,16 +62,20 @@ export function parseKind(text: string): KindName {
 
 /** The share of neighbouring letters that both words have, from 0 to 1 (Dice coefficient). */
 function likeness(one: string, other: string): number {
-  const [mine, theirs] = [pairsOf(one), pairsOf(other)];
+  const [mine, theirs] = [toBigrams(one), toBigrams(other)];
   return (2 * mine.filter((pair) => theirs.includes(pair)).length) / (mine.length + theirs.length);
 }
 
-function pairsOf(word: string): string[] {
+function toBigrams(word: string): string[] {
   return Array.from(word, (_, index) => ` ${word}`.slice(index, index + 2));
 }
 
 /** What is wrong with the arguments and filters for this kind. Null if nothing is. */
-export function misuseOf(kind: KindName, args: number, used: readonly string[]): string | null {
+export function findUsageError(
+  kind: KindName,
+  args: number,
+  used: readonly string[],
+): string | null {
   const { takes, filters = [] } = kinds[kind];
   const words = takes.split(' ').filter(Boolean);
   const needed = words.filter((word) => !word.startsWith('[')).length;

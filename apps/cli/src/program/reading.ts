@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { GetOptions } from '../commands/get.ts';
 import type { LogsOptions } from '../commands/logs.ts';
 import { define, parseCount, parseDuration, parseLimit, type Run, scopeOption } from './define.ts';
-import { type KindName, kinds, misuseOf, parseKind } from './kinds.ts';
+import { findUsageError, type KindName, kinds, parseKind } from './kinds.ts';
 
 const status = () => import('../commands/status.ts');
 const get = () => import('../commands/get.ts');
@@ -93,7 +93,9 @@ function addGet(program: Command, run: Run): void {
           (option) => !['watch', 'output', 'context'].includes(option),
         );
         const misuse =
-          name === '' ? 'the name is empty' : misuseOf(kind, command.args.length - 1, filters);
+          name === ''
+            ? 'the name is empty'
+            : findUsageError(kind, command.args.length - 1, filters);
         if (misuse !== null) command.error(`error: ${misuse}`);
         return run(get, (it, to) => it.get(to, kind, { ...all, name: name ?? '', revision }));
       },

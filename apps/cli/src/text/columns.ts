@@ -1,7 +1,7 @@
 /** The tables of `windlass get`. The longest text of each is its last column. */
 import type { Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
-import { ago, type Columns, fieldsOf, type Tone, textOf } from './lines.ts';
+import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
 export type Table<Item> = {
   /** For `-o name`. Where a command takes such a thing, it takes this name. */
@@ -22,11 +22,11 @@ const tones: Readonly<Record<string, Tone>> = {
   warning: 'warning',
   behind: 'warning',
 };
-const toneOf = (state: string) => tones[state.toLowerCase()];
+const getTone = (state: string) => tones[state.toLowerCase()];
 
 export const deployments: Table<Schemas['Deployment']> = {
   name: (it) => `deployment/${it.identifier}`,
-  tone: (it) => toneOf(it.health),
+  tone: (it) => getTone(it.health),
   columns: {
     NAME: (it) => it.identifier,
     NAMESPACE: (it) => it.namespace,
@@ -42,7 +42,7 @@ export const deployments: Table<Schemas['Deployment']> = {
 
 export const revisions: Table<Schemas['Revision']> = {
   name: (it) => String(it.revision),
-  tone: (it) => toneOf(it.status),
+  tone: (it) => getTone(it.status),
   columns: {
     REVISION: (it) => it.revision,
     STATUS: (it) => ({ OPEN: 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[it.status],
@@ -55,7 +55,7 @@ export const revisions: Table<Schemas['Revision']> = {
 
 export const databases: Table<Schemas['Database']> = {
   name: (it) => `database/${it.name}`,
-  tone: (it) => (it.status === 'deleted' ? undefined : toneOf(it.healthStatus)),
+  tone: (it) => (it.status === 'deleted' ? undefined : getTone(it.healthStatus)),
   columns: {
     NAME: (it) => it.name,
     NAMESPACE: (it) => it.namespace,
@@ -71,7 +71,7 @@ export const databases: Table<Schemas['Database']> = {
 
 export const operations: Table<Schemas['DatabaseOperation']> = {
   name: (it) => it.id,
-  tone: (it) => toneOf(it.status),
+  tone: (it) => getTone(it.status),
   columns: {
     ID: (it) => it.id,
     TYPE: (it) => it.type,
@@ -79,13 +79,13 @@ export const operations: Table<Schemas['DatabaseOperation']> = {
     BY: (it) => (it.origin === 'drift' ? 'drift' : it.createdBy),
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     DETAILS: (it) =>
-      [it.type === 'create' ? '' : fieldsOf(it.change), it.reason].filter(Boolean).join(': '),
+      [it.type === 'create' ? '' : formatFields(it.change), it.reason].filter(Boolean).join(': '),
   },
 };
 
 export const backups: Table<Schemas['BackupList']['items'][number]> = {
   name: (it) => it.name,
-  tone: (it) => toneOf(it.status),
+  tone: (it) => getTone(it.status),
   columns: {
     NAME: (it) => it.name,
     STATUS: (it) => it.status,
@@ -98,8 +98,8 @@ export const drift: Table<Schemas['DatabaseDrift']['items'][number]> = {
   name: (it) => it.field,
   columns: {
     FIELD: (it) => it.field,
-    WANTED: (it) => textOf(it.wanted),
-    FOUND: (it) => textOf(it.found),
+    WANTED: (it) => formatValue(it.wanted),
+    FOUND: (it) => formatValue(it.found),
     ACTION: (it) => it.action,
     REASON: (it) => it.reason,
   },
@@ -130,7 +130,7 @@ export const pods: Table<Schemas['Pod']> = {
 
 export const events: Table<Schemas['ClusterEvent']> = {
   name: (it) => `${it.object.kind.toLowerCase()}/${it.object.name}`,
-  tone: (it) => toneOf(it.type),
+  tone: (it) => getTone(it.type),
   columns: {
     SEEN: (it, nowMs) => ago(it.lastSeenAt, nowMs),
     COUNT: (it) => it.count,
@@ -186,7 +186,7 @@ export const locks: Table<Schemas['Lock']> = {
 
 export const lockNodes: Table<Schemas['LockNode'] | Schemas['LockRegion']> = {
   name: (it) => it.name,
-  tone: (it) => toneOf(it.state),
+  tone: (it) => getTone(it.state),
   columns: {
     NAME: (it) => it.name,
     KIND: (it) => ('isVoter' in it ? 'node' : 'region'),

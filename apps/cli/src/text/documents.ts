@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import { isObject } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
-import { Failure, reasonOf } from '../failure.ts';
+import { Failure, getRootMessage } from '../failure.ts';
 import { readValues } from './yaml-values.ts';
 
 export type Document = {
@@ -21,16 +21,16 @@ export function parseDocuments(file: string, text: string): Document[] {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
       value = readValues(parsed);
     } catch (error) {
-      throw new Failure('usage', `${place}: ${reasonOf(error).replace(/:?\n.*/s, '')}`);
+      throw new Failure('usage', `${place}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
     }
     if (value === null) return [];
     // As `export -o json` prints them.
     const items = isObject(value) && Array.isArray(value['items']) ? value['items'] : [value];
-    return items.map((item: unknown) => documentOf(item, place));
+    return items.map((item: unknown) => toDocument(item, place));
   });
 }
 
-function documentOf(value: unknown, place: string): Document {
+function toDocument(value: unknown, place: string): Document {
   const [[kind, name] = [], ...rest] = isObject(value) ? Object.entries(value) : [];
   if (kind !== 'deployment' && kind !== 'database') {
     const found = kind === undefined ? '' : `, not "${kind}"`;

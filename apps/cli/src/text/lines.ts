@@ -25,11 +25,11 @@ export function tableOf<Item>(
   items: readonly Item[],
   columns: Columns<Item>,
   nowMs: number,
-  toneOf?: (item: Item) => Tone | undefined,
+  getTone?: (item: Item) => Tone | undefined,
 ): Line[] {
   if (items.length === 0) return [];
   const rows = items.map((item) => Object.values(columns).map((cell) => cell(item, nowMs)));
-  const tones = ['heading' as const, ...items.map((item) => toneOf?.(item))];
+  const tones = ['heading' as const, ...items.map((item) => getTone?.(item))];
   return aligned([Object.keys(columns), ...rows]).map((text, row) => toned(text, tones[row]));
 }
 
@@ -49,12 +49,12 @@ export function changeLines(changes: readonly Change[]): string[] {
 }
 
 /** Such as `cpu 2, memory 4Gi`. */
-export function fieldsOf(object: object): string {
+export function formatFields(object: object): string {
   return Object.entries(object)
-    .map(([field, value]) => `${field} ${textOf(value)}`)
+    .map(([field, value]) => `${field} ${formatValue(value)}`)
     .join(', ');
 }
 
-export function textOf(value: unknown): string {
+export function formatValue(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }

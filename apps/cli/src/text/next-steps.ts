@@ -30,13 +30,13 @@ export function addContext(text: string, { context }: Pick<Place, 'context'>): s
 export function nextSteps(subject: Subject, place: Place): string[] {
   return subject.next.flatMap((step) => {
     if (step.action === 'runbook') return `${place.url.replace(/\/+$/, '')}${step.path ?? ''}`;
-    const words = wordsOf(subject, step);
+    const words = toCommandWords(subject, step);
     return words === null ? [] : commandLine(place, ...words);
   });
 }
 
 /** Null for an action of a newer API. */
-function wordsOf(
+function toCommandWords(
   { kind, name, scope }: Subject,
   step: Schemas['NextStep'],
 ): readonly Word[] | null {

@@ -27,7 +27,7 @@ export type Scene = {
   readonly shows?: string;
 };
 
-function statesOf(page: string, path: string): Record<string, Scene> {
+function createScenes(page: string, path: string): Record<string, Scene> {
   return {
     [page]: { path },
     [`${page}-empty`]: { path, responses: empty },
@@ -116,8 +116,8 @@ const databaseScenes: Record<string, Scene> = {
 };
 
 export const scenes: Readonly<Record<string, Scene>> = {
-  ...statesOf('overview', '/'),
-  ...statesOf('deployments', '/deployments'),
+  ...createScenes('overview', '/'),
+  ...createScenes('deployments', '/deployments'),
   ...deploymentScenes,
   ...databaseScenes,
   'dead-letters': { path: '/dead-letters' },

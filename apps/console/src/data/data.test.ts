@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { unresolvedFailures } from '../pages/unresolved-failures.ts';
-import { isRejection, sentenceOf } from './errors.ts';
-import { keepOrder, rowsOf } from './keep-order.ts';
+import { describeError, isRejection } from './errors.ts';
+import { keepOrder, toRows } from './keep-order.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './rights.ts';
-import { pathOf, targetOf } from './steps.ts';
+import { getPagePath, getStepTarget } from './steps.ts';
 import { clockText } from './words.ts';
 
 test('held rows keep their places, get new data, and new rows follow', () => {
@@ -23,7 +23,7 @@ test('items with the same key each get a row', () => {
   expect(
     keepOrder(
       [],
-      rowsOf([1, 2], () => 'windlass'),
+      toRows([1, 2], () => 'windlass'),
     ),
   ).toHaveLength(2);
 });
@@ -40,25 +40,27 @@ test.each([
 
 test('a step leads to the place of its kind', () => {
   const orders = { kind: 'database', name: 'orders' } as const;
-  expect(targetOf(orders, { action: 'logs', label: '', previous: true })).toEqual({
+  expect(getStepTarget(orders, { action: 'logs', label: '', previous: true })).toEqual({
     kind: 'page',
     path: '/databases/orders?tab=logs&previous=true',
   });
-  expect(targetOf(orders, { action: 'restart', label: '' })).toEqual({
+  expect(getStepTarget(orders, { action: 'restart', label: '' })).toEqual({
     kind: 'dialog',
     dialog: { ...orders, action: 'restart' },
   });
 });
 
 test('a problem of locks leads to their scope', () => {
-  expect(pathOf({ kind: 'locks', name: 'eu', scope: 'GLOBAL' })).toBe('/locks?scope=GLOBAL');
+  expect(getPagePath({ kind: 'locks', name: 'eu', scope: 'GLOBAL' })).toBe('/locks?scope=GLOBAL');
 });
 
 test('unknown actions and foreign addresses are skipped', () => {
   const web = { kind: 'deployment', name: 'web' } as const;
   const newer: Schemas['NextStep'] = JSON.parse('{"action": "evict", "label": "evict"}');
-  expect(targetOf(web, newer)).toBeNull();
-  expect(targetOf(web, { action: 'runbook', label: '', path: 'javascript:alert(1)' })).toBeNull();
+  expect(getStepTarget(web, newer)).toBeNull();
+  expect(
+    getStepTarget(web, { action: 'runbook', label: '', path: 'javascript:alert(1)' }),
+  ).toBeNull();
 });
 
 test("a proxy's 404 is an outage, and its page isn't shown", () => {
@@ -71,7 +73,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
     retryAfterMs: null,
   });
   expect(isRejection(error)).toBe(false);
-  expect(sentenceOf(error)).toBe("The API doesn't answer (HTTP 404).");
+  expect(describeError(error)).toBe("The API doesn't answer (HTTP 404).");
 });
 
 test('only times of other days have a date', () => {

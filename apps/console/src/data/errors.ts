@@ -9,7 +9,7 @@ export function isRejection(error: unknown): boolean {
   return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
 }
 
-export function sentenceOf(error: Error): string {
+export function describeError(error: Error): string {
   if (error instanceof ApiUnreachable) return "The API doesn't answer.";
   if (!(error instanceof ApiProblem)) return error.message;
   // The text is then a proxy's error page.

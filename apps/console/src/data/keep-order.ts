@@ -11,10 +11,10 @@ export function keepOrder<Item>(
 }
 
 /** Items can have the same key, such as two problems of one thing. None of them may get lost. */
-export function rowsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): Row<Item>[] {
+export function toRows<Item>(items: readonly Item[], getKey: (item: Item) => string): Row<Item>[] {
   const counts = new Map<string, number>();
   return items.map((item) => {
-    const key = keyOf(item);
+    const key = getKey(item);
     const count = (counts.get(key) ?? 0) + 1;
     counts.set(key, count);
     return { key: `${count} ${key}`, item, isGone: false };

@@ -10,7 +10,7 @@ export type Target =
   | { readonly kind: 'dialog'; readonly dialog: Dialog };
 
 /** Null if it has no page. */
-export function pathOf({ kind, name, scope }: Subject): string | null {
+export function getPagePath({ kind, name, scope }: Subject): string | null {
   switch (kind) {
     case 'deployment':
     case 'database':
@@ -30,7 +30,7 @@ const page = (path: string): Target => ({ kind: 'page', path });
 const open = (dialog: Dialog): Target => ({ kind: 'dialog', dialog });
 
 /** Null for an action of a newer API. */
-export function targetOf(subject: Subject, step: Schemas['NextStep']): Target | null {
+export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Target | null {
   const { kind, name } = subject;
   const { action, revision, id, path } = step;
   switch (action) {
@@ -39,13 +39,13 @@ export function targetOf(subject: Subject, step: Schemas['NextStep']): Target | 
     case 'logs':
     case 'events':
     case 'backups':
-      return page(`${pathOf(subject)}?tab=${action}${step.previous ? '&previous=true' : ''}`);
+      return page(`${getPagePath(subject)}?tab=${action}${step.previous ? '&previous=true' : ''}`);
     case 'dead-letters':
       return page('/dead-letters');
     case 'locks':
-      return page(pathOf({ ...subject, kind: 'locks' }) ?? '/locks');
+      return page(getPagePath({ ...subject, kind: 'locks' }) ?? '/locks');
     case 'streams':
-      return page((kind === 'stream' && pathOf(subject)) || '/streams');
+      return page((kind === 'stream' && getPagePath(subject)) || '/streams');
     case 'compare':
       return revision === undefined ? null : open({ kind: 'compare', name, revision });
     case 'rollback':

@@ -6,18 +6,18 @@ export type Tone = 'critical' | 'warning' | 'quiet';
 const critical = ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost'];
 const warning = ['warning', 'unknown', 'behind', 'silent', 'unable'];
 
-export function toneOf(state: string): Tone | undefined {
+export function getTone(state: string): Tone | undefined {
   if (critical.includes(state.toLowerCase())) return 'critical';
   return warning.includes(state.toLowerCase()) ? 'warning' : undefined;
 }
 
-export function textOf(value: unknown): string {
+export function formatValue(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
 /** Such as `resize: cpu 2, memory 4Gi`. */
 export function operationText({ type, change }: Schemas['DatabaseOperation']): string {
-  const fields = Object.entries(change).map(([field, value]) => `${field} ${textOf(value)}`);
+  const fields = Object.entries(change).map(([field, value]) => `${field} ${formatValue(value)}`);
   return type === 'create' || fields.length === 0 ? type : `${type}: ${fields.join(', ')}`;
 }
 

@@ -50,7 +50,7 @@ function Pods({ kind, name }: Subject) {
           label="Pods"
           items={items}
           columns={columns}
-          keyOf={(it) => it.name}
+          getKey={(it) => it.name}
           empty="It has no pods."
         />
       )}
@@ -90,7 +90,7 @@ function Events({ kind, name }: Subject) {
           label="Kubernetes events"
           items={items}
           columns={eventColumns}
-          keyOf={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
+          getKey={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
           empty="There are no events. Kubernetes usually keeps them for an hour."
         />
       )}

@@ -16,7 +16,7 @@ function Values(props: { readonly label: string; readonly of: Record<string, str
       headless
       label={props.label}
       items={Object.entries(props.of).filter(([, value]) => value !== null)}
-      keyOf={([field]) => field}
+      getKey={([field]) => field}
       columns={[
         { title: 'Field', widthRem: 8, phone: 'name', cell: ([field]) => field },
         { title: 'Value', cell: ([, value]) => <code>{value}</code> },
@@ -101,7 +101,7 @@ export function Backups({ name }: Named) {
             label="Backups"
             items={items}
             columns={backupColumns}
-            keyOf={(it) => it.name}
+            getKey={(it) => it.name}
             empty="There is no backup yet."
           />
         </>

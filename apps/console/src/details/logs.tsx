@@ -3,7 +3,7 @@ import { Button, Checkbox } from '@mantine/core';
 import type { LogEvent } from '@windlass/api-client';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { useFilters } from '../data/address.ts';
-import { sentenceOf } from '../data/errors.ts';
+import { describeError } from '../data/errors.ts';
 import { useOnce } from '../data/poll.ts';
 import { CheckFilter, Filters } from '../parts/filters.tsx';
 import { Loaded, Note } from '../parts/page.tsx';
@@ -91,7 +91,7 @@ function FollowedLog({ kind, name, allPods }: LogProps) {
       for await (const event of api.followLogs(owner, { allPods, signal: stop.signal }))
         take(event);
     };
-    follow().catch((error: Error) => setStatus(sentenceOf(error)));
+    follow().catch((error: Error) => setStatus(describeError(error)));
     const timer = setInterval(() => {
       lines.splice(0, lines.length - FOLLOWED_LINES_MAX);
       setText(lines.join('\n'));

@@ -4,7 +4,7 @@ import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
-import { hasStatus, sentenceOf } from '../data/errors.ts';
+import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalized } from '../data/words.ts';
 import { DataTable } from '../parts/data-table.tsx';
 import { Failure } from '../parts/page.tsx';
@@ -107,7 +107,7 @@ function failureText(error: Error): string {
     error instanceof ApiUnreachable
       ? ' The change may have been made. It is safe to try again.'
       : '';
-  return sentenceOf(error) + doubt;
+  return describeError(error) + doubt;
 }
 
 export type FieldChange = {
@@ -125,7 +125,7 @@ export function Changes(props: { readonly of: readonly FieldChange[]; readonly e
       label="Changes"
       items={props.of}
       empty={props.empty ?? ''}
-      keyOf={(it) => it.field}
+      getKey={(it) => it.field}
       columns={[
         { title: 'Field', widthRem: 10, phone: 'name', cell: (it) => it.field },
         {

@@ -1,7 +1,12 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { usualSpec } from '@windlass/database-model';
 import { expect, test } from 'vitest';
-import { type DatabaseView, sendIfUnchanged, sizeProblem, viewOf } from './database-view.ts';
+import {
+  type DatabaseView,
+  sendIfUnchanged,
+  sizeProblem,
+  toDatabaseView,
+} from './database-view.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -28,7 +33,7 @@ function scale(id: string, replicas: number, status: Operation['status']): Opera
 }
 
 const view = (etag: string, replicas: number, ...operations: Operation[]) =>
-  viewOf(
+  toDatabaseView(
     etag,
     { engine: 'postgres', operator: 'kubedb', spec: { ...usualSpec, replicas }, updatedAt: at },
     operations,

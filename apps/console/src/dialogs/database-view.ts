@@ -25,7 +25,7 @@ export type DatabaseView = {
 const ATTEMPTS_MAX = 5;
 
 /** @param operations newest first, and read after the database, so that none is missing */
-export function viewOf(
+export function toDatabaseView(
   etag: string,
   database: Database,
   operations: readonly Operation[],
@@ -60,7 +60,7 @@ export async function sendIfUnchanged(
     readonly send: (etag: string) => Promise<unknown>;
   },
 ): Promise<void> {
-  const shownOf = ({ newest, planned }: DatabaseView) =>
+  const fingerprint = ({ newest, planned }: DatabaseView) =>
     canonicalJson([newest?.id ?? null, fields.map((field) => Reflect.get(planned, field) ?? null)]);
   let { etag } = seen;
   for (let attempts = 1; ; attempts += 1) {
@@ -70,7 +70,7 @@ export async function sendIfUnchanged(
     } catch (error) {
       if (!hasStatus(error, 412) || attempts === ATTEMPTS_MAX) throw error;
       const current = await calls.read();
-      if (shownOf(current) !== shownOf(seen)) throw error;
+      if (fingerprint(current) !== fingerprint(seen)) throw error;
       etag = current.etag;
     }
   }

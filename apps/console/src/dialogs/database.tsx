@@ -4,14 +4,19 @@ import { type ApiClient, bodyOf } from '@windlass/api-client';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
 import { useOnce } from '../data/poll.ts';
-import { operationText, textOf } from '../data/words.ts';
+import { formatValue, operationText } from '../data/words.ts';
 import { Loaded } from '../parts/page.tsx';
 import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
-import { type DatabaseView, sendIfUnchanged, sizeProblem, viewOf } from './database-view.ts';
-import type { DialogOf } from './dialog.ts';
-import { bodyAndTagOf, useSeen } from './seen.ts';
+import {
+  type DatabaseView,
+  sendIfUnchanged,
+  sizeProblem,
+  toDatabaseView,
+} from './database-view.ts';
+import type { DialogProps } from './dialog.ts';
+import { readBodyAndEtag, useSeen } from './seen.ts';
 
 const labels = { replicas: 'Replicas', cpu: 'CPU', memory: 'Memory', storage: 'Storage' };
 type Form = {
@@ -20,7 +25,7 @@ type Form = {
   readonly note?: string;
 };
 
-const forms: Readonly<Record<DialogOf<'database'>['action'], Form>> = {
+const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
   restart: { verb: 'Restart', fields: [], note: 'Its pods restart, which ends open connections.' },
   resume: { verb: 'Resume', fields: [], note: 'Its pods start again.' },
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
@@ -41,12 +46,12 @@ const OPERATIONS_MAX = 100;
 
 async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
   const path = { id: name };
-  const { body, etag } = await bodyAndTagOf(
+  const { body, etag } = await readBodyAndEtag(
     api.GET('/api/v1/databases/{id}', { params: { path }, signal }),
   );
   const params = { path, query: { limit: OPERATIONS_MAX } };
   const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
-  return viewOf(etag, body, items);
+  return toDatabaseView(etag, body, items);
 }
 
 function useSeenDatabase(name: string) {
@@ -89,25 +94,25 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   );
 }
 
-function changesOf(spec: Readonly<Record<string, unknown>>, desired: object): FieldChange[] {
+function toFieldChanges(spec: Readonly<Record<string, unknown>>, desired: object): FieldChange[] {
   return Object.entries(desired).map(([field, value]) => ({
     field,
-    before: field in spec ? textOf(spec[field]) : null,
-    after: textOf(value),
+    before: field in spec ? formatValue(spec[field]) : null,
+    after: formatValue(value),
   }));
 }
 
-export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
+export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
   const { api } = useSession();
   const { verb, fields, note } = forms[action];
   const seen = useSeenDatabase(name);
   const view = seen.data;
   const [typed, setTyped] = useState<{ readonly [Each in SizeField]?: string }>({});
   const desired = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
-  const changes = changesOf(view?.planned ?? {}, desired);
-  const problemOf = (field: SizeField) =>
+  const changes = toFieldChanges(view?.planned ?? {}, desired);
+  const findProblem = (field: SizeField) =>
     view && typed[field] ? sizeProblem(view, field, typed[field]) : null;
-  const isValid = fields.every((field) => problemOf(field) === null);
+  const isValid = fields.every((field) => findProblem(field) === null);
   const differs = changes.some(({ field, before, after }) => !isSameValue(field, before, after));
   const isComplete = fields.length === 0 || (isValid && differs);
   const start = async (shown: DatabaseView, requestId: string) => {
@@ -137,7 +142,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
               field={field}
               view={view}
               value={typed[field] ?? ''}
-              problem={problemOf(field)}
+              problem={findProblem(field)}
               onChange={(text) => setTyped({ ...typed, [field]: text })}
             />
           ))}
@@ -156,7 +161,7 @@ export function DatabaseDialog({ name, action }: DialogOf<'database'>) {
   );
 }
 
-export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
+export function OperationDialog({ name, action, id }: DialogProps<'operation'>) {
   const { api } = useSession();
   const seen = useSeenDatabase(name);
   const path = { id };
@@ -200,7 +205,7 @@ export function OperationDialog({ name, action, id }: DialogOf<'operation'>) {
                 action === 'retry' && (
                   <>
                     {shown.newest?.id !== id && <NewestOperation of={shown} />}
-                    <Changes of={changesOf(shown.planned, it.change)} />
+                    <Changes of={toFieldChanges(shown.planned, it.change)} />
                   </>
                 )
               }

@@ -5,9 +5,9 @@ import { Failure, Loaded } from '../parts/page.tsx';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
 import { RevisionChanges } from './deployment.tsx';
-import type { DialogOf } from './dialog.ts';
+import type { DialogProps } from './dialog.ts';
 
-export function DeadLetterDialog({ action, id }: DialogOf<'dead-letter'>) {
+export function DeadLetterDialog({ action, id }: DialogProps<'dead-letter'>) {
   const { api } = useSession();
   const params = { path: { id } };
   const result = useOnce(['dead-letter', id], (signal) =>
@@ -57,7 +57,7 @@ export function DeadLetterDialog({ action, id }: DialogOf<'dead-letter'>) {
 }
 
 /** Only those that the user has seen are replayed, even if more have arrived since. */
-export function DeadLettersDialog({ letters }: DialogOf<'dead-letters'>) {
+export function DeadLettersDialog({ letters }: DialogProps<'dead-letters'>) {
   const { api } = useSession();
   const replay = async () => {
     const body = { ids: letters.map(({ id }) => id) };

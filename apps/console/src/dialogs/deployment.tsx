@@ -4,15 +4,15 @@ import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { assert } from '@windlass/base';
 import { useState } from 'react';
 import { useOnce } from '../data/poll.ts';
-import { textOf } from '../data/words.ts';
+import { formatValue } from '../data/words.ts';
 import { Failure, Loaded, Note } from '../parts/page.tsx';
 import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, Frame } from './confirm.tsx';
-import { type DialogOf, useDialogs } from './dialog.ts';
-import { bodyAndTagOf, useSeen } from './seen.ts';
+import { type DialogProps, useDialogs } from './dialog.ts';
+import { readBodyAndEtag, useSeen } from './seen.ts';
 
-type Change = DialogOf<'deployment'>;
+type Change = DialogProps<'deployment'>;
 
 /** Each dry run is a call to the cluster. */
 const TYPING_PAUSE_MS = 300;
@@ -32,7 +32,7 @@ const notes: { readonly [Action in Change['action']]?: string } = {
   resume: 'Changes reach its pods again, also those made during the pause.',
 };
 
-function questionOf({ action, name, revision }: Change): string {
+function formatQuestion({ action, name, revision }: Change): string {
   if (action !== 'rollback') return `${action} ${name}?`;
   return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
 }
@@ -62,7 +62,9 @@ export function DeploymentDialog(change: Change) {
   const { name, action } = change;
   const { api } = useSession();
   const seen = useSeen(['deployment', name], (signal) =>
-    bodyAndTagOf(api.GET('/api/v1/deployments/{id}', { params: { path: { id: name } }, signal })),
+    readBodyAndEtag(
+      api.GET('/api/v1/deployments/{id}', { params: { path: { id: name } }, signal }),
+    ),
   );
   const [typed, setTyped] = useState('');
   const [settled] = useDebouncedValue(typed, TYPING_PAUSE_MS);
@@ -84,7 +86,7 @@ export function DeploymentDialog(change: Change) {
   };
   return (
     <Confirm
-      question={questionOf(change)}
+      question={formatQuestion(change)}
       verb={verbs[action]}
       change={etag !== undefined && dryRun.data?.valid ? (id) => apply(etag, id) : null}
       onOutdated={seen.readAgain}
@@ -131,8 +133,8 @@ function Consequences({
   // The spec can be the same while the cluster differs, as after an edit with kubectl.
   const inCluster = diff.map(({ object, path, before, after }) => ({
     field: `${object} ${path}`,
-    before: before === null ? null : textOf(before),
-    after: after === null ? null : textOf(after),
+    before: before === null ? null : formatValue(before),
+    after: after === null ? null : formatValue(after),
   }));
   return (
     <>
@@ -184,7 +186,7 @@ export function RevisionChanges({
   );
 }
 
-export function CompareDialog({ name, revision }: DialogOf<'compare'>) {
+export function CompareDialog({ name, revision }: DialogProps<'compare'>) {
   const { cancel } = useDialogs();
   return (
     <Frame title={`What revision ${revision} of ${name} changed`} onClose={cancel}>

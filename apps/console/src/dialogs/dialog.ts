@@ -31,7 +31,7 @@ export type Dialog =
       readonly lock: Schemas['Lock'];
     };
 
-export type DialogOf<Kind extends Dialog['kind']> = Extract<Dialog, { readonly kind: Kind }>;
+export type DialogProps<Kind extends Dialog['kind']> = Extract<Dialog, { readonly kind: Kind }>;
 
 export type Dialogs = {
   readonly open: (dialog: Dialog) => void;

@@ -3,9 +3,9 @@ import { useQueryClient } from '@tanstack/react-query';
 import { raceDeadline } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
-import { sentenceOf } from '../data/errors.ts';
+import { describeError } from '../data/errors.ts';
 import { useOutage } from '../data/outage.ts';
-import { pathOf } from '../data/steps.ts';
+import { getPagePath } from '../data/steps.ts';
 import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { focusHeading } from '../parts/page.tsx';
 import { Time } from '../parts/text.tsx';
@@ -50,7 +50,7 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
       opener.current = null;
       setDialog(null);
       setNotice(text);
-      const result = dialog && resultPathOf(dialog);
+      const result = dialog && getResultPath(dialog);
       if (result === path) scrollTo(0, 0);
       else if (result) navigate(result);
     },
@@ -74,9 +74,9 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
 }
 
 /** The page on which one sees whether the change has helped. */
-function resultPathOf(dialog: Dialog): string | null {
+function getResultPath(dialog: Dialog): string | null {
   if (!('name' in dialog)) return null;
-  return pathOf({
+  return getPagePath({
     kind: dialog.kind === 'deployment' ? 'deployment' : 'database',
     name: dialog.name,
   });
@@ -87,7 +87,7 @@ function OutageNotice() {
   if (outage === null) return null;
   return (
     <p data-tone="warning">
-      {sentenceOf(outage.error)} This page shows the state of{' '}
+      {describeError(outage.error)} This page shows the state of{' '}
       <Time at={new Date(outage.updatedAtMs).toISOString()} seconds />, and keeps trying.
     </p>
   );

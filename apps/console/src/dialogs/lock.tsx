@@ -3,10 +3,10 @@ import { bodyOf } from '@windlass/api-client';
 import { useState } from 'react';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
-import type { DialogOf } from './dialog.ts';
+import type { DialogProps } from './dialog.ts';
 
 /** The token is the one that the user saw, so this never hits the next holder. */
-export function LockDialog({ scope, lock: { key, holders } }: DialogOf<'lock'>) {
+export function LockDialog({ scope, lock: { key, holders } }: DialogProps<'lock'>) {
   const { api } = useSession();
   const [token, setToken] = useState(String(holders[0]?.token));
   const [reason, setReason] = useState('');

@@ -3,7 +3,7 @@ import { required } from '@windlass/base';
 import { useState } from 'react';
 import { useOnce } from '../data/poll.ts';
 
-export async function bodyAndTagOf<Body>(call: Parameters<typeof bodyOf<Body>>[0]) {
+export async function readBodyAndEtag<Body>(call: Parameters<typeof bodyOf<Body>>[0]) {
   const body = await bodyOf(call);
   return { body, etag: required((await call).response.headers.get('etag'), 'an ETag') };
 }

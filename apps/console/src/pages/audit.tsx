@@ -52,7 +52,7 @@ export default function AuditPage() {
         label="Audit"
         list={list}
         columns={columns}
-        keyOf={(it) => it.id}
+        getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
             ? 'No entry matches these filters.'

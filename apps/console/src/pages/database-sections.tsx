@@ -1,9 +1,9 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
 import { describeSchedule } from '@windlass/database-model';
-import { sentenceOf } from '../data/errors.ts';
+import { describeError } from '../data/errors.ts';
 import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
-import { operationText, textOf } from '../data/words.ts';
+import { formatValue, operationText } from '../data/words.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
 import { Note, Section } from '../parts/page.tsx';
@@ -52,7 +52,7 @@ function Progress({ of: it }: { readonly of: Operation }) {
   );
 }
 
-function actionsOf(
+function renderActions(
   { id, database: name, type, cancellable }: Operation,
   failures: readonly string[],
   canChange: boolean,
@@ -95,9 +95,9 @@ export function Operations(props: {
     },
     { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Status', cell: (it) => <Progress of={it} /> },
-    { title: ACTIONS, widthRem: 10, cell: (it) => actionsOf(it, failures, canChange) },
+    { title: ACTIONS, widthRem: 10, cell: (it) => renderActions(it, failures, canChange) },
   ];
-  const table = { headless: true, columns, keyOf: (it: Operation) => it.id };
+  const table = { headless: true, columns, getKey: (it: Operation) => it.id };
   const open = (title: string, status: Operation['status']) => {
     const items = list.data?.filter((it) => it.status === status).toReversed() ?? [];
     return (
@@ -128,10 +128,10 @@ export function Drift({ name }: { readonly name: string }) {
   if (data === undefined ? error === null : data.items.length === 0) return null;
   return (
     <Section title="Drift">
-      {data === undefined && error && <Note>Unknown. {sentenceOf(error)}</Note>}
+      {data === undefined && error && <Note>Unknown. {describeError(error)}</Note>}
       {data?.items.map(({ field, wanted, found, reason }) => (
         <div key={field} className="line prose">
-          {`${field} ${textOf(wanted)} -> ${textOf(found)}`} <Quiet>({reason})</Quiet>
+          {`${field} ${formatValue(wanted)} -> ${formatValue(found)}`} <Quiet>({reason})</Quiet>
         </div>
       ))}
     </Section>

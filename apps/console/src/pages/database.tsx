@@ -9,7 +9,7 @@ import { databaseState } from '../data/words.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Backups, Connection, Credentials } from '../details/database.tsx';
 import { Details, type Tab } from '../details/details.tsx';
-import type { DialogOf } from '../dialogs/dialog.ts';
+import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { Explanation } from '../parts/diagnosis.tsx';
 import { Loaded, Page, Section } from '../parts/page.tsx';
@@ -50,7 +50,9 @@ export default function DatabasePage() {
             <Operations list={operations} canChange={canChange} />
             {it.status === 'present' && <Drift name={name} />}
             <BackupSummary of={it} canChange={canChange} />
-            {(operations.data || operations.error) && <Details tabs={tabsOf(name, canChange)} />}
+            {(operations.data || operations.error) && (
+              <Details tabs={createTabs(name, canChange)} />
+            )}
           </>
         )}
       </Loaded>
@@ -58,7 +60,7 @@ export default function DatabasePage() {
   );
 }
 
-function tabsOf(name: string, canChange: boolean): Tab[] {
+function createTabs(name: string, canChange: boolean): Tab[] {
   const credentials = {
     id: 'credentials',
     label: 'Credentials',
@@ -93,7 +95,7 @@ function Facts({ of: it }: { readonly of: Database }) {
 }
 
 function Actions({ of: { name, spec, healthStatus } }: { readonly of: Database }) {
-  const button = (action: DialogOf<'database'>['action'], text: string) => (
+  const button = (action: DialogProps<'database'>['action'], text: string) => (
     <DialogButton dialog={{ kind: 'database', name, action }}>{text}</DialogButton>
   );
   if (healthStatus === 'missing') return button('recreate', 'Recreate…');

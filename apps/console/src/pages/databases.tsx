@@ -48,7 +48,7 @@ export default function DatabasesPage() {
       healths={healths}
       read={(query, signal) => bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }))}
       columns={columns}
-      keyOf={(it) => it.id}
+      getKey={(it) => it.id}
       createCommand="windlass db create"
     />
   );

@@ -93,7 +93,7 @@ export default function DeadLettersPage() {
         label="Dead letters"
         list={list}
         columns={columns}
-        keyOf={(it) => it.id}
+        getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
             ? 'No dead letter matches these filters.'

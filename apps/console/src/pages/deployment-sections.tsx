@@ -29,7 +29,7 @@ export function Rollout(props: {
         headless
         label="Rollout"
         items={pods ? rolloutLines(props.of, pods.items) : [known]}
-        keyOf={(it) => it.name}
+        getKey={(it) => it.name}
         columns={[
           { title: 'Pods', widthRem: 14, phone: 'name', cell: (it) => `${it.name}: ${it.text}` },
           { title: 'Share', widthRem: 9, phone: 'hidden', cell: (it) => <Bar share={it.share} /> },
@@ -67,7 +67,7 @@ export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deploy
   );
 }
 
-function outcomeOf({ status, revision, healthy }: Revision, deployment: Deployment | null) {
+function getOutcome({ status, revision, healthy }: Revision, deployment: Deployment | null) {
   if (status !== 'SUCCESS') return status === 'OPEN' ? 'waiting' : 'failed';
   if (revision === deployment?.revision) return 'current';
   return healthy ? 'worked' : 'applied';
@@ -116,7 +116,7 @@ export function History(props: {
       title: 'Status',
       widthRem: 9,
       phone: 'state',
-      cell: (it) => <State of={outcomeOf(it, deployment)} />,
+      cell: (it) => <State of={getOutcome(it, deployment)} />,
     },
     {
       title: 'Change',
@@ -131,7 +131,7 @@ export function History(props: {
         label="History"
         list={list}
         columns={columns}
-        keyOf={(it) => `${it.requestId} ${it.revision}`}
+        getKey={(it) => `${it.requestId} ${it.revision}`}
       />
     </Section>
   );

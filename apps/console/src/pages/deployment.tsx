@@ -7,7 +7,7 @@ import { mayChange } from '../data/rights.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
-import type { DialogOf } from '../dialogs/dialog.ts';
+import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { Explanation } from '../parts/diagnosis.tsx';
 import { Loaded, Note, Page, Section } from '../parts/page.tsx';
@@ -114,7 +114,7 @@ function Facts({ of: it }: { readonly of: Deployment }) {
 }
 
 function Actions({ of: { identifier, paused } }: { readonly of: Deployment }) {
-  const button = (action: DialogOf<'deployment'>['action'], text: string) => (
+  const button = (action: DialogProps<'deployment'>['action'], text: string) => (
     <DialogButton dialog={{ kind: 'deployment', name: identifier, action }}>{text}</DialogButton>
   );
   return (

@@ -63,7 +63,7 @@ export default function DeploymentsPage() {
         bodyOf(api.GET('/api/v1/deployments', { params: { query }, signal }))
       }
       columns={columns}
-      keyOf={(it) => it.identifier}
+      getKey={(it) => it.identifier}
       createCommand="windlass apply"
     />
   );

@@ -71,7 +71,7 @@ function Locks() {
   );
 }
 
-function queueOf({ waiters, waiterCount }: Lock): string {
+function formatQueue({ waiters, waiterCount }: Lock): string {
   const names = waiters.slice(0, WAITERS_SHOWN_MAX).map((it) => it.clientName || '(no name)');
   const more = waiterCount - names.length;
   return [...names, ...(more > 0 ? [`${formatNumber(more)} more`] : [])]
@@ -98,7 +98,7 @@ function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
   const columns: readonly Column<Lock>[] = [
     { title: 'Key', widthRem: 14, phone: 'name', cell: (it) => <code>{it.key}</code> },
     { title: 'Holder', widthRem: 22, cell: (it) => it.summary },
-    { title: 'Waiting', phone: 'line', cell: queueOf },
+    { title: 'Waiting', phone: 'line', cell: formatQueue },
     { title: ACTIONS, widthRem: 9, phone: 'state', cell: release },
   ];
   const empty =
@@ -109,7 +109,7 @@ function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
       label="Locks"
       list={list}
       columns={columns}
-      keyOf={(it) => it.key}
+      getKey={(it) => it.key}
       empty={empty}
     />
   );
@@ -144,7 +144,7 @@ function Nodes({ of: { scope, summary, nodes, regions } }: { readonly of: Cluste
             label="Regions"
             items={regions}
             columns={[name, state]}
-            keyOf={(it) => it.name}
+            getKey={(it) => it.name}
           />
         </Section>
       )}
@@ -155,7 +155,7 @@ function Nodes({ of: { scope, summary, nodes, regions } }: { readonly of: Cluste
           label="Nodes"
           items={nodes}
           columns={[name, log, state]}
-          keyOf={(it) => it.name}
+          getKey={(it) => it.name}
         />
       </Section>
     </>

@@ -3,7 +3,7 @@ import { Title } from '@mantine/core';
 import { type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
 import { useOverview } from '../data/overview.ts';
-import { pathOf } from '../data/steps.ts';
+import { getPagePath } from '../data/steps.ts';
 import { capitalized } from '../data/words.ts';
 import { type Column, DataTable } from '../parts/data-table.tsx';
 import { Problems } from '../parts/diagnosis.tsx';
@@ -47,7 +47,7 @@ const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
     title: 'Name',
     widthRem: 14,
     phone: 'name',
-    cell: (it) => <PageLink to={pathOf(it)}>{it.name}</PageLink>,
+    cell: (it) => <PageLink to={getPagePath(it)}>{it.name}</PageLink>,
   },
   {
     title: 'Change',
@@ -78,7 +78,7 @@ export function OverviewPage() {
               label="Jobs"
               items={parts}
               columns={partColumns}
-              keyOf={(it) => it.name}
+              getKey={(it) => it.name}
             />
             <Title order={2} className="heading">
               Changed in the last hour
@@ -88,7 +88,7 @@ export function OverviewPage() {
               label="Changed in the last hour"
               items={changes.items}
               columns={changeColumns}
-              keyOf={(it) => [it.kind, it.name, it.at, it.summary].join(' ')}
+              getKey={(it) => [it.kind, it.name, it.at, it.summary].join(' ')}
               empty={changes.note === null ? 'Nothing has changed.' : ''}
             />
             {changes.note && <Note>{changes.note}</Note>}

@@ -124,7 +124,7 @@ function ApplicationStatus({ of: it }: { readonly of: Application }) {
             label="Behind"
             items={behind}
             columns={behindColumns}
-            keyOf={({ id }) => id}
+            getKey={({ id }) => id}
           />
           {behindCount > behind.length && <Note>and {behindCount - behind.length} more</Note>}
         </Section>
@@ -136,7 +136,7 @@ function ApplicationStatus({ of: it }: { readonly of: Application }) {
             label="Moves"
             items={moves}
             columns={moveColumns}
-            keyOf={({ id, at, to }) => `${id} ${at} ${to}`}
+            getKey={({ id, at, to }) => `${id} ${at} ${to}`}
           />
         </Section>
       )}
@@ -144,7 +144,7 @@ function ApplicationStatus({ of: it }: { readonly of: Application }) {
   );
 }
 
-function readersOf({ workers, unread }: Application): Reader[] {
+function toReaders({ workers, unread }: Application): Reader[] {
   const readers: Reader[] = workers.map((worker) => ({
     ...worker,
     shards: worker.shards.map(({ id, name, lag, lagSeconds }) => ({
@@ -175,9 +175,9 @@ function Workers({ of: application }: { readonly of: Application }) {
       <DataTable
         headless
         label="Workers"
-        items={readersOf(application)}
+        items={toReaders(application)}
         columns={columns}
-        keyOf={(it) => it.name}
+        getKey={(it) => it.name}
         empty="No worker reports."
       />
       {otherWorkers.length > 0 && (

@@ -18,7 +18,7 @@ export type Column<Item> = {
 type TableProps<Item> = {
   readonly label: string;
   readonly columns: readonly Column<Item>[];
-  readonly keyOf: (item: Item) => string;
+  readonly getKey: (item: Item) => string;
   /** A sentence for a table without rows. */
   readonly empty?: string;
   /** For rows that explain themselves. */
@@ -29,11 +29,11 @@ type TableProps<Item> = {
 export const ACTIONS = 'Actions';
 
 export function DataTable<Item>(props: TableProps<Item> & { readonly items: readonly Item[] }) {
-  const { label, columns, items, keyOf, empty, headless } = props;
-  const { rows, listProps } = useSteadyRows(items, keyOf);
+  const { label, columns, items, getKey, empty, headless } = props;
+  const { rows, listProps } = useSteadyRows(items, getKey);
   const bodyProps = useReturnToRow<HTMLTableSectionElement>(label, rows);
   if (rows.length === 0) return empty && <Note>{empty}</Note>;
-  const widthOf = ({ widthRem }: Column<Item>) => ({
+  const getWidthStyle = ({ widthRem }: Column<Item>) => ({
     '--width': widthRem === undefined ? 'auto' : `calc(${widthRem} * var(--column-rem))`,
   });
   return (
@@ -42,7 +42,7 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
         <Table.Thead>
           <Table.Tr>
             {columns.map((column) => (
-              <Table.Th key={column.title} style={widthOf(column)}>
+              <Table.Th key={column.title} style={getWidthStyle(column)}>
                 {column.title === ACTIONS ? (
                   <VisuallyHidden>{ACTIONS}</VisuallyHidden>
                 ) : (
@@ -57,7 +57,7 @@ export function DataTable<Item>(props: TableProps<Item> & { readonly items: read
         {rows.map(({ key, item, isGone }) => (
           <Table.Tr key={key} mod={{ gone: isGone }}>
             {columns.map((column) => (
-              <Table.Td key={column.title} data-phone={column.phone} style={widthOf(column)}>
+              <Table.Td key={column.title} data-phone={column.phone} style={getWidthStyle(column)}>
                 {column.widthRem ? (
                   column.cell(item)
                 ) : (

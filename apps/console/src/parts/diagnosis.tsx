@@ -3,7 +3,7 @@ import type { Schemas } from '@windlass/api-client';
 import { useReturnToRow } from '../data/place.ts';
 import { mayChange } from '../data/rights.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
-import { pathOf, targetOf } from '../data/steps.ts';
+import { getPagePath, getStepTarget } from '../data/steps.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { PageLink, Quiet, RunbookLink, State } from './text.tsx';
@@ -23,7 +23,7 @@ export function Explanation({ diagnosis, here, warns }: ExplanationProps) {
   const { summary, causes, stillWorks, next } = diagnosis;
   const steps = next.map((step) => {
     const { label, action } = step;
-    const target = targetOf(diagnosis, step);
+    const target = getStepTarget(diagnosis, step);
     if (target === null || action === here) return null;
     if (target.kind === 'page')
       return (
@@ -74,7 +74,7 @@ export function Problems(props: Pick<ExplanationProps, 'here'> & { readonly of: 
           </b>
           <div>
             <b>
-              <PageLink to={props.here ? null : pathOf(item)}>{item.name}</PageLink>
+              <PageLink to={props.here ? null : getPagePath(item)}>{item.name}</PageLink>
             </b>{' '}
             {['deployment', 'database', 'stream'].includes(item.kind) && <Quiet>{item.kind}</Quiet>}
           </div>

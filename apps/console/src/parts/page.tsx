@@ -1,7 +1,7 @@
 /** What every page is made of. */
 import { Group, Title } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
-import { hasStatus, isRejection, sentenceOf } from '../data/errors.ts';
+import { describeError, hasStatus, isRejection } from '../data/errors.ts';
 import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 
@@ -85,7 +85,7 @@ export function Loaded<Data>(props: {
   if (error === null) return <Note>Loading…</Note>;
   return (
     <Failure>
-      {sentenceOf(error)}
+      {describeError(error)}
       {!props.once && !isRejection(error) && !hasStatus(error, 401) && ' This page keeps trying.'}
     </Failure>
   );

@@ -35,10 +35,10 @@ export function ResourceList<Item, Health extends string>(props: {
   readonly healths: readonly Health[];
   readonly read: (query: Query<Health>, signal: AbortSignal) => Promise<ListPage<Item>>;
   readonly columns: readonly Column<Item>[];
-  readonly keyOf: (item: Item) => string;
+  readonly getKey: (item: Item) => string;
   readonly createCommand: string;
 }) {
-  const { kind, healths, read, columns, keyOf, createCommand } = props;
+  const { kind, healths, read, columns, getKey, createCommand } = props;
   const filters = useFilters('search', 'health', 'namespace', 'team', 'user');
   const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
   const list = usePagedList([`${kind}s`, filters], (position, signal) =>
@@ -63,7 +63,7 @@ export function ResourceList<Item, Health extends string>(props: {
         label={title}
         list={list}
         columns={columns}
-        keyOf={keyOf}
+        getKey={getKey}
         empty={
           Object.keys(filters).length > 0
             ? `No ${kind} matches these filters.`

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
 import { useTicking } from '../data/now.ts';
-import { clockText, toneOf } from '../data/words.ts';
+import { clockText, getTone } from '../data/words.ts';
 
 function Moment({ at, children }: { readonly at: string; readonly children: ReactNode }) {
   return (
@@ -43,7 +43,7 @@ export function Ago({ at }: { readonly at: string | null }) {
 
 /** A state, or a text about it. Only problems have a colour. */
 export function State({ of, children }: { readonly of: string; readonly children?: ReactNode }) {
-  return <span data-tone={toneOf(of)}>{children ?? of.toLowerCase()}</span>;
+  return <span data-tone={getTone(of)}>{children ?? of.toLowerCase()}</span>;
 }
 
 export function Quiet({ children }: { readonly children: ReactNode }) {

@@ -33,10 +33,10 @@ export async function logIn(provider: Provider): Promise<Login | null> {
   }
   const client = { client_id: provider.clientId };
   const first = await redeem(server, provider, callback).catch(explain);
-  const token = keepToken(tokensOf(first), {
+  const token = keepToken(toTokens(first), {
     nowMs: () => Date.now(),
     refresh: async (refreshToken) => {
-      const options = optionsOf(provider);
+      const options = getRequestOptions(provider);
       const response = await oauth.refreshTokenGrantRequest(
         server,
         client,
@@ -44,7 +44,7 @@ export async function logIn(provider: Provider): Promise<Login | null> {
         refreshToken,
         options,
       );
-      return tokensOf(await oauth.processRefreshTokenResponse(server, client, response));
+      return toTokens(await oauth.processRefreshTokenResponse(server, client, response));
     },
     logInAgain: async () => {
       // Not while the user decides on a change. And only if the provider answers: otherwise, the
@@ -81,7 +81,7 @@ function takeCallback(): Callback | null {
 async function discover(provider: Provider): Promise<oauth.AuthorizationServer> {
   const issuer = new URL(provider.issuer);
   try {
-    const response = await oauth.discoveryRequest(issuer, optionsOf(provider));
+    const response = await oauth.discoveryRequest(issuer, getRequestOptions(provider));
     return await oauth.processDiscoveryResponse(issuer, response);
   } catch (cause) {
     const message = `The provider ${provider.issuer} doesn't answer, or doesn't allow calls from ${location.origin}.`;
@@ -131,7 +131,7 @@ async function redeem(
     oauth.validateAuthResponse(server, client, parameters, attempt.state),
     redirectUri,
     attempt.verifier,
-    optionsOf(provider),
+    getRequestOptions(provider),
   );
   return oauth.processAuthorizationCodeResponse(server, client, response);
 }
@@ -147,7 +147,7 @@ function explain(cause: unknown): never {
   throw new Error(`The provider gave no token: ${reason}`, { cause });
 }
 
-function tokensOf(response: oauth.TokenEndpointResponse): Tokens {
+function toTokens(response: oauth.TokenEndpointResponse): Tokens {
   return {
     accessToken: response.access_token,
     refreshToken: response.refresh_token ?? null,
@@ -155,7 +155,7 @@ function tokensOf(response: oauth.TokenEndpointResponse): Tokens {
   };
 }
 
-function optionsOf({ issuer }: Provider) {
+function getRequestOptions({ issuer }: Provider) {
   return {
     signal: AbortSignal.timeout(deadlineMs),
     // The API only accepts such an issuer on loopback.

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { keepToken, type Tokens } from './token-keeper.ts';
 
-function keeperOf(first: Partial<Tokens> = {}) {
+function createKeeper(first: Partial<Tokens> = {}) {
   let nowMs = 0;
   const tokens = { accessToken: 'old', refreshToken: 'r', lifetimeMs: 100_000, ...first };
   const refresh = vi.fn<(token: string) => Promise<Tokens>>(async () => ({
@@ -19,7 +19,7 @@ function keeperOf(first: Partial<Tokens> = {}) {
 }
 
 it('renews before the token expires, once for all calls, and keeps the refresh token', async () => {
-  const { tokenAt, refresh } = keeperOf();
+  const { tokenAt, refresh } = createKeeper();
   expect(await tokenAt(59)).toBe('old');
   expect(await Promise.all([tokenAt(60), tokenAt(60)])).toEqual(['new', 'new']);
   await tokenAt(120);
@@ -27,7 +27,7 @@ it('renews before the token expires, once for all calls, and keeps the refresh t
 });
 
 it('uses the old token while the provider fails, and logs in again at its end', async () => {
-  const { tokenAt, refresh, logInAgain } = keeperOf();
+  const { tokenAt, refresh, logInAgain } = createKeeper();
   refresh.mockRejectedValue(new Error('down'));
   expect(await tokenAt(89)).toBe('old');
   expect(logInAgain).not.toHaveBeenCalled();
@@ -36,7 +36,7 @@ it('uses the old token while the provider fails, and logs in again at its end', 
 });
 
 it('does not go back to the provider right after a login', async () => {
-  const { tokenAt, logInAgain } = keeperOf({ refreshToken: null, lifetimeMs: 0 });
+  const { tokenAt, logInAgain } = createKeeper({ refreshToken: null, lifetimeMs: 0 });
   await tokenAt(29);
   expect(logInAgain).not.toHaveBeenCalled();
 });

@@ -87,7 +87,7 @@ export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Prom
 }
 
 /** Light on a phone, and dark on a desktop. scripts/pictures checks all four combinations. */
-export async function defectsOf(page: Page): Promise<readonly string[]> {
+export async function findDefects(page: Page): Promise<readonly string[]> {
   const defects: string[] = [];
   for (const [colorScheme, size] of [
     ['light', phone],

@@ -9,13 +9,13 @@ import { expect } from 'vitest';
 import { patience, type Stack } from './stack.ts';
 
 /** What the API says about a deployment or database, such as `healthy`. */
-export async function stateOf({ client }: Stack, name: string) {
+export async function fetchState({ client }: Stack, name: string) {
   const { items } = await bodyOf(client.GET('/api/v1/why/{name}', { params: { path: { name } } }));
   return items[0]?.state;
 }
 
 export function untilState(stack: Stack, name: string, state: string): Promise<void> {
-  return eventually(async () => expect(await stateOf(stack, name)).toBe(state), patience);
+  return eventually(async () => expect(await fetchState(stack, name)).toBe(state), patience);
 }
 
 /** Revision 1 works, and revision 2 crashes. It takes 30 s until that counts as degraded. */

@@ -48,7 +48,7 @@ export async function startStack() {
   };
   const apps: App[] = [];
   const start = (name: 'api' | 'single-pod', port: number, env: Env) => {
-    const app = appOf(name, port, { ...common, ...env });
+    const app = createApp(name, port, { ...common, ...env });
     apps.push(app);
     return app.start().then(() => app);
   };
@@ -102,7 +102,7 @@ type App = {
 };
 
 /** It keeps its port, so that an open page finds it again. */
-function appOf(name: string, port: number, env: Env): App {
+function createApp(name: string, port: number, env: Env): App {
   const url = `http://127.0.0.1:${port}`;
   let kill = async () => {};
   const start = async () => {

@@ -1,6 +1,6 @@
 /** Tells the API how this worker is doing, over core NATS. Reading never depends on it. */
 import { newUuid, systemClock } from '@windlass/base';
-import { streamNameOf } from '@windlass/kinesis';
+import { getStreamName } from '@windlass/kinesis';
 import type { StreamConsumer } from '@windlass/kinesis-consumer';
 import type { Scope } from '@windlass/lifecycle';
 import { type Bus, encodeMessage, publishCore, subjects } from '@windlass/nats';
@@ -25,7 +25,7 @@ export function publishStatus(
 ): StatusPublisher {
   const { applicationName: application, natsSubjectPrefix, streamName } = settings;
   const subject = subjects.workerStatus(natsSubjectPrefix, application);
-  const sender = { application, stream: streamNameOf(streamName), worker, incarnation: newUuid() };
+  const sender = { application, stream: getStreamName(streamName), worker, incarnation: newUuid() };
   const tracker = new StatusTracker(worker, settings.failoverMs);
   let consumer: Pick<StreamConsumer, 'survey'> | null = null;
   let dueMs = systemClock.monotonicMs() + statusMs;

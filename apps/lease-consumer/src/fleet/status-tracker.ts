@@ -82,7 +82,7 @@ export class StatusTracker {
 
   /** The worker ends because of this error, unless it is stopping anyway. */
   failed(error: unknown): void {
-    if (!this.#isStopping) this.#failure ||= textOf(error);
+    if (!this.#isStopping) this.#failure ||= formatError(error);
   }
 
   stopping(): void {
@@ -112,7 +112,7 @@ export class StatusTracker {
    */
   status(survey: LeaseSurvey | null, nowMs: number): Status {
     this.hasNews = false;
-    const error = this.#errorOf(survey, nowMs);
+    const error = this.#describeError(survey, nowMs);
     // Without the tables, reading ends when the leases expire.
     const beganMs = Math.min(nowMs, (survey?.readMs ?? nowMs) + this.#failoverMs);
     this.#errorSinceMs = error === '' ? null : (this.#errorSinceMs ?? beganMs);
@@ -122,7 +122,9 @@ export class StatusTracker {
       error,
       errorSeconds: seconds(nowMs - (this.#errorSinceMs ?? nowMs)),
       shards: this.#shardsAt(nowMs),
-      ...(survey === null || this.#isStopping ? {} : { fleet: this.#fleetOf(survey, nowMs) }),
+      ...(survey === null || this.#isStopping
+        ? {}
+        : { fleet: this.#summarizeFleet(survey, nowMs) }),
       moves: this.#moves.map(({ atMs, calmMs, ...move }) => ({
         ...move,
         ageSeconds: seconds(nowMs - atMs),
@@ -142,7 +144,7 @@ export class StatusTracker {
       shard.behindMs = event.behindMs;
       shard.error = '';
     } else if (event.kind === 'processing-failed' && shard !== undefined) {
-      shard.error = textOf(event.error);
+      shard.error = formatError(event.error);
     } else if (event.kind === 'lease-taken') {
       const taken = { takenMs: nowMs, successMs: nowMs, behindMs: null, error: '', samples: [] };
       this.#shards.set(shardId, taken);
@@ -172,16 +174,16 @@ export class StatusTracker {
 
   #unavailable(what: string, reason: string): void {
     const shard = this.#shards.get(what);
-    if (shard !== undefined) shard.error = textOf(reason);
+    if (shard !== undefined) shard.error = formatError(reason);
     const need = needs.get(what);
     if (need === undefined) return;
     this.hasNews ||= this.#lastError === '';
-    this.#lastError = textOf(`${need}: ${reason}`);
+    this.#lastError = formatError(`${need}: ${reason}`);
     this.#errors.set(what, this.#lastError);
   }
 
   /** Once the worker runs, single failed calls don't count. */
-  #errorOf(survey: LeaseSurvey | null, nowMs: number): string {
+  #describeError(survey: LeaseSurvey | null, nowMs: number): string {
     if (this.#isStopping || this.#failure !== '') return this.#failure;
     if (survey === null) return this.#lastError;
     if (this.#unreachable.includes('stream'))
@@ -215,7 +217,7 @@ export class StatusTracker {
     });
   }
 
-  #fleetOf({ shards }: LeaseSurvey, nowMs: number) {
+  #summarizeFleet({ shards }: LeaseSurvey, nowMs: number) {
     if (shards.length !== this.#shardCount) this.#changedMs = nowMs;
     this.#shardCount = shards.length;
     // The table may still name this worker for a lease that it couldn't renew.
@@ -247,7 +249,7 @@ function seconds(ms: number): number {
   return Math.floor(Math.max(0, ms) / 1_000);
 }
 
-function textOf(error: unknown): string {
+function formatError(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text.slice(0, errorLengthMax) || 'unknown error';
 }

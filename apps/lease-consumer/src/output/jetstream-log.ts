@@ -17,7 +17,7 @@ import {
   putObject,
 } from '@windlass/nats';
 import { KinesisRecordSchema } from '@windlass/proto/stream/v1';
-import { placeOf, recordId } from './record-id.ts';
+import { parseRecordId, recordId } from './record-id.ts';
 
 export type JetstreamOutput = {
   readonly bus: Bus;
@@ -26,7 +26,7 @@ export type JetstreamOutput = {
   readonly source: string;
   /** Name of the JetStream stream. */
   readonly stream: string;
-  readonly subjectOf: (shardId: string) => string;
+  readonly getSubject: (shardId: string) => string;
   /** The bucket for records that exceed the server's maximum message size. */
   readonly largeRecords: BucketOptions & { readonly bucket: string };
 };
@@ -35,8 +35,8 @@ export type JetstreamOutput = {
 const headerBytesMax = 2_048;
 
 export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLog {
-  const { bus, clock, source, stream, subjectOf } = output;
-  const subject = subjectOf(shardId);
+  const { bus, clock, source, stream, getSubject } = output;
+  const subject = getSubject(shardId);
   /** IDs of records that are already in the bucket, so that retries don't store them again. */
   const setAside = new Set<string>();
   return {
@@ -44,7 +44,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
       const startedMs = clock.monotonicMs();
       const messages: AtomicMessage[] = [];
       for (const record of records) {
-        const message = messageOf(source, record);
+        const message = toMessage(source, record);
         const isLarge = message.payload.length + headerBytesMax > payloadBytesMax(bus);
         if (!isLarge) messages.push(message);
         else messages.push(await referenceTo(record, message.id));
@@ -56,7 +56,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
         messages,
         deadlineMs: leftMs,
       });
-      if (!outcome.ok) return publicationOf(subject, outcome.error);
+      if (!outcome.ok) return toPublication(subject, outcome.error);
       setAside.clear();
       return { kind: 'stored', lastSequence: outcome.value };
     },
@@ -64,7 +64,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
       const last = await lastOnSubject(bus, stream, subject);
       if (!last.ok) throw new WindlassError('unavailable', `${subject}: ${last.error.message}`);
       if (last.value === null) return null;
-      const place = placeOf(last.value.id, source, shardId);
+      const place = parseRecordId(last.value.id, source, shardId);
       if (place !== null) return { sequence: last.value.sequence, place };
       throw new WindlassError('conflict', `${subject} has a message from another program`);
     },
@@ -82,12 +82,12 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
       if (!put.ok) throw new WindlassError('unavailable', `${bucket}: ${put.error.message}`);
       setAside.add(id);
     }
-    return messageOf(source, { ...record, data: new Uint8Array() }, `${bucket}/${id}`);
+    return toMessage(source, { ...record, data: new Uint8Array() }, `${bucket}/${id}`);
   }
 }
 
 /** @param object location of the data if it isn't in the record */
-function messageOf(source: string, record: ConsumedRecord, object = ''): AtomicMessage {
+function toMessage(source: string, record: ConsumedRecord, object = ''): AtomicMessage {
   const message = create(KinesisRecordSchema, {
     stream: source,
     shardId: record.shardId,
@@ -106,23 +106,23 @@ function messageOf(source: string, record: ConsumedRecord, object = ''): AtomicM
   };
 }
 
-function publicationOf(subject: string, failure: AtomicFailure): Publication {
+function toPublication(subject: string, failure: AtomicFailure): Publication {
   switch (failure.kind) {
     case 'stale':
     case 'unknown':
       return { kind: failure.kind };
     case 'duplicate':
-      return { kind: 'duplicate', error: errorOf(subject, failure) };
+      return { kind: 'duplicate', error: toError(subject, failure) };
     case 'full':
     case 'refused':
     case 'unavailable':
-      return { kind: 'failed', error: errorOf(subject, failure) };
+      return { kind: 'failed', error: toError(subject, failure) };
     default:
       return failure.kind satisfies never;
   }
 }
 
-function errorOf(subject: string, { cause, kind, reason }: AtomicFailure): WindlassError {
+function toError(subject: string, { cause, kind, reason }: AtomicFailure): WindlassError {
   const code = kind === 'refused' || kind === 'duplicate' ? 'conflict' : 'unavailable';
   return new WindlassError(code, `${subject}: ${kind}: ${reason}`, { cause });
 }

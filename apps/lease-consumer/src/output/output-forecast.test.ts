@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forecastOf } from './output-forecast.ts';
+import { computeForecast } from './output-forecast.ts';
 
 const weekMs = 7 * 86_400_000;
 const gibibyte = 1_073_741_824;
@@ -9,19 +9,19 @@ const now = { bytes: 2_160_000, messages: 2_000, lastSequence: 2_000, bytesMax: 
 describe('the forecast of the output’s space', () => {
   it('expects the default to be full within a week at 1.8 KB/s without a durable consumer', () => {
     const space = { ...now, durableConsumers: 0 };
-    const forecast = forecastOf({ lastSequence: 1_900 }, space, 60_000, weekMs);
+    const forecast = computeForecast({ lastSequence: 1_900 }, space, 60_000, weekMs);
     expect(forecast).toMatchObject({ bytesPerSecond: 1_800, isTooSmall: true });
     expect((forecast?.lastsMs ?? 0) / weekMs).toBeCloseTo(0.986, 2);
   });
 
   it('accepts this with a durable consumer, because it makes room', () => {
     const space = { ...now, durableConsumers: 1 };
-    const forecast = forecastOf({ lastSequence: 1_900 }, space, 60_000, weekMs);
+    const forecast = computeForecast({ lastSequence: 1_900 }, space, 60_000, weekMs);
     expect(forecast).toMatchObject({ isTooSmall: false });
   });
 
   it('needs records', () => {
     const space = { ...now, durableConsumers: 0 };
-    expect(forecastOf({ lastSequence: 2_000 }, space, 60_000, weekMs)).toBeNull();
+    expect(computeForecast({ lastSequence: 2_000 }, space, 60_000, weekMs)).toBeNull();
   });
 });

@@ -13,7 +13,7 @@ export type Forecast = {
  * @param maxAgeMs records are deleted after this time, read or not
  * @returns null if no records have arrived, or the space has no limit
  */
-export function forecastOf(
+export function computeForecast(
   before: Pick<StreamSpace, 'lastSequence'>,
   now: StreamSpace,
   passedMs: number,
@@ -27,6 +27,6 @@ export function forecastOf(
   return { bytesPerSecond: 1_000 * bytesPerMs, lastsMs, isTooSmall };
 }
 
-export function usedRatioOf({ bytes, bytesMax }: StreamSpace): number {
+export function computeUsedRatio({ bytes, bytesMax }: StreamSpace): number {
   return bytesMax === null ? 0 : bytes / bytesMax;
 }

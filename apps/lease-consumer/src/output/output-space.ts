@@ -8,7 +8,7 @@
 import { pause } from '@windlass/base';
 import { type Bus, purgeAcknowledged, type StreamSpace, streamSpace } from '@windlass/nats';
 import type { Log, Metrics } from '@windlass/telemetry';
-import { forecastOf, usedRatioOf } from './output-forecast.ts';
+import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
 /** 30 MB/s, more than most disks can sync, fills a seventh of the default space in this time. */
 const pollMs = 5_000;
@@ -48,11 +48,11 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
       bytes.set(space.bytes);
       bytesMax.set(space.bytesMax ?? 0);
       foretell(space);
-      const usedRatio = usedRatioOf(space);
+      const usedRatio = computeUsedRatio(space);
       deps.onUsed(usedRatio);
       const used = { stream, used_percent: Math.round(100 * usedRatio) };
       if (!isFilling && usedRatio >= alarmRatio) {
-        log.error('output_filling', { ...used, hint: hintOf(space) });
+        log.error('output_filling', { ...used, hint: suggestFix(space) });
       } else if (isFilling && usedRatio < alarmRatio) log.info('output_has_room', used);
       isFilling = usedRatio >= alarmRatio;
     }
@@ -64,7 +64,7 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
 async function spaceOnceRead({ bus, log, stream }: OutputSpaceDeps): Promise<StreamSpace | null> {
   const before = await streamSpace(bus, stream);
   if (!before.ok) return null;
-  if (usedRatioOf(before.value) < purgeRatio) return before.value;
+  if (computeUsedRatio(before.value) < purgeRatio) return before.value;
   const purged = await purgeAcknowledged(bus, stream);
   if (!purged.ok) log.warn('output_not_purged', { stream, reason: purged.error.message });
   if (!purged.ok || purged.value === 0) return before.value;
@@ -81,26 +81,26 @@ function forecaster({ log, maxAgeMs, stream }: OutputSpaceDeps): (space: StreamS
     first ??= { space, atMs: performance.now() };
     const passedMs = performance.now() - first.atMs;
     if (isLogged || passedMs < rateMs) return;
-    const forecast = forecastOf(first.space, space, passedMs, maxAgeMs);
+    const forecast = computeForecast(first.space, space, passedMs, maxAgeMs);
     if (forecast === null) return;
     isLogged = true;
     log[forecast.isTooSmall ? 'warn' : 'info']('output_space', {
       stream,
       bytes_max: space.bytesMax,
       bytes_per_second: Math.round(forecast.bytesPerSecond),
-      lasts_hours: hoursOf(forecast.lastsMs),
-      kept_hours: hoursOf(maxAgeMs),
+      lasts_hours: toHours(forecast.lastsMs),
+      kept_hours: toHours(maxAgeMs),
       durable_consumers: space.durableConsumers,
-      ...(forecast.isTooSmall ? { hint: hintOf(space) } : {}),
+      ...(forecast.isTooSmall ? { hint: suggestFix(space) } : {}),
     });
   };
 }
 
-function hoursOf(ms: number): number {
+function toHours(ms: number): number {
   return Math.round(ms / 360_000) / 10;
 }
 
-function hintOf({ durableConsumers }: StreamSpace): string {
+function suggestFix({ durableConsumers }: StreamSpace): string {
   return durableConsumers === 0
     ? 'records are kept for OUTPUT_MAX_AGE_MS: read them with a durable consumer, or increase OUTPUT_BYTES_MAX'
     : 'a consumer of the stream is behind, or not used any more: fix or delete it, or increase OUTPUT_BYTES_MAX';

@@ -1,6 +1,6 @@
 /** Converts the IDs of stored records in both directions. */
 import { describe, expect, it } from 'vitest';
-import { placeOf, recordId } from './record-id.ts';
+import { parseRecordId, recordId } from './record-id.ts';
 
 const stream = 'orders.eu-1';
 const shardId = 'shardId-000000000042';
@@ -12,7 +12,7 @@ describe('an id', () => {
     (subSequenceNumber) => {
       const id = recordId(stream, { shardId, sequenceNumber, subSequenceNumber });
       expect(id).toBe(`${stream}:${shardId}:${sequenceNumber}:${subSequenceNumber}`);
-      expect(placeOf(id, stream, shardId)).toEqual({ sequenceNumber, subSequenceNumber });
+      expect(parseRecordId(id, stream, shardId)).toEqual({ sequenceNumber, subSequenceNumber });
     },
   );
 
@@ -27,6 +27,6 @@ describe('an id', () => {
     ['with a place that is no integer', `${stream}:${shardId}:${sequenceNumber}:1e3`],
     ['that is empty', ''],
   ])("%s isn't a position in this shard", (_, id) => {
-    expect(placeOf(id, stream, shardId)).toBeNull();
+    expect(parseRecordId(id, stream, shardId)).toBeNull();
   });
 });

@@ -13,7 +13,7 @@ export function recordId(stream: string, record: Place): string {
 }
 
 /** Null if the ID isn't of this shard. Names of streams and IDs of shards contain no colon. */
-export function placeOf(id: string, stream: string, shardId: string): Checkpoint | null {
+export function parseRecordId(id: string, stream: string, shardId: string): Checkpoint | null {
   const [idStream, idShard, sequenceNumber = '', sub = '', ...rest] = id.split(':');
   const isOurs = idStream === stream && idShard === shardId && rest.length === 0;
   if (!isOurs || !isSequenceNumber(sequenceNumber) || !/^\d{1,9}$/.test(sub)) return null;

@@ -1,5 +1,5 @@
 /** The JetStream stream with the records that an application reads from a Kinesis stream. */
-import { streamNameOf } from '@windlass/kinesis';
+import { getStreamName } from '@windlass/kinesis';
 import { patterns, recordStreamName, type StreamDefinition } from '@windlass/nats';
 import type { LeaseConsumerSettings } from '../config.ts';
 
@@ -24,7 +24,7 @@ export function recordStream(
   >,
 ): StreamDefinition {
   const { applicationName, natsStreamReplicas, natsSubjectPrefix } = settings;
-  const streamName = streamNameOf(settings.streamName);
+  const streamName = getStreamName(settings.streamName);
   return {
     name: recordStreamName(natsSubjectPrefix, applicationName, streamName),
     description: `What ${applicationName} read of ${streamName}: a subject for each shard.`,

@@ -76,7 +76,9 @@ export async function createSourceStream(
         StreamName: name,
         Records: batch.map(({ key, texts }) => ({
           PartitionKey: key,
-          Data: isAggregated ? aggregateOf(key, texts) : Buffer.from(required(texts[0], 'a text')),
+          Data: isAggregated
+            ? buildAggregate(key, texts)
+            : Buffer.from(required(texts[0], 'a text')),
         })),
       }),
     );
@@ -132,7 +134,7 @@ export async function createSourceStream(
   };
 }
 
-function aggregateOf(partitionKey: string, texts: readonly string[]): Uint8Array {
+function buildAggregate(partitionKey: string, texts: readonly string[]): Uint8Array {
   const records = texts.map((text) => ({
     partitionKey,
     explicitHashKey: null,

@@ -2,13 +2,13 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { checkServerIdentity } from 'node:tls';
-import { type LockmgrSettings, peersOf } from './settings.ts';
+import { type LockmgrSettings, parsePeers } from './settings.ts';
 
 /** @throws if the certificate isn't valid for this node's address in LOCKMGR_PEERS */
 export async function requireCertificateName(
   settings: Pick<LockmgrSettings, 'nodeName' | 'peers' | 'tlsCertFile'>,
 ): Promise<void> {
-  const own = peersOf(settings.peers).find(({ name }) => name === settings.nodeName);
+  const own = parsePeers(settings.peers).find(({ name }) => name === settings.nodeName);
   if (settings.tlsCertFile === null || own === undefined) return;
   const host = own.address.replaceAll(/^\[|\]?:\d+$/g, '');
   const certificate = new X509Certificate(await readFile(settings.tlsCertFile));

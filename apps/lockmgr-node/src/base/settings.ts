@@ -242,7 +242,7 @@ export type LockmgrSettings = SettingsOfMap<typeof lockmgrSettings>;
 export type PeerAddress = { readonly name: string; readonly address: string };
 
 /** Parses the items of LOCKMGR_PEERS, which must be valid. */
-export function peersOf(peers: readonly string[]): readonly PeerAddress[] {
+export function parsePeers(peers: readonly string[]): readonly PeerAddress[] {
   return peers.map((peer) => {
     const [name = '', address = ''] = peer.split('=');
     return { name, address };
@@ -254,9 +254,9 @@ export function isAddress(text: string): boolean {
 }
 
 /** The address at which clients and other nodes reach this one. */
-export function addressOf(settings: LockmgrSettings): string {
+export function getAdvertisedAddress(settings: LockmgrSettings): string {
   const { advertisedAddress, grpcHost, grpcPort, nodeName, peers } = settings;
-  const configured = peersOf(peers).find(({ name }) => name === nodeName)?.address;
+  const configured = parsePeers(peers).find(({ name }) => name === nodeName)?.address;
   return advertisedAddress ?? configured ?? `${grpcHost}:${grpcPort}`;
 }
 
@@ -264,13 +264,13 @@ export function addressOf(settings: LockmgrSettings): string {
  * TLS files for the commands of operators; null without TLS. Their machine may not have a node's
  * certificate, so a CA file alone is enough to turn TLS on.
  */
-export function operatorTlsOf(settings: LockmgrSettings): ClientTlsFiles | null {
+export function getOperatorTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile } = settings;
-  return clientTlsOf(settings) ?? (tlsCaFile === null ? null : { caFile: tlsCaFile });
+  return getClientTls(settings) ?? (tlsCaFile === null ? null : { caFile: tlsCaFile });
 }
 
 /** TLS files for this node's calls to the others; null without TLS. */
-export function clientTlsOf(settings: LockmgrSettings): ClientTlsFiles | null {
+export function getClientTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile, tlsCertFile, tlsKeyFile } = settings;
   if (tlsCertFile === null || tlsKeyFile === null) return null;
   return {
@@ -281,7 +281,9 @@ export function clientTlsOf(settings: LockmgrSettings): ClientTlsFiles | null {
 }
 
 /** The tokens of PEER_TOKEN. The node sends the first one. */
-export function peerTokensOf({ peerToken }: Pick<LockmgrSettings, 'peerToken'>): readonly string[] {
+export function parsePeerTokens({
+  peerToken,
+}: Pick<LockmgrSettings, 'peerToken'>): readonly string[] {
   return (peerToken ?? '')
     .split(',')
     .map((token) => token.trim())

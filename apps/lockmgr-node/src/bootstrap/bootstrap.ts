@@ -87,8 +87,8 @@ export async function becomeMember(deps: BootstrapDeps): Promise<void> {
     // A member waits for the others of its cluster. Otherwise, it would create a second cluster.
     if (step.kind === 'form' && !isMember()) {
       // A retry must be for the same cluster, unless a node has lost its disk and has a new ID.
-      if (proposal === null || !isOf(proposal, step.others)) {
-        proposal = proposalOf(deps, step.others);
+      if (proposal === null || !includesVoters(proposal, step.others)) {
+        proposal = createProposal(deps, step.others);
       }
       if (await formWith(deps, others, proposal)) return;
     } else if (step.kind === 'start-empty') {
@@ -139,7 +139,7 @@ async function probeAll(
   );
 }
 
-function proposalOf(
+function createProposal(
   deps: BootstrapDeps,
   others: readonly { readonly id: number; readonly name: string; readonly address: string }[],
 ): FormRequest {
@@ -155,7 +155,10 @@ function proposalOf(
   });
 }
 
-function isOf({ configuration }: FormRequest, others: readonly { readonly id: number }[]): boolean {
+function includesVoters(
+  { configuration }: FormRequest,
+  others: readonly { readonly id: number }[],
+): boolean {
   return others.every(({ id }) => configuration?.voters.includes(BigInt(id)) === true);
 }
 
@@ -219,7 +222,7 @@ function logStep(log: Log, step: BootstrapStep): void {
 }
 
 /** Reads the configuration of a FormRequest. */
-export function configurationOf(request: FormRequest): Configuration {
+export function toConfiguration(request: FormRequest): Configuration {
   const { configuration } = request;
   return {
     voters: (configuration?.voters ?? []).map(Number),

@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { firstState, imageOf, tokenFloorAt } from './first-state.ts';
+import { firstState, streamSnapshot, tokenFloorAt } from './first-state.ts';
 
 const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
 
-async function bytesOf(floor: number): Promise<string> {
+async function encodeFirstState(floor: number): Promise<string> {
   const pieces: Uint8Array[] = [];
-  for await (const piece of imageOf(firstState(configuration, floor).machine)) pieces.push(piece);
+  for await (const piece of streamSnapshot(firstState(configuration, floor).machine))
+    pieces.push(piece);
   return Buffer.concat(pieces).toString('hex');
 }
 
 describe('the first state', () => {
   it('is the same on every node, byte by byte', async () => {
-    expect(await bytesOf(4_096)).toBe(await bytesOf(4_096));
-    expect(await bytesOf(4_096)).not.toBe(await bytesOf(4_097));
+    expect(await encodeFirstState(4_096)).toBe(await encodeFirstState(4_096));
+    expect(await encodeFirstState(4_096)).not.toBe(await encodeFirstState(4_097));
   });
 
   it('starts with higher tokens than all earlier clusters (invariant 2)', () => {

@@ -23,7 +23,7 @@ export function tokenFloorAt(nowMs: number): number {
 }
 
 /** First log index of a cluster with this first token. */
-export function firstIndexOf(tokenFloor: number): number {
+export function computeFirstIndex(tokenFloor: number): number {
   return Math.max(Math.floor(tokenFloor / tokensPerIndex), 1);
 }
 
@@ -35,7 +35,7 @@ type FirstState = {
 
 export function firstState(configuration: Configuration, tokenFloor: number): FirstState {
   const machine = new LockMachine();
-  const index = firstIndexOf(tokenFloor);
+  const index = computeFirstIndex(tokenFloor);
   const position = { index, term: 1 };
   machine.apply(position, [{ kind: 'raise-tokens', floor: tokenFloor }]);
   return {
@@ -46,7 +46,7 @@ export function firstState(configuration: Configuration, tokenFloor: number): Fi
 }
 
 /** The image of a machine, in pieces. */
-export async function* imageOf(machine: LockMachine): AsyncGenerator<Uint8Array> {
+export async function* streamSnapshot(machine: LockMachine): AsyncGenerator<Uint8Array> {
   const image = machine.snapshot();
   try {
     for (let piece = image.next(pieceBytes); piece !== null; piece = image.next(pieceBytes)) {

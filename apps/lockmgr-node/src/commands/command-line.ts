@@ -50,13 +50,13 @@ function backup(args: string[]): CommandLine {
   if (file === undefined || file === '') return wrong('backup', '--file is missing');
   if (address === undefined) return wrong('backup', '--address is missing');
   if (!/^.+:\d{1,5}$/.test(address)) return wrong('backup', '--address must be host:port');
-  return { kind: 'backup', file, address, scope: scopeOf(scope), tokenFile: tokenFile ?? null };
+  return { kind: 'backup', file, address, scope: parseScope(scope), tokenFile: tokenFile ?? null };
 }
 
 function restore(args: string[]): CommandLine {
   const { file, scope } = parseArgs({ args, options: { file: text, scope: text } }).values;
   if (file === undefined || file === '') return wrong('restore', '--file is missing');
-  return { kind: 'restore', file, scope: scopeOf(scope) };
+  return { kind: 'restore', file, scope: parseScope(scope) };
 }
 
 function resetRegions(args: string[]): CommandLine {
@@ -67,7 +67,7 @@ function resetRegions(args: string[]): CommandLine {
 const text = { type: 'string' } as const;
 
 /** Throws if the scope isn't known. */
-function scopeOf(scope = 'regional'): LockScope {
+function parseScope(scope = 'regional'): LockScope {
   if (scope === 'regional') return LockScope.Regional;
   if (scope === 'global') return LockScope.Global;
   throw new Error('--scope must be regional or global');

@@ -8,7 +8,12 @@ import { clientCredentials, GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
-import { addressOf, type LockmgrSettings, operatorTlsOf, peerTokensOf } from '../base/settings.ts';
+import {
+  getAdvertisedAddress,
+  getOperatorTls,
+  type LockmgrSettings,
+  parsePeerTokens,
+} from '../base/settings.ts';
 import { type CommandLine, commandUsage } from './command-line.ts';
 import { fetchBackup } from './fetch-backup.ts';
 import { replaceRegions } from './replace-regions.ts';
@@ -48,7 +53,7 @@ async function backup(
   try {
     const token =
       tokenFile === null
-        ? (settings.adminToken ?? peerTokensOf(settings)[0] ?? null)
+        ? (settings.adminToken ?? parsePeerTokens(settings)[0] ?? null)
         : decodeText(await readFile(tokenFile)).trim();
     const { bytes, holds, index, sessions, waiters } = await fetchBackup({
       address,
@@ -56,7 +61,7 @@ async function backup(
       scope,
       token,
       connection: {
-        credentials: clientCredentials(operatorTlsOf(settings)),
+        credentials: clientCredentials(getOperatorTls(settings)),
         metrics: createMetrics('lockmgr-node'),
         httpProxy: settings.peerHttpProxy,
       },
@@ -80,7 +85,7 @@ const permanentStatuses: readonly number[] = [
 
 async function restore(file: string, settings: LockmgrSettings): Promise<number> {
   const { dataFolder, maxTimeoutMs, nodeName, regionId } = settings;
-  const address = addressOf(settings);
+  const address = getAdvertisedAddress(settings);
   const restored = await restoreBackup({
     file,
     dataFolder,

@@ -13,8 +13,8 @@ import {
   callMetadata,
   errorOfStatus,
   type GrpcClientOptions,
+  getMethodPath,
   grpcClient,
-  pathOf,
 } from '@windlass/grpc';
 import type { SnapshotSummary } from '@windlass/lock-machine';
 import { LockScope } from '@windlass/lock-wire';
@@ -106,7 +106,7 @@ async function* chunksFrom({
     ...(scope === LockScope.Global ? { [groupKey]: regionsGroup } : {}),
   });
   const stream = client.channel.makeServerStreamRequest(
-    pathOf(ClusterService.method.backup),
+    getMethodPath(ClusterService.method.backup),
     asBuffer,
     (bytes) => fromBinary(BackupResponseSchema, bytes),
     toBinary(BackupRequestSchema, create(BackupRequestSchema)),

@@ -9,11 +9,11 @@ import { clientCredentials, grpcClient } from '@windlass/grpc';
 import { ClusterService, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
 import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
-import { addressOf, type LockmgrSettings, operatorTlsOf } from '../base/settings.ts';
+import { getAdvertisedAddress, getOperatorTls, type LockmgrSettings } from '../base/settings.ts';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 import { prepareNext } from '../regions/next-folder.ts';
 import { memberName } from '../regions/region-routes.ts';
-import { settingsOf } from '../regions/regions.ts';
+import { toGlobalGroupSettings } from '../regions/regions.ts';
 import { type Restored, restoreBackup } from './restore.ts';
 
 const pollIntervalMs = 10_000;
@@ -50,9 +50,9 @@ async function clientsGaveUp(
   settings: LockmgrSettings,
   print: (text: string) => void,
 ): Promise<string | null> {
-  const address = addressOf(settings);
+  const address = getAdvertisedAddress(settings);
   const client = grpcClient(ClusterService, address, {
-    credentials: clientCredentials(operatorTlsOf(settings)),
+    credentials: clientCredentials(getOperatorTls(settings)),
     metrics: createMetrics('lockmgr-node'),
     httpProxy: settings.peerHttpProxy,
   });
@@ -60,7 +60,7 @@ async function clientsGaveUp(
   try {
     return await waitForClients({
       status: () => client.calls.status({}, options),
-      ttlMaxMs: settingsOf(settings).maxTimeoutMs,
+      ttlMaxMs: toGlobalGroupSettings(settings).maxTimeoutMs,
       print,
       nowMs: systemClock.monotonicMs,
       sleep,

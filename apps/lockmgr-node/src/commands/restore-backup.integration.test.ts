@@ -6,7 +6,7 @@ import { acquire, LockCode } from '@windlass/lock-wire';
 import { eventually, type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { imageOf, tokenFloorAt } from '../bootstrap/first-state.ts';
+import { streamSnapshot, tokenFloorAt } from '../bootstrap/first-state.ts';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { backupMark } from '../services/backup.ts';
@@ -39,15 +39,15 @@ function oldMachine(token: number): LockMachine {
   return machine;
 }
 
-async function backupOf(machine: LockMachine): Promise<string> {
+async function writeBackup(machine: LockMachine): Promise<string> {
   const pieces: Uint8Array[] = [backupMark];
-  for await (const piece of imageOf(machine)) pieces.push(piece);
+  for await (const piece of streamSnapshot(machine)) pieces.push(piece);
   const file = join(folder.path, 'backup');
   await writeFile(file, Buffer.concat(pieces));
   return file;
 }
 
-function partsOf(file: string, ids: readonly number[] = [100, 200]): RestoreDeps {
+function createDeps(file: string, ids: readonly number[] = [100, 200]): RestoreDeps {
   const left = [...ids];
   return {
     file,
@@ -74,7 +74,7 @@ async function started() {
 }
 
 it('creates a cluster of one voter with new IDs, and keeps sessions, locks and queues', async () => {
-  const restored = await restoreBackup(partsOf(await backupOf(oldMachine(50))));
+  const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(50))));
   const counts = { sessions: 2, locks: 1, waiters: 1 };
   expect(restored).toMatchObject({ ok: true, value: { ...counts, clusterId: 200, nodeId: 100 } });
   const { identity, replica } = await started();
@@ -92,7 +92,7 @@ it('creates a cluster of one voter with new IDs, and keeps sessions, locks and q
 });
 
 it('restarts the TTLs: no session is silent according to the log', async () => {
-  await restoreBackup(partsOf(await backupOf(oldMachine(50))));
+  await restoreBackup(createDeps(await writeBackup(oldMachine(50))));
   const { replica } = await started();
   expect([...replica.machine.sessions()].map(({ remainingMs }) => remainingMs)).toEqual([
     null,
@@ -104,22 +104,22 @@ it.each([
   ['by the time, where that is more', 50, tokenFloorAt(nowMs)],
   ['by the backup, where its tokens are ahead of the time', 2 ** 52, 2 ** 52 + 1],
 ])('raises the tokens %s', async (_, token, floor) => {
-  const restored = await restoreBackup(partsOf(await backupOf(oldMachine(token))));
+  const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(token))));
   expect(restored).toMatchObject({ value: { tokenBefore: token + 1, tokenAfter: floor } });
   const { replica } = await started();
   expect(replica.machine.counts().lastToken).toBe(floor);
 });
 
 it('continues with a higher index, so that watches get a gap', async () => {
-  const file = await backupOf(oldMachine(50));
-  const first = await restoreBackup(partsOf(file));
+  const file = await writeBackup(oldMachine(50));
+  const first = await restoreBackup(createDeps(file));
   const index = first.ok ? first.value.index : 0;
   expect(index).toBeGreaterThan(16 * 365 * 24 * 3_600_000);
   expect((await started()).replica.machine.appliedIndex).toBe(index);
 });
 
 it("rejects a folder that isn't empty, and doesn't change it", async () => {
-  const deps = partsOf(await backupOf(oldMachine(50)));
+  const deps = createDeps(await writeBackup(oldMachine(50)));
   await mkdir(deps.dataFolder);
   await writeFile(join(deps.dataFolder, 'candidate-id'), '1\n');
   const rejected = await restoreBackup(deps);
@@ -128,7 +128,7 @@ it("rejects a folder that isn't empty, and doesn't change it", async () => {
 });
 
 it("takes a new volume, and one where a restore was broken off; not a cluster's twice", async () => {
-  const deps = partsOf(await backupOf(oldMachine(50)), [1, 2, 3, 4]);
+  const deps = createDeps(await writeBackup(oldMachine(50)), [1, 2, 3, 4]);
   await mkdir(join(deps.dataFolder, 'lost+found'), { recursive: true });
   await mkdir(join(deps.dataFolder, 'log.restoring'));
   await writeFile(join(deps.dataFolder, 'log.restoring/mark'), 'half');
@@ -138,14 +138,14 @@ it("takes a new volume, and one where a restore was broken off; not a cluster's 
 });
 
 it('creates one complete log, even if two restores use the same folder', async () => {
-  const file = await backupOf(oldMachine(50));
-  const first = restoreBackup(partsOf(file, [1, 2]));
-  const { dataFolder } = partsOf(file);
+  const file = await writeBackup(oldMachine(50));
+  const first = restoreBackup(createDeps(file, [1, 2]));
+  const { dataFolder } = createDeps(file);
   await eventually(async () => {
     const names = await readdir(dataFolder, { recursive: true });
     expect(names.some((name) => name.endsWith('/mark'))).toBe(true);
   });
-  const results = await Promise.allSettled([first, restoreBackup(partsOf(file, [3, 4]))]);
+  const results = await Promise.allSettled([first, restoreBackup(createDeps(file, [3, 4]))]);
   const isDone = results.map(({ status }) => status === 'fulfilled');
   expect(isDone.filter(Boolean)).toHaveLength(1);
   const { identity, replica } = await started();
@@ -162,17 +162,17 @@ it.each([
     "the backup can't be restored",
   ],
 ])('rejects a file that is %s, and creates nothing', async (_, spoil, message) => {
-  const file = await backupOf(oldMachine(50));
+  const file = await writeBackup(oldMachine(50));
   const { readFile } = await import('node:fs/promises');
   await writeFile(file, spoil(await readFile(file)));
-  const rejected = await restoreBackup(partsOf(file));
+  const rejected = await restoreBackup(createDeps(file));
   expect(rejected).toMatchObject({ ok: false, error: expect.stringContaining(message) });
   expect(await readdir(folder.path)).toEqual(['backup']);
 });
 
 it('keeps the answers of the old cluster', async () => {
   const machine = oldMachine(50);
-  await restoreBackup(partsOf(await backupOf(machine)));
+  await restoreBackup(createDeps(await writeBackup(machine)));
   const { replica } = await started();
   const operation = acquire({ sequence: 1, key: 'invoice-42', waitMs: 1_000 });
   const { results } = replica.machine.apply({ index: replica.machine.appliedIndex + 1, term: 2 }, [

@@ -44,7 +44,7 @@ async function cluster(
   return started;
 }
 
-function clientsOf(address: string) {
+function connect(address: string) {
   const clients = nodeClients(address);
   cleanups.push(clients.close);
   return clients;
@@ -52,7 +52,7 @@ function clientsOf(address: string) {
 
 /** Acquires the keys in a new session, and returns the tokens. */
 async function grants(address: string, keys: readonly string[]): Promise<readonly bigint[]> {
-  const { locks } = clientsOf(address);
+  const { locks } = connect(address);
   const { sessionId } = await eventually(
     () => locks.openSession({ ttlMs: 300_000, clientName: 'before' }, { deadlineMs }),
     patiently,
@@ -65,13 +65,13 @@ async function grants(address: string, keys: readonly string[]): Promise<readonl
   return tokens;
 }
 
-function dataFolderOf(name: string): string {
+function getDataFolder(name: string): string {
   return join(folder.path, name, 'lockmgr-0/data');
 }
 
 function restore(name: string, file: string, ports: readonly number[]): Promise<CommandResult> {
   const peers = ports.map((port, index) => `lockmgr-${index}=127.0.0.1:${port}`).join(',');
-  const env = { DATA_FOLDER: dataFolderOf(name), NODE_NAME: 'lockmgr-0', LOCKMGR_PEERS: peers };
+  const env = { DATA_FOLDER: getDataFolder(name), NODE_NAME: 'lockmgr-0', LOCKMGR_PEERS: peers };
   return runCommand(['restore', '--file', file], env);
 }
 
@@ -98,7 +98,7 @@ it('never issues a token twice, even after two restores of one backup', async ()
     const again = await restore(name, file, ports);
     expect(again).toMatchObject({ exitCode: 3, said: expect.stringContaining("isn't empty") });
     const started = await cluster(name, ports);
-    const { operators, locks } = clientsOf(address);
+    const { operators, locks } = connect(address);
     expect(await operators.status({}, { deadlineMs })).toMatchObject({ lockCount: 2n });
     const { lock } = await locks.get({ key: 'a' }, { deadlineMs });
     expect(lock?.holders).toMatchObject([{ token: all[0], clientName: 'before' }]);
@@ -163,7 +163,7 @@ it('notifies clients that their locks are lost if a wiped cluster is created aga
 
 /** From OpenSession. Status must have the same ID. */
 async function clusterIdAt(address: string): Promise<bigint> {
-  const { locks, operators } = clientsOf(address);
+  const { locks, operators } = connect(address);
   const { clusterId } = await eventually(() => locks.openSession({}, { deadlineMs }), patiently);
   expect(clusterId).not.toBe(0n);
   expect((await operators.status({}, { deadlineMs })).clusterId).toBe(clusterId);
@@ -187,7 +187,7 @@ it('makes backups over TLS with only a CA file, and over an HTTP proxy', async (
 
   const network = await openNetwork();
   cleanups.push(network.close);
-  const proxied = { ...env, ...network.envOf('lockmgr-0') };
+  const proxied = { ...env, ...network.getEnv('lockmgr-0') };
   expect(await runCommand(args, proxied)).toMatchObject({ exitCode: 0 });
   const nobody = { grpc_proxy: `http://127.0.0.1:${nobodysPort}` };
   expect(await runCommand(args, { ...proxied, ...nobody })).toMatchObject({ exitCode: 4 });
@@ -212,7 +212,7 @@ it('starts with one node, and grows to three that survive the loss of the first'
   expect(await restore('new', file, more)).toMatchObject({ exitCode: 0 });
   const addresses = more.map((each) => `127.0.0.1:${each}`);
   const starting = cluster('new', more);
-  const { operators } = clientsOf(addresses[0] ?? '');
+  const { operators } = connect(addresses[0] ?? '');
   const metadata = { authorization: `Bearer ${token}` };
   for (const [index, address] of addresses.entries()) {
     if (index === 0) continue;
@@ -230,7 +230,7 @@ it('starts with one node, and grows to three that survive the loss of the first'
     expect(members.map(({ role }) => role)).toEqual([1, 1, 1]);
   }, patiently);
   await started.nodes[0]?.kill();
-  const { locks } = clientsOf(addresses[1] ?? '');
+  const { locks } = connect(addresses[1] ?? '');
   const { lock } = await eventually(() => locks.get({ key: 'a' }, { deadlineMs }), patiently);
   expect(lock?.holderCount).toBe(1);
 });

@@ -13,7 +13,7 @@ import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
 import { makeDurable, removeUnfinished } from '../base/files.ts';
-import { firstIndexOf, imageOf, tokenFloorAt } from '../bootstrap/first-state.ts';
+import { computeFirstIndex, streamSnapshot, tokenFloorAt } from '../bootstrap/first-state.ts';
 import { readBackup } from './read-backup.ts';
 
 /** Names that may be in an empty data folder. ext4 creates this one in every volume. */
@@ -112,7 +112,7 @@ async function writeLog(
   const { wal } = opened.value;
   try {
     await wal.setIdentity(identity);
-    await wal.receiveSnapshot(snapshot, imageOf(machine));
+    await wal.receiveSnapshot(snapshot, streamSnapshot(machine));
     const hardState = { term, votedFor: 0, commit: snapshot.index };
     await wal.installSnapshot({ snapshot, hardState, entries: [] });
   } finally {
@@ -128,7 +128,7 @@ function renewed(
 ): SnapshotDescription {
   // Clients that watched the old cluster are notified of a gap, because their index is lower.
   const tokenFloor = tokenFloorAt(nowMs);
-  const index = Math.max(machine.appliedIndex + 1, firstIndexOf(tokenFloor));
+  const index = Math.max(machine.appliedIndex + 1, computeFirstIndex(tokenFloor));
   const heard = [...machine.sessions()]
     .map(({ sessionId }) => ({ kind: 'session-heard', sessionId }) as const)
     .toSorted((left, right) => left.sessionId - right.sessionId);

@@ -6,13 +6,13 @@ import type { Metrics } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import { regionViews } from './region-views.ts';
 
-function prefixOf(scope: LockScope): string {
+function getMetricPrefix(scope: LockScope): string {
   return scope === LockScope.Global ? 'lockmgr_regions' : 'lockmgr';
 }
 
 /** Returns a function to call for each write that has become durable. */
 export function reportWrites(metrics: Metrics, scope: LockScope) {
-  const prefix = prefixOf(scope);
+  const prefix = getMetricPrefix(scope);
   const help = 'Time to write one batch, with fdatasync.';
   const syncSeconds = metrics.histogram(`${prefix}_log_sync_seconds`, help, []);
   const written = metrics.counter(`${prefix}_log_bytes_total`, 'Bytes written to the log.', []);
@@ -32,7 +32,7 @@ export function reportLeader(
   runner: () => ReplicaRunner | null,
 ): void {
   const help = '1 while this node knows a leader, else 0.';
-  metrics.gauge(`${prefixOf(scope)}_has_leader`, help, [], (made) =>
+  metrics.gauge(`${getMetricPrefix(scope)}_has_leader`, help, [], (made) =>
     made.set(runner()?.replica.raft.status().leader ? 1 : 0),
   );
 }
@@ -41,7 +41,7 @@ export function reportLeader(
 export function reportReplica(metrics: Metrics, scope: LockScope, runner: ReplicaRunner): void {
   const { replica, wal } = runner;
   const gauge = (name: string, help: string, value: () => number) =>
-    metrics.gauge(`${prefixOf(scope)}_${name}`, help, [], (made) => made.set(value()));
+    metrics.gauge(`${getMetricPrefix(scope)}_${name}`, help, [], (made) => made.set(value()));
   gauge('is_leader', '1 on the leader, 0 on other nodes.', () =>
     replica.raft.role === RaftRole.Leader ? 1 : 0,
   );

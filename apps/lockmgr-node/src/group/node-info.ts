@@ -9,14 +9,14 @@ export function nodeInfo(
   const node = { name: self.name, id: String(self.id), address: self.address };
   if (runner === null) return { node, region, cluster: null };
   const { configuration, leader, role, term } = runner.replica.raft.status();
-  const nameOf = (id: number) => configuration.members.find((each) => each.id === id)?.name;
+  const findName = (id: number) => configuration.members.find((each) => each.id === id)?.name;
   return {
     node: { ...node, role: configuration.learners.includes(self.id) ? 'learner' : role },
     region,
     cluster: {
       id: String(runner.clusterId),
       term,
-      leader: nameOf(leader) ?? null,
+      leader: findName(leader) ?? null,
       members: configuration.members.map((each) => each.name).toSorted(),
     },
   };

@@ -23,10 +23,10 @@ import type { LockmgrDeps } from '../base/deps.ts';
 import { newSessionId, randomId } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
 import { machineVersionMax } from '../base/program-versions.ts';
-import { type PeerAddress, peersOf } from '../base/settings.ts';
-import { becomeMember, configurationOf } from '../bootstrap/bootstrap.ts';
+import { type PeerAddress, parsePeers } from '../base/settings.ts';
+import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { candidateId, forgetCandidateId } from '../bootstrap/candidate-id.ts';
-import { firstState, imageOf } from '../bootstrap/first-state.ts';
+import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
@@ -192,12 +192,12 @@ export class RaftGroup {
     return this.#exclusively(async () => {
       const clusterId = Number(request.clusterId);
       if (this.clusterId !== null) return this.clusterId === clusterId;
-      const configuration = configurationOf(request);
+      const configuration = toConfiguration(request);
       if (!configuration.voters.includes(this.self.id)) return false;
       const first = firstState(configuration, Number(request.tokenFloor));
       const start = { snapshot: first.description, hardState: first.hardState, entries: [] };
       await this.#saveIdentity(clusterId);
-      await this.#disk.wal.receiveSnapshot(start.snapshot, imageOf(first.machine));
+      await this.#disk.wal.receiveSnapshot(start.snapshot, streamSnapshot(first.machine));
       await this.#disk.wal.installSnapshot(start);
       await this.#run(clusterId, start);
       this.deps.log.info('cluster_formed', { clusterId, members: configuration.members.length });
@@ -234,7 +234,7 @@ export class RaftGroup {
       }
       const { replica } = await this.#run(clusterId, start);
       if (!isFollowed(address)) return;
-      const configured = peersOf(this.deps.settings.peers);
+      const configured = parsePeers(this.deps.settings.peers);
       const calls = this.network.peerCalls;
       this.#stopTimers.push(announceAddress({ self: this.self, replica, configured, calls }));
     });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { regionViews } from './region-views.ts';
 
 /** One node per name. Those with a question mark don't answer. */
-function viewsOf(...names: readonly string[]) {
+function computeViews(...names: readonly string[]) {
   const members = names.map((name, index) => ({
     id: index + 1,
     name: name.replace('?', ''),
@@ -20,7 +20,7 @@ function viewsOf(...names: readonly string[]) {
 }
 
 const losable = (...names: readonly string[]) =>
-  viewsOf(...names).flatMap(({ id, mayBeLost }) => (mayBeLost ? [id] : []));
+  computeViews(...names).flatMap(({ id, mayBeLost }) => (mayBeLost ? [id] : []));
 
 describe('regionViews', () => {
   it('can lose any one of three regions, but none of two', () => {
@@ -29,14 +29,14 @@ describe('regionViews', () => {
       'south',
       'west',
     ]);
-    expect(viewsOf('east/0', 'east/1', 'east/2', 'west/0')).toEqual([
+    expect(computeViews('east/0', 'east/1', 'east/2', 'west/0')).toEqual([
       { id: 'east', available: true, mayBeLost: false },
       { id: 'west', available: true, mayBeLost: false },
     ]);
   });
 
   it('shows which region is lost', () => {
-    const lost = viewsOf('east/0', 'west/0?', 'south/0').filter(({ available }) => !available);
+    const lost = computeViews('east/0', 'west/0?', 'south/0').filter(({ available }) => !available);
     expect(lost).toMatchObject([{ id: 'west' }]);
   });
 
@@ -47,6 +47,6 @@ describe('regionViews', () => {
   });
 
   it('returns nothing for a single region', () => {
-    expect(viewsOf('lockmgr-0', 'lockmgr-1')).toEqual([]);
+    expect(computeViews('lockmgr-0', 'lockmgr-1')).toEqual([]);
   });
 });

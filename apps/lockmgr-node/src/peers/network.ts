@@ -7,7 +7,7 @@
 import { systemClock } from '@windlass/base';
 import { channelOptions, defaultGrpcLimits, renewedClientCredentials } from '@windlass/grpc';
 import type { LockmgrDeps } from '../base/deps.ts';
-import { clientTlsOf, peerTokensOf } from '../base/settings.ts';
+import { getClientTls, parsePeerTokens } from '../base/settings.ts';
 import { LeaderConnections } from './leader-connections.ts';
 import { createPeerCalls, type PeerCalls } from './peer-calls.ts';
 import { createPeerGuard, type PeerGuard } from './peer-guard.ts';
@@ -39,9 +39,13 @@ export function openPeerNetwork(
   { log, metrics, settings }: LockmgrDeps,
   routes: (headers: CallHeaders) => FindRoute,
 ): PeerNetwork {
-  const { credentials, stop: stopRenewing } = renewedClientCredentials(clientTlsOf(settings), log);
+  const { credentials, stop: stopRenewing } = renewedClientCredentials(getClientTls(settings), log);
   const guard = createPeerGuard({
-    settings: { ...settings, tokenSetting: 'PEER_TOKEN', peerTokens: () => peerTokensOf(settings) },
+    settings: {
+      ...settings,
+      tokenSetting: 'PEER_TOKEN',
+      peerTokens: () => parsePeerTokens(settings),
+    },
     log,
     metrics,
     monotonicMs: systemClock.monotonicMs,

@@ -54,7 +54,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
   /** By target. With several clients for a region, the next one would get the same connection. */
   const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
 
-  function callsOf(address: string) {
+  function getClient(address: string) {
     const { target } = findRoute(address);
     let client = clients.get(target);
     if (client === undefined) {
@@ -88,12 +88,12 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
     probe: (address, request, deadlineMs) =>
       settled(
         address,
-        callsOf(address).probe(request, { deadlineMs, metadata: findRoute(address).headers }),
+        getClient(address).probe(request, { deadlineMs, metadata: findRoute(address).headers }),
       ),
     form: (address, request, deadlineMs, signal) =>
       settled(
         address,
-        callsOf(address).form(request, {
+        getClient(address).form(request, {
           deadlineMs,
           metadata: findRoute(address).headers,
           signal,
@@ -102,7 +102,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
     join: (address, request, deadlineMs, signal) =>
       settled(
         address,
-        callsOf(address).join(request, {
+        getClient(address).join(request, {
           deadlineMs,
           metadata: findRoute(address).headers,
           signal,

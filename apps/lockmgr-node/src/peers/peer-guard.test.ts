@@ -14,7 +14,7 @@ const open: PeerGuardSettings = {
   tlsClientCertificates: false,
 };
 
-function guardOf(settings: Partial<PeerGuardSettings>) {
+function createGuard(settings: Partial<PeerGuardSettings>) {
   const lines: string[] = [];
   const metrics = createMetrics('test');
   const destination = { write: (line: string) => void lines.push(line) };
@@ -42,7 +42,7 @@ function named(name: string): PeerIdentity {
 
 describe('a token', () => {
   it('is required from all callers; two are accepted, and the first one is sent', () => {
-    const { guard } = guardOf({ peerTokens: () => [older, newer] });
+    const { guard } = createGuard({ peerTokens: () => [older, newer] });
     expect(guard.isGuarded).toBe(true);
     expect(guard.headers).toEqual({ authorization: `Bearer ${older}` });
     for (const token of [older, newer]) guard.require(bearer(token), remote);
@@ -54,7 +54,7 @@ describe('a token', () => {
   });
 
   it('and a certificate are required if both are set', () => {
-    const { guard } = guardOf({
+    const { guard } = createGuard({
       peerTokens: () => [older],
       peerNames: ['node'],
       tlsClientCertificates: true,
@@ -67,7 +67,7 @@ describe('a token', () => {
 
 describe('a certificate', () => {
   it('is required if names are set and TLS requests certificates', () => {
-    const { guard } = guardOf({ tlsClientCertificates: true, peerNames: ['node'] });
+    const { guard } = createGuard({ tlsClientCertificates: true, peerNames: ['node'] });
     expect(guard.isGuarded).toBe(true);
     guard.require(new Metadata(), named('node'));
     for (const wrong of [named('app'), remote]) {
@@ -77,7 +77,7 @@ describe('a certificate', () => {
 
   it('with any name is no proof, because clients have certificates, too', () => {
     for (const settings of [{}, { tlsClientCertificates: true }, { peerNames: ['node'] }]) {
-      const { guard } = guardOf(settings);
+      const { guard } = createGuard(settings);
       expect(guard.isGuarded).toBe(false);
       guard.require(new Metadata(), remote);
     }
@@ -86,7 +86,7 @@ describe('a certificate', () => {
 
 describe('a rejection', () => {
   it('is always counted, and sometimes logged, with the address', async () => {
-    const { guard, lines, metrics, pass } = guardOf({ peerTokens: () => [older] });
+    const { guard, lines, metrics, pass } = createGuard({ peerTokens: () => [older] });
     const reject = () => expect(() => guard.require(bearer(newer), remote)).toThrow('PEER_TOKEN');
     for (let time = 0; time < 3; time += 1) reject();
     expect(lines).toHaveLength(1);

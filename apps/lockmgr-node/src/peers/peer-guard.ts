@@ -62,8 +62,9 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
   const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
 
   function lacks(metadata: Metadata, peer: PeerIdentity): Reason | null {
-    if (requiresToken && !isAmong(peerTokens().map(hashOf), bearerToken(metadata))) return 'token';
-    const hasName = () => namesOf(peer).some((name) => peerNames.includes(name));
+    if (requiresToken && !isAmong(peerTokens().map(hashToken), bearerToken(metadata)))
+      return 'token';
+    const hasName = () => getCertificateNames(peer).some((name) => peerNames.includes(name));
     return requiresName && !hasName() ? 'certificate' : null;
   }
 
@@ -93,18 +94,18 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
 type Reason = 'token' | 'certificate';
 
 /** Names in a verified certificate; none without one. */
-export function namesOf({ certificate }: PeerIdentity): readonly string[] {
+export function getCertificateNames({ certificate }: PeerIdentity): readonly string[] {
   return certificate === null ? [] : [certificate.commonName, ...certificate.names];
 }
 
 /** Takes the same time for all tokens, whether right or wrong. */
 function isAmong(hashes: readonly Buffer[], given: string | null): boolean {
-  const hash = hashOf(given ?? '');
+  const hash = hashToken(given ?? '');
   let found = false;
   for (const each of hashes) found = timingSafeEqual(each, hash) || found;
   return found;
 }
 
-function hashOf(token: string): Buffer {
+function hashToken(token: string): Buffer {
   return createHash('sha256').update(token).digest();
 }

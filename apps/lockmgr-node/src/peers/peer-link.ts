@@ -13,7 +13,7 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js';
 import { backoffDelayMs, systemRandom } from '@windlass/base';
-import { asBuffer, callMetadata, pathOf } from '@windlass/grpc';
+import { asBuffer, callMetadata, getMethodPath } from '@windlass/grpc';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { inflightBytesMax } from '../replica/open-replica.ts';
@@ -68,7 +68,7 @@ export type PeerLink = {
   readonly close: () => void;
 };
 
-const exchangePath = pathOf(RaftService.method.exchange);
+const exchangePath = getMethodPath(RaftService.method.exchange);
 
 export function openPeerLink(options: PeerLinkOptions): PeerLink {
   const { address, channelOptions, credentials, receive, log, onUnreachable, route } = options;

@@ -11,7 +11,7 @@ import { encodeMessage, type Message, MessageKind, type SnapshotDescription } fr
 import { createLog } from '@windlass/telemetry';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { firstState, imageOf } from '../bootstrap/first-state.ts';
+import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
 import { newMember } from '../testing/new-member.ts';
 import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';
@@ -34,7 +34,7 @@ async function joined() {
   return member;
 }
 
-function messageOf(snapshot: SnapshotDescription): Message {
+function createMessage(snapshot: SnapshotDescription): Message {
   const { term } = snapshot;
   const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
   const kind = MessageKind.Snapshot;
@@ -51,7 +51,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
   const configuration = { voters: [leaderId], outgoing: [], learners: [nodeId], members };
   const { machine } = firstState(configuration, 1);
   machine.apply({ index, term }, []);
-  const message = messageOf({ index, term, configuration });
+  const message = createMessage({ index, term, configuration });
   const request = (fields: object) =>
     Buffer.from(
       toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, fields)),
@@ -60,7 +60,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
     clusterId: BigInt(clusterId),
     message: fromBinary(RaftMessageSchema, encodeMessage(message)),
   });
-  for await (const chunk of imageOf(machine)) yield request({ chunk });
+  for await (const chunk of streamSnapshot(machine)) yield request({ chunk });
 }
 
 const busy = { code: LockCode.Unavailable };
@@ -136,6 +136,8 @@ it('only fails itself if the peer is gone before the first piece is read', async
   const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
   const description = { index: 5, term: 1, configuration };
   const snapshot = { description, stateBytes: 10, chunks: slowly() };
-  expect(await sendSnapshot(link, clusterId, messageOf(description), snapshot, log)).toBe(false);
+  expect(await sendSnapshot(link, clusterId, createMessage(description), snapshot, log)).toBe(
+    false,
+  );
   expect(unhandled).toEqual([]);
 });

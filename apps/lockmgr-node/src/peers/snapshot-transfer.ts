@@ -7,7 +7,7 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import type { ClientWritableStream } from '@grpc/grpc-js';
 import { raceDeadline } from '@windlass/base';
-import { asBuffer, pathOf } from '@windlass/grpc';
+import { asBuffer, getMethodPath } from '@windlass/grpc';
 import { LockMachine, UnknownVersionError } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import {
@@ -33,7 +33,7 @@ const transferDeadlineMs = 300_000;
  */
 const pieceDeadlineMs = 10_000;
 
-const installPath = pathOf(RaftService.method.installSnapshot);
+const installPath = getMethodPath(RaftService.method.installSnapshot);
 
 /** Sends the newest snapshot to a peer. Resolves with whether it arrived; never rejects. */
 export async function sendSnapshot(
@@ -112,9 +112,9 @@ async function storeAlone(runner: ReplicaRunner, call: AsyncIterable<Buffer>): P
 
 async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promise<Message> {
   const pieces = call[Symbol.asyncIterator]();
-  const first = await nextOf(pieces);
+  const first = await readNextChunk(pieces);
   if (first.done === true) throw new LockFailure(LockCode.Invalid, 'message: is missing');
-  const message = descriptionOf(first.value, runner);
+  const message = decodeHeader(first.value, runner);
   const { snapshot } = message;
   if (snapshot === null) throw new LockFailure(LockCode.Invalid, 'snapshot: is missing');
   if (runner.replica.awaitsSnapshot) {
@@ -122,8 +122,12 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   }
   const restore = LockMachine.restore();
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    for (let next = await nextOf(pieces); next.done !== true; next = await nextOf(pieces)) {
-      const { chunk } = pieceOf(next.value);
+    for (
+      let next = await readNextChunk(pieces);
+      next.done !== true;
+      next = await readNextChunk(pieces)
+    ) {
+      const { chunk } = decodeRequest(next.value);
       restore.push(chunk);
       yield chunk;
     }
@@ -143,14 +147,14 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   return message;
 }
 
-function nextOf(pieces: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
+function readNextChunk(pieces: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
   return raceDeadline(pieces.next(), pieceDeadlineMs, () => {
     throw new LockFailure(LockCode.Unavailable, 'the sender has stopped sending the snapshot');
   });
 }
 
-function descriptionOf(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Message {
-  const request = pieceOf(bytes);
+function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Message {
+  const request = decodeRequest(bytes);
   if (Number(request.clusterId) !== clusterId) {
     throw new LockFailure(
       LockCode.Invalid,
@@ -164,7 +168,7 @@ function descriptionOf(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Mes
   return decoded.value;
 }
 
-function pieceOf(bytes: Uint8Array): InstallSnapshotRequest {
+function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   try {
     return fromBinary(InstallSnapshotRequestSchema, bytes);
   } catch (cause) {

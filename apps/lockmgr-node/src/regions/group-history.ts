@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replaceFile } from '../base/files.ts';
-import { peersOf } from '../base/settings.ts';
+import { parsePeers } from '../base/settings.ts';
 
 export type GroupHistory = {
   /** IDs of this node's groups, in order. The last one is its group now; 0 if it has none. */
@@ -22,7 +22,7 @@ const fileName = 'regions-history.json';
 export async function readHistory(folder: string, peers: readonly string[]): Promise<GroupHistory> {
   const known = await read(join(folder, fileName));
   const regions = new Map(
-    peersOf([...known.peers, ...peers]).map(({ address, name }) => [name, address]),
+    parsePeers([...known.peers, ...peers]).map(({ address, name }) => [name, address]),
   );
   return { ...known, peers: [...regions].map(([name, address]) => `${name}=${address}`) };
 }

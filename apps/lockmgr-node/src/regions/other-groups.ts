@@ -15,7 +15,7 @@ import { LockCode } from '@windlass/lock-wire';
 import { ProbeRequestSchema, type RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { peersOf } from '../base/settings.ts';
+import { parsePeers } from '../base/settings.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import { type GroupHistory, withGroup, writeHistory } from './group-history.ts';
 import { memberName } from './region-routes.ts';
@@ -59,19 +59,21 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   const { dataFolder, group, log, region } = deps;
   const { peerCalls } = group.network;
   let { history } = deps;
-  group.suspend(failureOf(history.rivals));
+  group.suspend(toSuspensionError(history.rivals));
 
   /** Any node of the other region can answer. Without an answer, nothing has changed. */
   async function isRivalNow(id: string, own: Claim): Promise<boolean> {
     const request = create(ProbeRequestSchema);
     const probed = await peerCalls.probe(memberName(id, ''), request, probeDeadlineMs);
     const response = probed.ok ? probed.value.region : undefined;
-    return response === undefined ? history.rivals.includes(id) : isRival(own, claimOf(response));
+    return response === undefined
+      ? history.rivals.includes(id)
+      : isRival(own, toRegionGroups(response));
   }
 
   async function findRivals(groups: readonly number[]): Promise<readonly string[]> {
     // Without a recovery by force, all regions of the group are in the settings.
-    const earlier = groups.length > 1 ? peersOf(history.peers).map(({ name }) => name) : [];
+    const earlier = groups.length > 1 ? parsePeers(history.peers).map(({ name }) => name) : [];
     const known = [...new Set([...region.peers, ...history.rivals, ...earlier])].toSorted();
     const own = { ...region, groups };
     const found = await Promise.all(known.map((id) => isRivalNow(id, own)));
@@ -87,7 +89,7 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
     history = { ...next, rivals };
     await writeHistory(dataFolder, history);
     if (!isChanged) return;
-    const failure = failureOf(rivals);
+    const failure = toSuspensionError(rivals);
     if (failure === null) log.info('other_group_gone');
     else log.error('other_group_found', { regions: rivals, problem: failure.message });
     group.suspend(failure);
@@ -104,11 +106,11 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   };
 }
 
-function claimOf({ groups, id, peers }: RegionDescription): Claim {
+function toRegionGroups({ groups, id, peers }: RegionDescription): Claim {
   return { id, peers, groups: groups.map(Number) };
 }
 
-function failureOf(rivals: readonly string[]): LockFailure | null {
+function toSuspensionError(rivals: readonly string[]): LockFailure | null {
   if (rivals.length === 0) return null;
   const message =
     `GLOBAL locks are stopped: there is another group, with ${rivals.join(', ')}, which would grant the same locks. ` +

@@ -7,7 +7,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { create } from '@bufbuild/protobuf';
 import { credentials } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
-import { asBuffer, callMetadata, pathOf, serve, startGrpcServer } from '@windlass/grpc';
+import { asBuffer, callMetadata, getMethodPath, serve, startGrpcServer } from '@windlass/grpc';
 import {
   ExchangeResponseSchema,
   ProbeRequestSchema,
@@ -53,7 +53,7 @@ beforeAll(async () => {
   // Nothing arrives, as on a network that drops all packets.
   const silent = createServer().listen(0, '127.0.0.1');
   await once(silent, 'listening');
-  entries.cutOff = await startEntry(portOf(silent));
+  entries.cutOff = await startEntry(getPort(silent));
   entries.connected = await startEntry(node.port);
   return async () => {
     silent.close();
@@ -65,7 +65,7 @@ function unused(): never {
   throw new Error('not called');
 }
 
-function portOf(server: ReturnType<typeof createServer>): number {
+function getPort(server: ReturnType<typeof createServer>): number {
   const address = server.address();
   return typeof address === 'object' ? required(address, 'an address').port : 0;
 }
@@ -123,7 +123,7 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
       grpcHost: '127.0.0.1',
       grpcPort: 1,
       peers: [],
-      regionPeers: [`west=127.0.0.1:${portOf(balancer)}`],
+      regionPeers: [`west=127.0.0.1:${getPort(balancer)}`],
       regionToken: token,
     },
     {},
@@ -162,7 +162,7 @@ it('forwarded calls of clients find another way', { timeout: timeoutMs }, async 
       target,
       (client) =>
         new Promise((resolve) => {
-          const path = pathOf(RaftService.method.probe);
+          const path = getMethodPath(RaftService.method.probe);
           const nothing = new Uint8Array(0);
           const answered = (error: unknown) => resolve(error);
           client.makeUnaryRequest(

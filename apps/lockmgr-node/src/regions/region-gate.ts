@@ -6,7 +6,13 @@
  */
 import type { DescService } from '@bufbuild/protobuf';
 import { type Metadata, status } from '@grpc/grpc-js';
-import { callMetadata, GrpcError, pathOf, peerOf, type ServedService } from '@windlass/grpc';
+import {
+  callMetadata,
+  GrpcError,
+  getMethodPath,
+  getPeerIdentity,
+  type ServedService,
+} from '@windlass/grpc';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
@@ -39,17 +45,17 @@ export function regionGate(deps: RegionGatewayDeps): readonly ServedService[] {
 function forwardedService(service: DescService, deps: RegionGatewayDeps): ServedService {
   const { connections, guard, settings, headers } = deps;
   const nodes = nodesOfRegion(settings);
-  const paths = service.methods.map((method) => [method.localName, pathOf(method)] as const);
+  const paths = service.methods.map((method) => [method.localName, getMethodPath(method)] as const);
   const handle = (path: string) => (stream: ByteStream) => {
     try {
-      guard.require(stream.metadata, peerOf(stream));
+      guard.require(stream.metadata, getPeerIdentity(stream));
       const named = String(stream.metadata.get(memberKey)[0] ?? '');
       // Without a name, any node can answer: this one.
       const address = nodes.get(named === '' ? settings.nodeName : named);
       if (address === undefined) {
         throw new GrpcError(status.UNAVAILABLE, `region ${settings.regionId} has no node ${named}`);
       }
-      const metadata = metadataOf(stream.metadata, headers);
+      const metadata = buildForwardedMetadata(stream.metadata, headers);
       const forwarded = connections.use(address, async (client) => {
         // The caller learns it soon, and tries another node of this region.
         await connected(client, address);
@@ -67,7 +73,7 @@ function forwardedService(service: DescService, deps: RegionGatewayDeps): Served
   };
 }
 
-function metadataOf(given: Metadata, headers: CallHeaders): Metadata {
+function buildForwardedMetadata(given: Metadata, headers: CallHeaders): Metadata {
   const marks = { [groupKey]: regionsGroup, [forwardedKey]: '1' };
   const metadata = callMetadata({ ...headers, ...marks }, null);
   for (const key of keptKeys) for (const value of given.get(key)) metadata.add(key, value);

@@ -4,7 +4,7 @@
  * where any node forwards the call to the named one (region-gate.ts).
  */
 
-import { type LockmgrSettings, peersOf } from '../base/settings.ts';
+import { type LockmgrSettings, parsePeers } from '../base/settings.ts';
 import { type CallHeaders, type FindRoute, groupKey, regionsGroup } from '../peers/routes.ts';
 
 /** Metadata: the node of the region that the call is for. */
@@ -25,7 +25,7 @@ export function memberName(region: string, node: string): string {
 /** The nodes of this region, by name. A region with one node may have no LOCKMGR_PEERS. */
 export function nodesOfRegion(settings: RegionSettings): ReadonlyMap<string, string> {
   const { grpcHost, grpcPort, nodeName, peers } = settings;
-  const nodes = peersOf(peers).map(({ address, name }) => [name, address] as const);
+  const nodes = parsePeers(peers).map(({ address, name }) => [name, address] as const);
   return new Map(nodes.length > 0 ? nodes : [[nodeName, `${grpcHost}:${grpcPort}`]]);
 }
 
@@ -33,7 +33,7 @@ export function nodesOfRegion(settings: RegionSettings): ReadonlyMap<string, str
 export function regionRoutes(settings: RegionSettings, headers: CallHeaders): FindRoute {
   const { regionId, regionPeers } = settings;
   const nodes = nodesOfRegion(settings);
-  const regions = new Map(peersOf(regionPeers).map(({ address, name }) => [name, address]));
+  const regions = new Map(parsePeers(regionPeers).map(({ address, name }) => [name, address]));
   return (address) => {
     const [region = '', node = ''] = address.split('/');
     return {

@@ -51,7 +51,7 @@ export type Regions = {
 /** Call this only if the regions can prove their identity (missingForRegions in config.ts). */
 export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   const { log, metrics, scope } = deps;
-  const settings = settingsOf(deps.settings);
+  const settings = toGlobalGroupSettings(deps.settings);
   const { dataFolder } = deps.settings;
   const history = await openHistory(dataFolder, settings.regionPeers, log);
   const name = memberName(settings.regionId, settings.nodeName);
@@ -121,7 +121,7 @@ async function openHistory(
 }
 
 /** The node's settings, adapted for the group over all regions. */
-export function settingsOf(settings: LockmgrSettings): LockmgrSettings {
+export function toGlobalGroupSettings(settings: LockmgrSettings): LockmgrSettings {
   return overrideSettings(settings, {
     dataFolder: regionsFolder(settings.dataFolder),
     electionTimeoutMs,

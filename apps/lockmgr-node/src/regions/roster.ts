@@ -7,7 +7,7 @@ import { status } from '@grpc/grpc-js';
 import type { GrpcError } from '@windlass/grpc';
 import { ProbeRequestSchema, type RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
-import { type PeerAddress, peersOf } from '../base/settings.ts';
+import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { memberName, nodesOfRegion, type RegionSettings } from './region-routes.ts';
 
@@ -23,7 +23,7 @@ type RosterDeps = {
 /** What this node reports about its region to the others. */
 export function describeRegion(settings: RegionSettings) {
   const nodes = [...nodesOfRegion(settings).keys()];
-  const peers = peersOf(settings.regionPeers).map(({ name }) => name);
+  const peers = parsePeers(settings.regionPeers).map(({ name }) => name);
   return { id: settings.regionId, nodes, peers };
 }
 
@@ -42,7 +42,9 @@ export function createRoster({ calls, log, settings }: RosterDeps) {
   async function probeRegion(region: string): Promise<void> {
     const address = memberName(region, '');
     const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
-    const problem = probed.ok ? problemOf(own, region, probed.value.region) : whyNot(probed.error);
+    const problem = probed.ok
+      ? findMismatch(own, region, probed.value.region)
+      : whyNot(probed.error);
     if (problem === null && probed.ok) known.set(region, probed.value.region?.nodes ?? []);
     else logProblem(region, problem ?? '');
   }
@@ -71,7 +73,7 @@ function whyNot({ code, message }: GrpcError): string {
   return `can't be reached. Do its nodes run, with REGION_PEERS and REGION_TOKEN? ${message}`;
 }
 
-function problemOf(
+function findMismatch(
   own: ReturnType<typeof describeRegion>,
   region: string,
   response: RegionDescription | undefined,

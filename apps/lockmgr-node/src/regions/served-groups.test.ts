@@ -10,7 +10,7 @@ import { servedGroups } from './served-groups.ts';
 
 type Handler = (stream: ByteStream) => void;
 
-function serviceOf(session: Handler): ServedService {
+function createService(session: Handler): ServedService {
   return { service: LockService, definition: {}, implementation: () => ({ session }) };
 }
 
@@ -28,10 +28,10 @@ it.each([
   async (scope, group) => {
     const read: (readonly [group: string, frame: Buffer])[] = [];
     const served = servedGroups(
-      serviceOf((stream) => {
+      createService((stream) => {
         stream.on('data', (frame: Buffer) => read.push(['regional', frame]));
       }),
-      serviceOf((stream) => {
+      createService((stream) => {
         // There is no leader yet.
         stream.pause();
         setImmediate(() => {

@@ -58,11 +58,11 @@ function bySession(here: Handler, there: Handler) {
 /** In some requests, the scope is in the lock to acquire or release. */
 function isGlobal(request: unknown): boolean {
   const scope =
-    memberOf(request, 'scope') ??
-    memberOf(memberOf(request, 'acquire') ?? memberOf(request, 'release'), 'scope');
+    getProperty(request, 'scope') ??
+    getProperty(getProperty(request, 'acquire') ?? getProperty(request, 'release'), 'scope');
   return scope === LockScope.Global;
 }
 
-function memberOf(value: unknown, name: string): unknown {
+function getProperty(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
 }

@@ -9,7 +9,7 @@ import {
 import { createLog } from '@windlass/telemetry';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { firstState, imageOf } from '../bootstrap/first-state.ts';
+import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { newMember } from '../testing/new-member.ts';
 import { Images } from './images.ts';
 import { persistBatch } from './replica-runner.ts';
@@ -39,7 +39,7 @@ const enough = {
 };
 
 /** A member whose disk is simulated by the test. */
-async function memberOf(folder: string, startEntries: readonly Entry[] = []) {
+async function openMember(folder: string, startEntries: readonly Entry[] = []) {
   const { replica, wal } = await newMember(folder, { clusterId, nodeId });
   await wal.close();
   const saved: number[] = [];
@@ -62,7 +62,7 @@ async function memberOf(folder: string, startEntries: readonly Entry[] = []) {
 
 it("are taken even if this node's disk always lags behind the applied state", async () => {
   const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await memberOf(folder.path);
+  const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, 1));
   replica.turn(performance.now());
   for (let index = 2; index < 10; index += 1) {
@@ -83,7 +83,7 @@ it('include the log from before a restart, and wait until it is applied', async 
   const folder = temporaryFolder();
   const second = { index: 2, term: 1, kind: EntryKind.Empty, data: new Uint8Array() };
   const found = [...enough.entries, second];
-  const { replica, saved, snapshots } = await memberOf(folder.path, found);
+  const { replica, saved, snapshots } = await openMember(folder.path, found);
   for (const index of [1, 2]) {
     replica.receive(entriesFrom(index, index));
     replica.turn(performance.now());
@@ -98,7 +98,7 @@ it('include the log from before a restart, and wait until it is applied', async 
 
 it('keep the log that the previous one needs as a replacement', async () => {
   const folder = temporaryFolder();
-  const { compacted, replica, saved, snapshots } = await memberOf(folder.path);
+  const { compacted, replica, saved, snapshots } = await openMember(folder.path);
   for (const index of [1, 2, 3]) {
     replica.receive(entriesFrom(index, index));
     replica.turn(performance.now());
@@ -115,7 +115,7 @@ it('keep the log that the previous one needs as a replacement', async () => {
 
 it("don't delay the shutdown of a node", async () => {
   const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await memberOf(folder.path);
+  const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, 1));
   replica.turn(performance.now());
   snapshots.onDurable(enough);
@@ -130,7 +130,7 @@ it.each([
   { entries: 100, entryBytes: 512 * 1024, kept: 63 },
 ])('leave $kept of $entries entries with $entryBytes bytes in memory', async (each) => {
   const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await memberOf(folder.path);
+  const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, each.entries, new Uint8Array(each.entryBytes)));
   while (replica.turn(performance.now()).nextTurnMs !== null);
   replica.persisted();
@@ -148,7 +148,7 @@ it("aren't taken of a state that the leader has just sent", async () => {
     const members = [{ id: 8, name: 'lockmgr-1', address: '127.0.0.1:2' }];
     const configuration = { voters: [8], outgoing: [], learners: [], members };
     const { description, machine } = firstState(configuration, 1);
-    await wal.receiveSnapshot(description, imageOf(machine));
+    await wal.receiveSnapshot(description, streamSnapshot(machine));
     const message = fromLeader({ kind: MessageKind.Snapshot, snapshot: description });
     replica.receivedSnapshot({ message, machine });
     await persistBatch(wal, required(replica.turn(performance.now()).persist, 'a write'));

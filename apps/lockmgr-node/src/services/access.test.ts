@@ -22,7 +22,7 @@ const local: PeerIdentity = { address: '127.0.0.1:5000', certificate: null };
 const remote: PeerIdentity = { address: '10.0.0.9:5000', certificate: null };
 
 const denied: object[] = [];
-function rulesOf(settings: AccessSettings, peers: Peers) {
+function createRules(settings: AccessSettings, peers: Peers) {
   return createAccessRules(settings, peers, (caller) => denied.push(caller));
 }
 
@@ -39,19 +39,19 @@ function bearer(token: string): Metadata {
 
 describe('an operator', () => {
   it('is any loopback caller, if nothing is set that proves an identity', () => {
-    const rules = rulesOf(none, unguarded);
+    const rules = createRules(none, unguarded);
     expect(rules.requireOperator(new Metadata(), local)).toContain('127.0.0.1');
     const sidecar = { ...local, address: '127.0.0.6:5000' };
     for (const peer of [remote, sidecar]) {
       expect(() => rules.requireOperator(new Metadata(), peer)).toThrow('ADMIN_TOKEN');
     }
     // Other machines can connect to this node, maybe through a proxy next to it.
-    const guarded = rulesOf(none, nodesOnly);
+    const guarded = createRules(none, nodesOnly);
     expect(() => guarded.requireOperator(new Metadata(), local)).toThrow('PEER_TOKEN');
   });
 
   it('has the token, from any address', () => {
-    const rules = rulesOf({ ...none, adminToken: 'correct-horse-battery' }, unguarded);
+    const rules = createRules({ ...none, adminToken: 'correct-horse-battery' }, unguarded);
     expect(rules.requireOperator(bearer('correct-horse-battery'), remote)).toBe('admin token');
     for (const wrong of ['', 'correct-horse-batterz', 'correct-horse-battery-']) {
       expect(() => rules.requireOperator(bearer(wrong), local)).toThrow('ADMIN_TOKEN');
@@ -64,7 +64,7 @@ describe('an operator', () => {
   });
 
   it('has a certificate with a name from the settings', () => {
-    const rules = rulesOf({ ...none, adminNames: ['ops'] }, unguarded);
+    const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
     expect(rules.requireOperator(new Metadata(), named('ops'))).toBe('ops');
     expect(() => rules.requireOperator(new Metadata(), named('app'))).toThrow('ADMIN');
   });
@@ -78,28 +78,28 @@ describe('an operator whose call was forwarded by a node', () => {
   };
 
   it('has the name that the node sends, with any letters', () => {
-    const rules = rulesOf({ ...none, adminNames: ['ops'] }, nodesOnly);
-    expect(rules.operatorOf(claim('Jörg'), remote)).toBe('Jörg');
+    const rules = createRules({ ...none, adminNames: ['ops'] }, nodesOnly);
+    expect(rules.findOperator(claim('Jörg'), remote)).toBe('Jörg');
   });
 
   it("is rejected if the caller isn't a node, whatever else it sends", () => {
-    const rules = rulesOf({ ...none, adminNames: ['ops'] }, nodesOnly);
+    const rules = createRules({ ...none, adminNames: ['ops'] }, nodesOnly);
     const forged = new Metadata();
     forged.set(operatorKey, Buffer.from('ops'));
-    expect(() => rules.operatorOf(forged, named('app'))).toThrow('no node');
+    expect(() => rules.findOperator(forged, named('app'))).toThrow('no node');
   });
 
   it("is ignored if nodes can't prove that they are nodes", () => {
-    const rules = rulesOf({ ...none, adminNames: ['ops'] }, unguarded);
-    expect(rules.operatorOf(claim('ops'), remote)).toBeNull();
-    expect(rules.operatorOf(claim('root'), named('ops'))).toBe('ops');
+    const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
+    expect(rules.findOperator(claim('ops'), remote)).toBeNull();
+    expect(rules.findOperator(claim('root'), named('ops'))).toBe('ops');
   });
 
   it("isn't confused with the node itself, which has the same rights", () => {
-    const rules = rulesOf({ ...none, adminNames: ['node'] }, nodesOnly);
+    const rules = createRules({ ...none, adminNames: ['node'] }, nodesOnly);
     const own = bearer('token-of-the-nodes');
-    expect(rules.operatorOf(own, remote)).toBe('node at 10.0.0.9:5000');
+    expect(rules.findOperator(own, remote)).toBe('node at 10.0.0.9:5000');
     own.set(forwardedKey, '1');
-    for (const peer of [remote, named('node')]) expect(rules.operatorOf(own, peer)).toBeNull();
+    for (const peer of [remote, named('node')]) expect(rules.findOperator(own, peer)).toBeNull();
   });
 });

@@ -14,14 +14,14 @@ import { bearerToken, type PeerIdentity } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockmgrSettings } from '../base/settings.ts';
-import { namesOf, type PeerGuard } from '../peers/peer-guard.ts';
+import { getCertificateNames, type PeerGuard } from '../peers/peer-guard.ts';
 
 export type AccessRules = {
   /**
    * The operator's name for the audit log, or null for other callers. Throws UNAUTHENTICATED or
    * PERMISSION_DENIED if the caller pretends to be a node.
    */
-  readonly operatorOf: (metadata: Metadata, peer: PeerIdentity) => string | null;
+  readonly findOperator: (metadata: Metadata, peer: PeerIdentity) => string | null;
   /** The same, but throws PERMISSION_DENIED for other callers. */
   readonly requireOperator: (metadata: Metadata, peer: PeerIdentity) => string;
 };
@@ -44,7 +44,7 @@ export function createAccessRules(
   const { adminNames } = settings;
   const hasRule = settings.adminToken !== null || adminNames.length > 0;
 
-  function operatorOf(metadata: Metadata, peer: PeerIdentity): string | null {
+  function findOperator(metadata: Metadata, peer: PeerIdentity): string | null {
     if (peers.isGuarded) {
       const [forwarded] = metadata.get(operatorKey);
       if (forwarded !== undefined) {
@@ -57,7 +57,7 @@ export function createAccessRules(
     const token = bearerToken(metadata, operatorTokenKey) ?? bearerToken(metadata);
     const { adminToken } = settings;
     if (adminToken !== null && token !== null && same(adminToken, token)) return 'admin token';
-    const name = namesOf(peer).find((each) => adminNames.includes(each));
+    const name = getCertificateNames(peer).find((each) => adminNames.includes(each));
     if (name !== undefined) return name;
     if (peers.isNode(metadata, peer)) return `node at ${peer.address}`;
     const isLocal = !peers.isGuarded && !hasRule && isLoopback(peer.address);
@@ -65,9 +65,9 @@ export function createAccessRules(
   }
 
   return {
-    operatorOf,
+    findOperator,
     requireOperator: (metadata, peer) => {
-      const operator = operatorOf(metadata, peer);
+      const operator = findOperator(metadata, peer);
       if (operator !== null) return operator;
       const reason = bearerToken(metadata) === null ? 'no token' : 'wrong token';
       onDenied({ address: peer.address, reason });

@@ -10,7 +10,7 @@ import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
 import type { Images } from '../replica/images.ts';
 import type { CatchUp } from './catch-up.ts';
-import { contextOf } from './stream-context.ts';
+import { createStreamContext } from './stream-context.ts';
 
 /** The first bytes of a backup of this format. */
 export const backupMark = Buffer.from('WINDLASS LOCKS 1\n');
@@ -32,7 +32,7 @@ export async function sendBackup<Response>(
   stream: ServerWritableStream<unknown, Response>,
   respond: (chunk: Uint8Array) => Response,
 ): Promise<void> {
-  const context = contextOf(stream);
+  const context = createStreamContext(stream);
   await catchUp(anyKey, context);
   await sendImage(calls.runner().images, stream, respond, context.signal);
   stream.end();
@@ -48,7 +48,7 @@ export function sendImage(
   return images.lend(async ({ image }, recalled) => {
     const interrupted = AbortSignal.any([cancelled, recalled]);
     stream.write(respond(backupMark));
-    for (const chunk of chunksOf(image)) {
+    for (const chunk of splitIntoChunks(image)) {
       if (cancelled.aborted) return;
       if (recalled.aborted) {
         const message =
@@ -62,7 +62,7 @@ export function sendImage(
 }
 
 /** Splits large pieces. A session is always one piece, whatever its size. */
-export function* chunksOf({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
+export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
   for (let piece = next(pieceBytes); piece !== null; piece = next(pieceBytes)) {
     for (let at = 0; at < piece.length; at += chunkBytesMax) {
       yield piece.subarray(at, at + chunkBytesMax);

@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import { expect, it } from 'vitest';
-import { clientAddresses, clientKey, networkOf } from './client-address.ts';
+import { clientAddresses, clientKey, toClientNetwork } from './client-address.ts';
 
 it.each([
   ['10.0.0.9:5000', '10.0.0.9'],
@@ -10,7 +10,7 @@ it.each([
   ['fe80::1:2%eth0:5000', 'fe80:0:0:0::/64'],
   ['::1:5000', '0:0:0:0::/64'],
 ])('a client at %s belongs to %s', (address, network) => {
-  expect(networkOf(address)).toBe(network);
+  expect(toClientNetwork(address)).toBe(network);
 });
 
 it('only nodes can say for which client they call', () => {
@@ -18,7 +18,7 @@ it('only nodes can say for which client they call', () => {
   metadata.set(clientKey, '10.0.0.1');
   const peer = { address: '10.0.0.9:5000', certificate: null };
   expect(clientAddresses({ isNode: () => true })(metadata, peer)).toBe('10.0.0.1');
-  const clientOf = clientAddresses({ isNode: () => false });
-  expect(clientOf(metadata, peer)).toBe('10.0.0.9');
-  expect(clientOf(metadata, { ...peer, address: 'unknown' })).toBeNull();
+  const getClientAddress = clientAddresses({ isNode: () => false });
+  expect(getClientAddress(metadata, peer)).toBe('10.0.0.9');
+  expect(getClientAddress(metadata, { ...peer, address: 'unknown' })).toBeNull();
 });

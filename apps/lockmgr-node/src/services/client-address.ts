@@ -11,16 +11,16 @@ export const clientKey = 'windlass-client';
  * Returns the address of the caller. If another node forwards the call, that of its client. Null if
  * the caller is already gone.
  */
-export type ClientOf = (metadata: Metadata, peer: PeerIdentity) => string | null;
+export type ClientAddressResolver = (metadata: Metadata, peer: PeerIdentity) => string | null;
 
 /** The address that grpc-js returns for a closed stream. */
 const closedStreamAddress = 'unknown';
 
-export function clientAddresses(peers: Pick<PeerGuard, 'isNode'>): ClientOf {
+export function clientAddresses(peers: Pick<PeerGuard, 'isNode'>): ClientAddressResolver {
   return (metadata, peer) => {
     const [forwarded] = metadata.get(clientKey);
     if (forwarded !== undefined && peers.isNode(metadata, peer)) return forwarded.toString();
-    return peer.address === closedStreamAddress ? null : networkOf(peer.address);
+    return peer.address === closedStreamAddress ? null : toClientNetwork(peer.address);
   };
 }
 
@@ -29,7 +29,7 @@ const groups = 8;
 const networkGroups = 4;
 
 /** @param address with a port, and without brackets, as Node.js returns it */
-export function networkOf(address: string): string {
+export function toClientNetwork(address: string): string {
   const host = address.replace(/:\d+$/, '').replace(/^::ffff:(?=[\d.]+$)/, '');
   if (!isIPv6(host)) return host;
   const [head = [], tail = []] = host.split('::').map((part) => part.split(':').filter(Boolean));

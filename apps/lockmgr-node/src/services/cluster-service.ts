@@ -4,7 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { peerOf, type ServedService, serve, type UnaryContext } from '@windlass/grpc';
+import { getPeerIdentity, type ServedService, serve, type UnaryContext } from '@windlass/grpc';
 import type { CallRequest } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import { ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
@@ -129,7 +129,7 @@ export function clusterService(deps: ClusterServiceDeps, members: MemberCalls): 
     backup: (stream: ServerWritableStream<BackupRequest, BackupResponse>) => {
       const actor = requireOperator(deps, {
         metadata: stream.metadata,
-        peer: () => peerOf(stream),
+        peer: () => getPeerIdentity(stream),
       });
       log.info('backup_requested', { actor });
       return sendBackup(deps, stream, (chunk) => create(BackupResponseSchema, { chunk }));
@@ -152,7 +152,7 @@ async function statusWithLeader(
   { withLeader }: StatusRequest,
   context: UnaryContext,
 ): Promise<StatusResponse> {
-  const own = statusOf(deps);
+  const own = buildStatus(deps);
   const needsLeader = withLeader || deps.group.scope === LockScope.Global;
   if (!needsLeader || own.role === 'leader' || own.leaderAddress === '') return own;
   const atLeader = deps.forwarding.unary(ClusterService.method.status, () =>
@@ -163,11 +163,11 @@ async function statusWithLeader(
     pause(leaderStatusDeadlineMs, context.signal).then(() => null),
   ]);
   // There may have been an election in the meantime.
-  if (response?.role !== 'leader') return statusOf(deps);
+  if (response?.role !== 'leader') return buildStatus(deps);
   return { ...own, regions: response.regions, ...(withLeader ? { leader: response } : {}) };
 }
 
-function statusOf({ buildVersion, group, region }: ClusterServiceDeps): StatusResponse {
+function buildStatus({ buildVersion, group, region }: ClusterServiceDeps): StatusResponse {
   const { foundLeader, isSuspended, runner, self } = group;
   const common = { memberId: BigInt(self.id), name: self.name, region, buildVersion };
   if (runner === null) {
@@ -189,7 +189,7 @@ function statusOf({ buildVersion, group, region }: ClusterServiceDeps): StatusRe
     appliedIndex: BigInt(replica.machine.appliedIndex),
     lastIndex: BigInt(status.lastIndex),
     snapshotIndex: BigInt(runner.wal.stats().snapshotIndex),
-    members: membersOf(status.configuration, status.progress),
+    members: toMemberMessages(status.configuration, status.progress),
     machineVersion: counts.version,
     sessionCount: BigInt(counts.sessions),
     lockCount: BigInt(counts.locks),
@@ -199,7 +199,7 @@ function statusOf({ buildVersion, group, region }: ClusterServiceDeps): StatusRe
   });
 }
 
-function membersOf(
+function toMemberMessages(
   configuration: Configuration,
   progress: RaftStatus['progress'],
 ): MemberMessage[] {
@@ -262,7 +262,7 @@ async function addMember(
   const { machineVersionMax } = probed.value;
   const addition = { kind: 'add-member', member, machineVersionMax } as const;
   const configuration = isMember ? before : await change(calls, addition, context);
-  const added = membersOf(configuration, progressIn(calls)).find(
+  const added = toMemberMessages(configuration, progressIn(calls)).find(
     ({ id }) => Number(id) === member.id,
   );
   return create(AddMemberResponseSchema, added === undefined ? {} : { member: added });
@@ -280,7 +280,7 @@ async function removeMember(
   );
   if (member === undefined) throw new LockFailure(LockCode.NotFound, 'id, name: no such member');
   const configuration = await change(calls, { kind: 'remove-member', id: member.id }, context);
-  const members = membersOf(configuration, progressIn(calls));
+  const members = toMemberMessages(configuration, progressIn(calls));
   return create(RemoveMemberResponseSchema, { members });
 }
 

@@ -45,7 +45,7 @@ export class EventHistory {
 
   add(events: IndexedEvents): void {
     this.#kept.push(events);
-    this.#bytes += bytesOf(events);
+    this.#bytes += estimateBytes(events);
     // Deletes half of them at once. Each deletion moves all remaining entries.
     if (this.#kept.length >= 2 * entriesMax || this.#bytes >= 2 * bytesMax) this.#trim();
   }
@@ -54,7 +54,7 @@ export class EventHistory {
   reset(appliedIndex: number): void {
     // Later entries may have been applied in the same turn.
     this.#kept = this.#kept.filter(({ index }) => index > appliedIndex);
-    this.#bytes = this.#kept.reduce((bytes, events) => bytes + bytesOf(events), 0);
+    this.#bytes = this.#kept.reduce((bytes, events) => bytes + estimateBytes(events), 0);
     this.#completeAfter = appliedIndex;
   }
 
@@ -73,7 +73,7 @@ export class EventHistory {
     for (const each of this.#kept) {
       if (each.index <= index) continue;
       if (bytes >= partBytesMax) break;
-      bytes += bytesOf(each);
+      bytes += estimateBytes(each);
       events.push(each);
     }
     return { gap, events };
@@ -95,7 +95,7 @@ export class EventHistory {
     for (const each of this.#kept.toReversed()) {
       if (this.#kept.length - first >= entriesMax || this.#bytes >= bytesMax) break;
       first -= 1;
-      this.#bytes += bytesOf(each);
+      this.#bytes += estimateBytes(each);
       this.#completeAfter = each.index - 1;
     }
     this.#kept = this.#kept.slice(first);
@@ -105,7 +105,7 @@ export class EventHistory {
 /** Size of an event without its key and metadata. */
 const eventBytes = 100;
 
-function bytesOf({ events }: IndexedEvents): number {
+function estimateBytes({ events }: IndexedEvents): number {
   let bytes = eventBytes;
   for (const { key, metadata } of events) bytes += eventBytes + key.length + metadata.length;
   return bytes;

@@ -3,7 +3,7 @@
  * leader changes, the stream ends, and the client resumes its session in a new one.
  */
 import type { Metadata } from '@grpc/grpc-js';
-import { callMetadata, pathOf, peerOf, statusOf } from '@windlass/grpc';
+import { callMetadata, getMethodPath, getPeerIdentity, statusOf } from '@windlass/grpc';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
@@ -11,13 +11,13 @@ import type { LockCalls } from '../group/lock-calls.ts';
 import { connected, type LeaderConnections } from '../peers/leader-connections.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { forwardedKey } from './access.ts';
-import { type ClientOf, clientKey } from './client-address.ts';
+import { type ClientAddressResolver, clientKey } from './client-address.ts';
 import { type ByteStream, relay } from './relay.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
 import { serveSession } from './session-stream.ts';
 
-const sessionPath = pathOf(LockService.method.session);
+const sessionPath = getMethodPath(LockService.method.session);
 
 /** Metadata: `no` if the client can't connect to the leader. */
 const redirectKey = 'windlass-redirect';
@@ -25,7 +25,7 @@ const redirectKey = 'windlass-redirect';
 export type ForwardedSessionDeps = {
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
-  readonly clientOf: ClientOf;
+  readonly getClientAddress: ClientAddressResolver;
   readonly findRoute: FindRoute;
   readonly connections: LeaderConnections;
   readonly quota: SessionQuota;
@@ -41,7 +41,7 @@ export async function serveOrForwardSession(
   deps: ForwardedSessionDeps,
   stream: ByteStream,
 ): Promise<void> {
-  const { calls, checks, clientOf, connections, findRoute, quota } = deps;
+  const { calls, checks, getClientAddress, connections, findRoute, quota } = deps;
   stream.pause();
   const cancelled = new AbortController();
   stream.once('cancelled', () => cancelled.abort());
@@ -50,7 +50,7 @@ export async function serveOrForwardSession(
       signal: cancelled.signal,
       onCancelled: (listener) => cancelled.signal.addEventListener('abort', listener),
     });
-    const client = clientOf(stream.metadata, peerOf(stream));
+    const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
     if (stream.cancelled || client === null) return;
     if (address === '') {
       serveSession({ runner: calls.runner(), checks, quota, client }, stream, 'end');

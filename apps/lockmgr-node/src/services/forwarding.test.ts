@@ -38,7 +38,7 @@ function forwardingTo(leaderAddress: string) {
     connections,
     findRoute: directRoutes({}),
     access: createAccessRules({ adminToken: null, adminNames: [] }, guard, () => undefined),
-    clientOf: () => '127.0.0.1',
+    getClientAddress: () => '127.0.0.1',
     guard,
   });
   return { ...forwarding, close: () => connections.close() };
@@ -69,7 +69,7 @@ function startLeader(probe: (context: UnaryContext) => Promise<never>) {
 const doesNotLead = () =>
   Promise.reject(new LockFailure(LockCode.NotLeader, "this node isn't the leader"));
 
-function contextOf(signal: AbortSignal): UnaryContext {
+function createContext(signal: AbortSignal): UnaryContext {
   return {
     metadata: new Metadata(),
     signal,
@@ -82,7 +82,7 @@ function contextOf(signal: AbortSignal): UnaryContext {
 it("doesn't forward a call whose client is gone (invariant 9)", async () => {
   const forwarding = forwardingTo('127.0.0.1:1');
   const acquire = forwarding.unary(LockService.method.acquire, doesNotLead);
-  const answered = acquire(create(AcquireRequestSchema), contextOf(AbortSignal.abort()));
+  const answered = acquire(create(AcquireRequestSchema), createContext(AbortSignal.abort()));
   await expect(answered).rejects.toMatchObject({ message: 'the caller is gone' });
   forwarding.close();
 });
@@ -95,7 +95,7 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it answ
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
   const probe = forwarding.unary(RaftService.method.probe, doesNotLead);
-  const answered = probe(create(ProbeRequestSchema), contextOf(new AbortController().signal));
+  const answered = probe(create(ProbeRequestSchema), createContext(new AbortController().signal));
   const failure = answered.catch((error: unknown) => error);
   await asked;
   await leader.close(0);
@@ -115,13 +115,13 @@ it('has room for another call, however many are waiting, and has no deadline of 
   const gone = new AbortController();
   const wait = forwarding.unary(RaftService.method.probe, doesNotLead);
   const waiting = Array.from({ length: 1_000 }, () =>
-    wait(create(ProbeRequestSchema), contextOf(gone.signal)),
+    wait(create(ProbeRequestSchema), createContext(gone.signal)),
   );
   const ended = Promise.allSettled(waiting);
   await eventually(() => expect(remainingMs).toHaveLength(1_000));
   expect(new Set(remainingMs)).toEqual(new Set([null]));
   const other = forwarding.unary(RaftService.method.form, doesNotLead);
-  await other(create(FormRequestSchema), contextOf(AbortSignal.timeout(10_000)));
+  await other(create(FormRequestSchema), createContext(AbortSignal.timeout(10_000)));
   gone.abort();
   await ended;
   forwarding.close();

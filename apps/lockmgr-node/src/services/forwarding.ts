@@ -8,7 +8,13 @@
 import { type DescMethodUnary, fromBinary, type MessageShape, toBinary } from '@bufbuild/protobuf';
 import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { pause } from '@windlass/base';
-import { asBuffer, errorOfStatus, GrpcError, pathOf, type UnaryContext } from '@windlass/grpc';
+import {
+  asBuffer,
+  errorOfStatus,
+  GrpcError,
+  getMethodPath,
+  type UnaryContext,
+} from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
@@ -16,7 +22,7 @@ import { connected, type LeaderConnections, notConnected } from '../peers/leader
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { type AccessRules, forwardedKey, operatorKey, operatorTokenKey } from './access.ts';
-import { type ClientOf, clientKey } from './client-address.ts';
+import { type ClientAddressResolver, clientKey } from './client-address.ts';
 
 /** How long to retry if the leader can't be reached: several elections. */
 const leaderWaitMs = 3_000;
@@ -32,7 +38,7 @@ type ForwardingOptions = {
   readonly calls: LockCalls;
   readonly connections: LeaderConnections;
   readonly access: AccessRules;
-  readonly clientOf: ClientOf;
+  readonly getClientAddress: ClientAddressResolver;
   readonly guard: PeerGuard;
   readonly findRoute: FindRoute;
 };
@@ -78,7 +84,7 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
         const { target } = options.findRoute(address);
         const response = await connections.use(target, async (client) => {
           await connected(client, target);
-          return forward(client, pathOf(method), bytes, metadata, context, calls);
+          return forward(client, getMethodPath(method), bytes, metadata, context, calls);
         });
         return fromBinary<Method['output']>(method.output, response);
       } catch (error) {
@@ -128,12 +134,12 @@ function lostLeader(error: GrpcError): LockFailure {
 
 /** Metadata for a forwarded call. */
 function forwardedMetadata(
-  { access, clientOf, findRoute, guard }: ForwardingOptions,
+  { access, getClientAddress, findRoute, guard }: ForwardingOptions,
   context: UnaryContext,
   callers: Callers,
   leaderAddress: string,
 ): Metadata {
-  const client = clientOf(context.metadata, context.peer());
+  const client = getClientAddress(context.metadata, context.peer());
   // Otherwise, an acquire would wait at the leader although its client is gone.
   if (client === null || context.signal.aborted) {
     throw new LockFailure(LockCode.Cancelled, 'the caller is gone');
@@ -146,7 +152,7 @@ function forwardedMetadata(
     metadata.set(key, value);
   }
   if (callers === 'anybody') return metadata;
-  const operator = access.operatorOf(context.metadata, context.peer());
+  const operator = access.findOperator(context.metadata, context.peer());
   if (operator === null) return metadata;
   if (guard.isGuarded) metadata.set(operatorKey, Buffer.from(operator));
   else {

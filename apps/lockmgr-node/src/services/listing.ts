@@ -5,7 +5,7 @@ import { LockCode } from '@windlass/lock-wire';
 import { type ListRequest, type ListResponse, ListResponseSchema } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
 import { type CallContext, type LockCalls, unexpected } from '../group/lock-calls.ts';
-import { lockOf } from './lock-messages.ts';
+import { toLockMessage } from './lock-messages.ts';
 import type { TokenAges } from './token-ages.ts';
 
 const pageSizeDefault = 100;
@@ -17,7 +17,7 @@ const pageBytesMax = 3 * 1024 * 1024;
 /** Records read per turn: about 1 ms of work. */
 const sliceRecords = 5_000;
 
-/** @param showsSessions as for lockOf; default: false */
+/** @param showsSessions as for toLockMessage; default: false */
 type ListLocks = (
   request: ListRequest,
   context: CallContext,
@@ -37,7 +37,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
         `page_size: must be at most ${pageSizeMax}, not ${pageSize}`,
       );
     }
-    const afterKey = keyOf(pageToken);
+    const afterKey = decodePageToken(pageToken);
     const limit = pageSize === 0 ? pageSizeDefault : pageSize;
     const response = await calls.submit({ kind: 'barrier' }, context);
     if (response.kind !== 'barrier') throw unexpected(response);
@@ -50,7 +50,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
     const shown = views.slice(0, countWithin(views));
     const lastShown = shown.length < views.length ? shown.at(-1)?.key : lastKey;
     return create(ListResponseSchema, {
-      locks: shown.map((view) => lockOf(view.key, view, showsSessions, ages)),
+      locks: shown.map((view) => toLockMessage(view.key, view, showsSessions, ages)),
       nextPageToken: Buffer.from(lastShown ?? '').toString('base64url'),
       index: BigInt(response.index),
     });
@@ -90,7 +90,7 @@ function viewBytes({ holders, key, waiters }: LockView): number {
 }
 
 /** The last key of the previous page. */
-function keyOf(pageToken: string): string {
+function decodePageToken(pageToken: string): string {
   const key = Buffer.from(pageToken, 'base64url').toString('utf8');
   if (Buffer.from(key).toString('base64url') === pageToken) return key;
   throw new LockFailure(

@@ -30,7 +30,7 @@ afterAll(async () => {
   folder.remove();
 });
 
-function callsOf(address: string) {
+function connect(address: string) {
   const client = grpcClient(LockService, address, {
     credentials: clientCredentials(null),
     metrics,
@@ -48,7 +48,7 @@ describe('a call that waits at a node that shuts down', () => {
   it('gets an error, and keeps its queue position for a retry at another node', async () => {
     const leader = await cluster.leader();
     const followers = cluster.nodes.filter((node) => node !== leader);
-    const [ending, staying] = followers.map(({ address }) => callsOf(address));
+    const [ending, staying] = followers.map(({ address }) => connect(address));
     const atEnding = required(ending, 'a follower');
     const atStaying = required(staying, 'another one');
     const open = async () => {
@@ -98,7 +98,7 @@ describe('a lock that is granted after its caller has gone', () => {
   it('is released if the caller does not come back', async () => {
     const leader = await cluster.leader();
     const follower = cluster.nodes.find((node) => node !== leader);
-    const node = callsOf(required(follower, 'a follower').address);
+    const node = connect(required(follower, 'a follower').address);
     const open = () => steadily(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId: holder }, { sessionId }] = [await open(), await open()];
     const holders = async (key: string) => {
@@ -154,7 +154,7 @@ describe('a node that shuts down', () => {
 
 describe('an election with unary calls', () => {
   it('can be won again by its leader with another value, and is resigned in one call', async () => {
-    const node = callsOf((await cluster.leader()).address);
+    const node = connect((await cluster.leader()).address);
     const open = () => steadily(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId }, { sessionId: other }] = [await open(), await open()];
     const election = 'plain';

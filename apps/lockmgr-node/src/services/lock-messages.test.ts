@@ -2,7 +2,7 @@ import { required } from '@windlass/base';
 import { LockMachine } from '@windlass/lock-machine';
 import { acquire, LockMode, waitForever } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
-import { grantOf, lockOf } from './lock-messages.ts';
+import { toGrant, toLockMessage } from './lock-messages.ts';
 import { TokenAges } from './token-ages.ts';
 
 it('a grant has the mode in which the lock is held, which can be stronger than requested', () => {
@@ -20,7 +20,7 @@ it('a grant has the mode in which the lock is held, which can be stronger than r
       acknowledgedSequence: 0,
     } as const;
     const { results } = machine.apply({ index: sequence + 1, term: 1 }, [command]);
-    const { mode: held, holdCount } = grantOf(operation, required(results[0], 'a result').result);
+    const { mode: held, holdCount } = toGrant(operation, required(results[0], 'a result').result);
     return { held, holdCount };
   };
   expect(take('a', LockMode.Exclusive)).toEqual({ held: LockMode.Exclusive, holdCount: 1 });
@@ -38,11 +38,11 @@ it('the IDs of the holder and of those who wait are only shown on request', () =
     ] as const;
   });
   machine.apply({ index: 1, term: 1 }, commands);
-  const idsOf = (showsSessions: boolean) => {
+  const listSessionIds = (showsSessions: boolean) => {
     const ages = new TokenAges(() => 0);
-    const { holders, waiters } = lockOf('a', machine.get('a'), showsSessions, ages);
+    const { holders, waiters } = toLockMessage('a', machine.get('a'), showsSessions, ages);
     return [...holders, ...waiters].map(({ sessionId }) => sessionId);
   };
-  expect(idsOf(true)).toEqual([1n, 2n]);
-  expect(idsOf(false)).toEqual([0n, 0n]);
+  expect(listSessionIds(true)).toEqual([1n, 2n]);
+  expect(listSessionIds(false)).toEqual([0n, 0n]);
 });

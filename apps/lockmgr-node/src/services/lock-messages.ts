@@ -32,7 +32,7 @@ export function integer(field: string, value: bigint): number {
 }
 
 /** @param waitMs replaces the wait in the message */
-export function acquireOf(
+export function toAcquireOperation(
   sequence: bigint,
   message: Acquire | undefined,
   waitMs?: number,
@@ -42,26 +42,26 @@ export function acquireOf(
   return acquire({
     sequence: integer('sequence', sequence),
     key,
-    mode: modeOf(mode),
+    mode: parseMode(mode),
     permits: permits === 0 ? 1 : permits,
     limit,
     waitMs: waitMs ?? message.waitMs,
     metadata,
-    scope: scopeOf(scope),
+    scope: parseScope(scope),
   });
 }
 
-export function releaseOf(sequence: bigint, message: Release | undefined): Operation {
+export function toReleaseOperation(sequence: bigint, message: Release | undefined): Operation {
   if (message === undefined) throw new LockFailure(LockCode.Invalid, 'release: is missing');
   return release({
     sequence: integer('sequence', sequence),
     key: message.key,
     token: integer('token', message.token),
-    scope: scopeOf(message.scope),
+    scope: parseScope(message.scope),
   });
 }
 
-export function metadataOf(
+export function toMetadataOperation(
   sequence: bigint,
   key: string,
   term: bigint,
@@ -76,13 +76,13 @@ export function metadataOf(
 }
 
 /** Rejects a scope that this version doesn't know. */
-export function scopeOf(scope: number): LockScope {
+export function parseScope(scope: number): LockScope {
   if (scope === LockScope.Global) return LockScope.Global;
   if (scope <= LockScope.Regional) return LockScope.Regional;
   throw new LockFailure(LockCode.Invalid, `scope: ${scope} is not known`);
 }
 
-function modeOf(mode: number): LockMode {
+function parseMode(mode: number): LockMode {
   switch (mode) {
     case 0:
     case LockMode.Exclusive:
@@ -97,14 +97,14 @@ function modeOf(mode: number): LockMode {
 }
 
 /** Returns the result of an operation. Throws if it has failed. */
-export function resultOf(response: CallResponse): OperationResult {
+export function unwrapResult(response: CallResponse): OperationResult {
   if (response.kind !== 'result') throw unexpected(response);
   const { code, message } = response.result;
   if (code !== LockCode.Ok) throw new LockFailure(code, message || codeTexts[code] || '');
   return response.result;
 }
 
-export function grantOf(operation: Operation, result: OperationResult): Grant {
+export function toGrant(operation: Operation, result: OperationResult): Grant {
   // A session that holds the lock exclusively keeps it so, even if it now asks for a shared lock.
   const isExclusive = result.token === result.lastExclusiveToken;
   return create(GrantSchema, {
@@ -117,7 +117,7 @@ export function grantOf(operation: Operation, result: OperationResult): Grant {
 }
 
 /** @param showsSessions false: session IDs are 0, because whoever knows one can use the session */
-export function lockOf(
+export function toLockMessage(
   key: string,
   view: LockView | null,
   showsSessions: boolean,
@@ -130,7 +130,7 @@ export function lockOf(
     mode: view.mode,
     limit: view.limit,
     holders: view.holders.map((holder) => {
-      const { minMs, maxMs } = ages.ageOf(holder.token);
+      const { minMs, maxMs } = ages.getAge(holder.token);
       return {
         ...holder,
         sessionId: shown(holder.sessionId),

@@ -6,7 +6,13 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { Metadata, ServerWritableStream } from '@grpc/grpc-js';
-import { type PeerIdentity, peerOf, type ServedService, serve, statusOf } from '@windlass/grpc';
+import {
+  getPeerIdentity,
+  type PeerIdentity,
+  type ServedService,
+  serve,
+  statusOf,
+} from '@windlass/grpc';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import type { LockCalls } from '../group/lock-calls.ts';
@@ -21,9 +27,9 @@ import {
 } from './forwarded-session.ts';
 import type { Forwarding } from './forwarding.ts';
 import { createListing } from './listing.ts';
-import { scopeOf } from './lock-messages.ts';
+import { parseScope } from './lock-messages.ts';
 import { serveSession } from './session-stream.ts';
-import { contextOf } from './stream-context.ts';
+import { createStreamContext } from './stream-context.ts';
 import type { TokenAges } from './token-ages.ts';
 import type { UnaryLockCalls } from './unary-calls.ts';
 import { Watches } from './watches.ts';
@@ -41,7 +47,7 @@ type LockServiceDeps = ForwardedSessionDeps & {
 };
 
 export function lockService(deps: LockServiceDeps): ServedService {
-  const { access, calls, catchUp, checks, clientOf, forwarding, history, locks } = deps;
+  const { access, calls, catchUp, checks, getClientAddress, forwarding, history, locks } = deps;
   const { quota, sessionsMax } = deps;
   const { method } = LockService;
   const watches = new Watches(calls, history);
@@ -50,11 +56,11 @@ export function lockService(deps: LockServiceDeps): ServedService {
   const { unary } = forwarding;
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
   const showsSessions = (metadata: Metadata, peer: PeerIdentity) =>
-    access.operatorOf(metadata, peer) !== null;
+    access.findOperator(metadata, peer) !== null;
   /** Counts a stream of changes until it ends. Returns whether it shows the IDs of sessions. */
   const admit = (stream: ServerWritableStream<unknown, unknown>) => {
-    const peer = peerOf(stream);
-    stream.once('cancelled', watchQuota.take(clientOf(stream.metadata, peer)));
+    const peer = getPeerIdentity(stream);
+    stream.once('cancelled', watchQuota.take(getClientAddress(stream.metadata, peer)));
     return showsSessions(stream.metadata, peer);
   };
   return serve(
@@ -63,7 +69,7 @@ export function lockService(deps: LockServiceDeps): ServedService {
       session: (stream) => {
         if (needsForwarding(deps.scope, stream.metadata)) void serveOrForwardSession(deps, stream);
         else {
-          const client = clientOf(stream.metadata, peerOf(stream));
+          const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
           serveSession({ runner: calls.runner(), checks, client, quota }, stream);
         }
         closeOnShutdown(calls, stream);
@@ -92,13 +98,13 @@ export function lockService(deps: LockServiceDeps): ServedService {
       list: unary(
         method.list,
         (request, context) => {
-          checks.requireScope(scopeOf(request.scope));
+          checks.requireScope(parseScope(request.scope));
           return listLocks(request, context, showsSessions(context.metadata, context.peer()));
         },
         'operators',
       ),
       watch: (stream) => {
-        checks.requireScope(scopeOf(stream.request.scope));
+        checks.requireScope(parseScope(stream.request.scope));
         watches.watch(stream, admit(stream));
         closeOnShutdown(calls, stream);
       },
@@ -114,8 +120,8 @@ export function lockService(deps: LockServiceDeps): ServedService {
       proclaim: unary(method.proclaim, (request, context) => locks.proclaim(request, context)),
       observe: async (stream) => {
         const { election: key, scope } = stream.request;
-        checks.requireScope(scopeOf(scope));
-        const caughtUp = () => catchUp(key, contextOf(stream));
+        checks.requireScope(parseScope(scope));
+        const caughtUp = () => catchUp(key, createStreamContext(stream));
         const observing = watches.observe(stream, caughtUp, admit(stream));
         closeOnShutdown(calls, stream);
         await observing;

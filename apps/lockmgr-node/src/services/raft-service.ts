@@ -9,7 +9,13 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { peerOf, type ServedService, serve, statusOf, type UnaryContext } from '@windlass/grpc';
+import {
+  getPeerIdentity,
+  type ServedService,
+  serve,
+  statusOf,
+  type UnaryContext,
+} from '@windlass/grpc';
 import type { LockReplica } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import {
@@ -49,11 +55,11 @@ export function raftService(deps: RaftServiceDeps): ServedService {
     RaftService,
     {
       exchange: (stream) => {
-        guard.require(stream.metadata, peerOf(stream));
+        guard.require(stream.metadata, getPeerIdentity(stream));
         return exchange(group, stream);
       },
       installSnapshot: (stream) => {
-        guard.require(stream.metadata, peerOf(stream));
+        guard.require(stream.metadata, getPeerIdentity(stream));
         return receiveSnapshot(group.runner, stream, deps);
       },
       probe: guarded(group, method.probe, (request) => probe(deps, request)),

@@ -57,10 +57,10 @@ export class SessionQuota {
   }
 
   /** Call this when a session is used. An earlier leader may have opened it. */
-  use(sessionId: number, addressOf: () => string | null): void {
+  use(sessionId: number, getAddress: () => string | null): void {
     const replica = this.#runner?.replica;
     if (replica?.isServing !== true || this.#sessions.has(sessionId)) return;
-    const address = replica.machine.session(sessionId) === null ? null : addressOf();
+    const address = replica.machine.session(sessionId) === null ? null : getAddress();
     if (address !== null) this.#sessions.set(sessionId, this.#places.add(address));
   }
 }

@@ -1,9 +1,9 @@
 /** Lets streams, and the node itself, use the handlers of unary calls. */
 import { Metadata, type ServerWritableStream } from '@grpc/grpc-js';
-import { peerOf, type UnaryContext } from '@windlass/grpc';
+import { getPeerIdentity, type UnaryContext } from '@windlass/grpc';
 
 /** Context for calls on behalf of a stream. They end with the stream. */
-export function contextOf(stream: ServerWritableStream<unknown, unknown>): UnaryContext {
+export function createStreamContext(stream: ServerWritableStream<unknown, unknown>): UnaryContext {
   const cancelled = new AbortController();
   stream.once('cancelled', () => cancelled.abort());
   if (stream.cancelled) cancelled.abort();
@@ -12,7 +12,7 @@ export function contextOf(stream: ServerWritableStream<unknown, unknown>): Unary
     signal: cancelled.signal,
     onCancelled: (listener) => cancelled.signal.addEventListener('abort', listener, { once: true }),
     remainingMs: () => null,
-    peer: () => peerOf(stream),
+    peer: () => getPeerIdentity(stream),
   };
 }
 

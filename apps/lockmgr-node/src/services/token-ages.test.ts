@@ -13,13 +13,13 @@ function agesAfter(notes: readonly (readonly [number, number])[]) {
     ages.note(token, nowMs);
   }
   return (token: number) => {
-    const { minMs, maxMs } = ages.ageOf(token);
+    const { minMs, maxMs } = ages.getAge(token);
     return [minMs / minuteMs, maxMs === null ? null : Math.floor(maxMs / minuteMs)];
   };
 }
 
 it('puts a grant between the notes around its token, also after a quiet time', () => {
-  const ageOf = agesAfter([
+  const getAge = agesAfter([
     [0, 10],
     [1, 20],
     [2, 20],
@@ -27,7 +27,7 @@ it('puts a grant between the notes around its token, also after a quiet time', (
     [4, 30],
     [5, 30],
   ]);
-  expect([11, 20, 21, 30, 31].map(ageOf)).toEqual([
+  expect([11, 20, 21, 30, 31].map(getAge)).toEqual([
     [4, 5],
     [4, 5],
     [1, 2],

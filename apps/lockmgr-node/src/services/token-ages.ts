@@ -42,7 +42,7 @@ export class TokenAges {
     while ((notes[0]?.untilMs ?? nowMs) < nowMs - keptMs) notes.shift();
   }
 
-  ageOf(token: number): TokenAge {
+  getAge(token: number): TokenAge {
     const nowMs = this.#monotonicMs();
     const index = this.#firstWith(token);
     const [before, after] = [this.#notes[index - 1], this.#notes[index]];

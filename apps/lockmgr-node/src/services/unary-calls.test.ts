@@ -27,16 +27,16 @@ const context = {
   onCancelled: () => undefined,
 };
 
-function serviceOf(calls: LockCalls, history = new EventHistory(0)): UnaryLockCalls {
+function createService(calls: LockCalls, history = new EventHistory(0)): UnaryLockCalls {
   const bounds = { ttlMinMs: 1, ttlMaxMs: 2, missingForGlobal: null };
   const checks = createRequestChecks({ ...bounds, scope: LockScope.Regional });
-  const clientOf = clientAddresses({ isNode: () => false });
+  const getClientAddress = clientAddresses({ isNode: () => false });
   const ages = new TokenAges(() => 0);
   return new UnaryLockCalls({
     ages,
     calls,
     checks,
-    clientOf,
+    getClientAddress,
     history,
     quota: new SessionQuota(20),
   });
@@ -46,7 +46,7 @@ it('returns the first answer if the force-release of a hold is retried', async (
   const folder = temporaryFolder();
   const { group, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const history = new EventHistory(0);
-  const locks = serviceOf(new LockCalls(group), history);
+  const locks = createService(new LockCalls(group), history);
   let calls = 0;
   /** According to the log, it has no holder any more. */
   const again = (key: string, token: bigint) => {
@@ -80,7 +80,7 @@ it('returns the first answer if the force-release of a hold is retried', async (
 it('limits reasons to 1,024 bytes, not characters', async () => {
   const folder = temporaryFolder();
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-  const locks = serviceOf(new LockCalls(group));
+  const locks = createService(new LockCalls(group));
   const request = create(ForceReleaseRequestSchema, { key: 'a', reason: 'é'.repeat(513) });
   const rejected = locks.forceRelease(request, context, 'operator');
   await expect(rejected).rejects.toMatchObject({ code: LockCode.Invalid });
@@ -100,7 +100,7 @@ it('accepts retries after a lost answer, but no session of another scope', async
       return Promise.resolve({ kind: 'result', result: { code, holdCount, ...unused } });
     }
   }
-  const locks = serviceOf(new CallsOfLeader(group));
+  const locks = createService(new CallsOfLeader(group));
   const resigning = { sessionId: 8n, sequence: 3n, election: 'boss', term: 4n };
   const resign = () => locks.resign(create(ResignRequestSchema, resigning), context);
 

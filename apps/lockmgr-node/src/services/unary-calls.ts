@@ -56,17 +56,17 @@ import {
   uncancellable,
   unexpected,
 } from '../group/lock-calls.ts';
-import type { ClientOf } from './client-address.ts';
+import type { ClientAddressResolver } from './client-address.ts';
 import type { EventHistory } from './event-history.ts';
 import {
-  acquireOf,
-  grantOf,
   integer,
-  lockOf,
-  metadataOf,
-  releaseOf,
-  resultOf,
-  scopeOf,
+  parseScope,
+  toAcquireOperation,
+  toGrant,
+  toLockMessage,
+  toMetadataOperation,
+  toReleaseOperation,
+  unwrapResult,
 } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
@@ -83,7 +83,7 @@ type UnaryLockCallsDeps = {
   readonly ages: TokenAges;
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
-  readonly clientOf: ClientOf;
+  readonly getClientAddress: ClientAddressResolver;
   readonly history: EventHistory;
   readonly quota: SessionQuota;
 };
@@ -92,16 +92,16 @@ export class UnaryLockCalls {
   readonly #ages: TokenAges;
   readonly #calls: LockCalls;
   readonly #checks: RequestChecks;
-  readonly #clientOf: ClientOf;
+  readonly #getClientAddress: ClientAddressResolver;
   readonly #history: EventHistory;
   readonly #quota: SessionQuota;
   readonly #orphanedGrants: OrphanedGrants;
 
-  constructor({ ages, calls, checks, clientOf, history, quota }: UnaryLockCallsDeps) {
+  constructor({ ages, calls, checks, getClientAddress, history, quota }: UnaryLockCallsDeps) {
     this.#ages = ages;
     this.#calls = calls;
     this.#checks = checks;
-    this.#clientOf = clientOf;
+    this.#getClientAddress = getClientAddress;
     this.#history = history;
     this.#quota = quota;
     this.#orphanedGrants = new OrphanedGrants(calls);
@@ -112,10 +112,10 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<OpenSessionResponse> {
     const { clientName, scope, ttlMs } = request;
-    this.#checks.requireScope(scopeOf(scope));
+    this.#checks.requireScope(parseScope(scope));
     const problem = this.#checks.hello({ ttlMs, clientName });
     if (problem !== null) throw new LockFailure(LockCode.Invalid, problem);
-    const opened = this.#quota.open(this.#clientOf(context.metadata, context.peer()));
+    const opened = this.#quota.open(this.#getClientAddress(context.metadata, context.peer()));
     let sessionId: number | null = null;
     try {
       const response = await this.#calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
@@ -155,27 +155,27 @@ export class UnaryLockCalls {
   }
 
   async acquire(request: AcquireRequest, context: ClientContext): Promise<AcquireResponse> {
-    const operation = acquireOf(request.sequence, request.acquire);
+    const operation = toAcquireOperation(request.sequence, request.acquire);
     const result = await this.#operate(
       this.#session(request.sessionId, context),
       operation,
       context,
     );
-    return create(AcquireResponseSchema, { grant: grantOf(operation, result) });
+    return create(AcquireResponseSchema, { grant: toGrant(operation, result) });
   }
 
   async tryAcquire(
     request: TryAcquireRequest,
     context: ClientContext,
   ): Promise<TryAcquireResponse> {
-    const operation = acquireOf(request.sequence, request.acquire, 0);
+    const operation = toAcquireOperation(request.sequence, request.acquire, 0);
     try {
       const result = await this.#operate(
         this.#session(request.sessionId, context),
         operation,
         context,
       );
-      const grant = grantOf(operation, result);
+      const grant = toGrant(operation, result);
       return create(TryAcquireResponseSchema, { acquired: true, grant });
     } catch (error) {
       if (!(error instanceof LockFailure) || error.code !== LockCode.Held) throw error;
@@ -184,7 +184,7 @@ export class UnaryLockCalls {
   }
 
   async release(request: ReleaseRequest, context: ClientContext): Promise<ReleaseResponse> {
-    const operation = releaseOf(request.sequence, request.release);
+    const operation = toReleaseOperation(request.sequence, request.release);
     const { holdCount } = await this.#operate(
       this.#session(request.sessionId, context),
       operation,
@@ -214,7 +214,7 @@ export class UnaryLockCalls {
     const response = await this.#calls.submit({ kind: 'get', key }, context);
     if (response.kind !== 'lock') throw unexpected(response);
     return create(GetResponseSchema, {
-      lock: lockOf(key, response.lock, showsSessions, this.#ages),
+      lock: toLockMessage(key, response.lock, showsSessions, this.#ages),
       index: BigInt(response.index),
     });
   }
@@ -250,7 +250,7 @@ export class UnaryLockCalls {
 
   async campaign(request: CampaignRequest, context: ClientContext): Promise<CampaignResponse> {
     const { election, scope, sequence, value, waitMs } = request;
-    const operation = acquireOf(sequence, {
+    const operation = toAcquireOperation(sequence, {
       $typeName: 'windlass.lock.v1.Acquire',
       key: election,
       mode: 0,
@@ -265,14 +265,14 @@ export class UnaryLockCalls {
     const term = BigInt(result.token);
     // It is already the leader. So only the value for observers changes, as with Proclaim.
     if (result.holdCount > 1) {
-      await this.#operate(sessionId, metadataOf(0n, election, term, value), context);
+      await this.#operate(sessionId, toMetadataOperation(0n, election, term, value), context);
     }
     return create(CampaignResponseSchema, { term });
   }
 
   async proclaim(request: ProclaimRequest, context: ClientContext): Promise<ProclaimResponse> {
     const { election, sequence, term, value } = request;
-    const operation = metadataOf(sequence, election, term, value);
+    const operation = toMetadataOperation(sequence, election, term, value);
     await this.#operate(this.#session(request.sessionId, context), operation, context);
     return create(ProclaimResponseSchema);
   }
@@ -286,12 +286,12 @@ export class UnaryLockCalls {
       token: term,
       scope,
     } as const;
-    const first = releaseOf(sequence, release);
+    const first = toReleaseOperation(sequence, release);
     let left: OperationResult | null = await this.#operate(sessionId, first, context);
     // Releases once for each campaign. For a retry, the first release returns its old answer,
     // although the others may already be done.
     while (left !== null && left.holdCount > 0) {
-      const released = this.#operate(sessionId, releaseOf(0n, release), context);
+      const released = this.#operate(sessionId, toReleaseOperation(0n, release), context);
       left = await unless(LockCode.NotHeld, released);
     }
     return create(ResignResponseSchema);
@@ -301,7 +301,7 @@ export class UnaryLockCalls {
     if (sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
     const id = integer('session_id', sessionId);
     this.#checks.requireSession(id);
-    this.#quota.use(id, () => this.#clientOf(context.metadata, context.peer()));
+    this.#quota.use(id, () => this.#getClientAddress(context.metadata, context.peer()));
     return id;
   }
 
@@ -314,7 +314,7 @@ export class UnaryLockCalls {
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
     const request = { kind: 'operation', sessionId, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
-    return resultOf(
+    return unwrapResult(
       await (isAcquire ? this.#orphanedGrants : this.#calls).submit(request, context),
     );
   }
@@ -330,7 +330,7 @@ export class UnaryLockCalls {
       waitMs: 0,
       token: 0,
       metadata: noBytes,
-      scope: scopeOf(scope),
+      scope: parseScope(scope),
     } as const;
     const problem = this.#checks.operation(operation);
     if (problem !== null) throw new LockFailure(problem.code, problem.message);

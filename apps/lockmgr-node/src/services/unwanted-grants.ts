@@ -30,7 +30,7 @@ export class OrphanedGrants {
   async submit(call: AcquireCall, context: CallContext): Promise<CallResponse> {
     // Without a sequence, there can't be a retry, and the request leaves the queue at once.
     if (call.operation.sequence === 0) return this.#calls.submit(call, context);
-    const place = placeOf(call);
+    const place = toCallKey(call);
     this.#newest.set(place, call);
     let isCancelled = false;
     try {
@@ -54,7 +54,7 @@ export class OrphanedGrants {
 
   async #release(call: AcquireCall, term: number): Promise<void> {
     const { operation, sessionId } = call;
-    const place = placeOf(call);
+    const place = toCallKey(call);
     if (this.#newest.get(place) !== call) return;
     try {
       // Look first, because a Cancel renews the session, and its client may have crashed.
@@ -78,6 +78,6 @@ export class OrphanedGrants {
   }
 }
 
-function placeOf({ operation, sessionId }: AcquireCall): string {
+function toCallKey({ operation, sessionId }: AcquireCall): string {
   return `${sessionId}/${operation.sequence}`;
 }

@@ -50,7 +50,7 @@ function watches(): Watches {
 
 const upToDate = () => Promise.resolve();
 
-function streamOf<Request>(request: Request) {
+function createStream<Request>(request: Request) {
   return Object.assign(new PassThrough({ objectMode: true }), { request });
 }
 
@@ -74,7 +74,7 @@ function receiveState(): void {
 }
 
 it('notifies a watch of a gap', () => {
-  const stream = streamOf(create(WatchRequestSchema));
+  const stream = createStream(create(WatchRequestSchema));
   watches().watch(stream);
   expect(stream.read()).toBeNull();
   receiveState();
@@ -117,7 +117,7 @@ it("doesn't store events for a watcher that doesn't read, and tells it of the ga
 });
 
 it('splits the events of one entry into several responses if necessary', async () => {
-  const stream = streamOf(create(WatchRequestSchema));
+  const stream = createStream(create(WatchRequestSchema));
   watches().watch(stream);
   const event = { kind: 3, sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
   const freed = Array.from({ length: 10_000 }, (_, at) => ({ ...event, key: `${at}`.padEnd(900) }));
@@ -142,7 +142,7 @@ it("doesn't disconnect a watch that resumes far behind, however many events it m
   for (let index = 1; index <= 10_000; index += 1) {
     history.add({ index, events: [{ ...event, key: 'k' }] });
   }
-  const stream = streamOf(create(WatchRequestSchema, { afterIndex: 1n }));
+  const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
   const errors: unknown[] = [];
   stream.on('error', (error) => errors.push(error));
   new Watches(new LockCalls(member.group), history).watch(stream);
@@ -166,7 +166,7 @@ it('sends many past events in small parts, and misses no new ones', async () => 
   };
   let last = 5_000;
   for (let index = 1; index <= last; index += 1) happen(index);
-  const stream = streamOf(create(WatchRequestSchema, { afterIndex: 1n }));
+  const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
   const written = vi.spyOn(stream, 'write');
   new Watches(new LockCalls(member.group), history).watch(stream);
   await nextTurn();
@@ -187,7 +187,7 @@ it('lets one watch catch up per turn, however many resume at once', async () => 
   const event = { kind: 1, key: 'k', sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
   for (let index = 1; index <= 5_000; index += 1) history.add({ index, events: [event] });
   const resumed = new Watches(new LockCalls(member.group), history);
-  const streams = [1, 2, 3].map(() => streamOf(create(WatchRequestSchema, { afterIndex: 1n })));
+  const streams = [1, 2, 3].map(() => createStream(create(WatchRequestSchema, { afterIndex: 1n })));
   for (const stream of streams) resumed.watch(stream);
   await nextTurn();
   expect(streams.map((stream) => stream.readableLength > 0)).toEqual([true, false, false]);
@@ -199,7 +199,7 @@ it('lets one watch catch up per turn, however many resume at once', async () => 
 it('tells a watch that resumes too late where the gap ends', async () => {
   const history = new EventHistory(0);
   history.reset(50);
-  const stream = streamOf(create(WatchRequestSchema, { afterIndex: 10n }));
+  const stream = createStream(create(WatchRequestSchema, { afterIndex: 10n }));
   new Watches(new LockCalls(member.group), history).watch(stream);
   await nextTurn();
   expect(stream.read()).toMatchObject({ gap: true, index: 50n, events: [] });
@@ -212,9 +212,9 @@ describe('without a leader', () => {
 
   it('sends its watchers to another node after a longer time than an election', () => {
     hearLeader();
-    const watching = streamOf(create(WatchRequestSchema));
+    const watching = createStream(create(WatchRequestSchema));
     watches().watch(watching);
-    const observing = streamOf(create(ObserveRequestSchema, { election: 'boss' }));
+    const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     void watches().observe(observing, upToDate);
     const errors: unknown[] = [];
     for (const stream of [watching, observing]) stream.on('error', (error) => errors.push(error));
@@ -231,7 +231,7 @@ describe('without a leader', () => {
   });
 
   it("doesn't report the leader of an election", async () => {
-    const stream = streamOf(create(ObserveRequestSchema, { election: 'boss' }));
+    const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     await watches().observe(stream, upToDate);
     expect(stream.read()).toBeNull();
     hearLeader();
@@ -245,7 +245,7 @@ describe('an observer of an election', () => {
   beforeEach(hearLeader);
 
   it('gets the current leader', async () => {
-    const stream = streamOf(create(ObserveRequestSchema, { election: 'boss' }));
+    const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     await watches().observe(stream, upToDate, true);
     expect(stream.read()).toMatchObject({ term: 0n });
     await nextTurn();
@@ -255,7 +255,7 @@ describe('an observer of an election', () => {
   });
 
   it("gets nothing from a node that hasn't caught up yet", async () => {
-    const stream = streamOf(create(ObserveRequestSchema, { election: 'boss' }));
+    const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     const caughtUp = Promise.withResolvers<void>();
     const told = watches().observe(stream, () => caughtUp.promise);
     await nextTurn();

@@ -68,7 +68,7 @@ export class Watches {
     this.#history = history;
   }
 
-  /** @param showsSessions as for lockOf in lock-messages.ts */
+  /** @param showsSessions as for toLockMessage in lock-messages.ts */
   watch(stream: ChangeStream<WatchRequest>, showsSessions = false): void {
     const { afterIndex, prefix } = stream.request;
     const unread = new UnreadMessages<Response>(stream, unreadBytesMax);
@@ -91,7 +91,7 @@ export class Watches {
       const { events, gap } = this.#history.after(index, pastBytesPerTurn);
       if (gap) {
         index = this.#history.completeAfter;
-        write([responseOf(index, [], true)]);
+        write([toWatchResponse(index, [], true)]);
       }
       for (const each of events) send(each, true);
       isBehind = index < this.#history.newestIndex;
@@ -108,12 +108,12 @@ export class Watches {
     // There are no events for these changes.
     const stopNotices = onNotice(runner, ['state-received'], () => {
       index = Math.max(index, runner.replica.machine.appliedIndex);
-      write([responseOf(index, [], true)]);
+      write([toWatchResponse(index, [], true)]);
     });
     const stopPolling = closeWithoutLeader(runner, stream);
     const alive = setInterval(() => {
       if (!isBehind) index = Math.max(index, runner.replica.machine.appliedIndex);
-      write([responseOf(index, [], false)]);
+      write([toWatchResponse(index, [], false)]);
     }, signOfLifeMs);
     onClose(stream, () => {
       isClosed = true;
@@ -221,15 +221,19 @@ function splitIntoResponses(
   for (const [place, event] of events.entries()) {
     bytes += eventBytes(event);
     if (bytes <= partBytesMax || place === first) continue;
-    responses.push(responseOf(index - 1, events.slice(first, place), false));
+    responses.push(toWatchResponse(index - 1, events.slice(first, place), false));
     first = place;
     bytes = eventBytes(event);
   }
-  responses.push(responseOf(index, first === 0 ? events : events.slice(first), false));
+  responses.push(toWatchResponse(index, first === 0 ? events : events.slice(first), false));
   return responses;
 }
 
-function responseOf(index: number, events: IndexedEvents['events'], gap: boolean): WatchResponse {
+function toWatchResponse(
+  index: number,
+  events: IndexedEvents['events'],
+  gap: boolean,
+): WatchResponse {
   return create(WatchResponseSchema, {
     index: BigInt(index),
     gap,
@@ -251,7 +255,7 @@ type Write = (responses: readonly Response[], isPast?: boolean) => void;
 function writerTo(unread: UnreadMessages<Response>): Write {
   return (responses, isPast = false) => {
     unread.disconnectIfFull();
-    for (const response of responses) unread.write(response, isPast ? 0 : bytesOf(response));
+    for (const response of responses) unread.write(response, isPast ? 0 : estimateBytes(response));
   };
 }
 
@@ -259,7 +263,7 @@ function writerTo(unread: UnreadMessages<Response>): Write {
 const numbersBytes = 64;
 
 /** Estimated size in a message. Never too low. */
-function bytesOf(response: Response): number {
+function estimateBytes(response: Response): number {
   if ('value' in response) return numbersBytes + response.value.length;
   return response.events.reduce((bytes, event) => bytes + eventBytes(event), numbersBytes);
 }

@@ -1,7 +1,7 @@
 /** Calls any method with any bytes. Without types, because these would prevent invalid messages. */
 import type { DescMethod } from '@bufbuild/protobuf';
 import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js';
-import { asBuffer, pathOf } from '@windlass/grpc';
+import { asBuffer, getMethodPath } from '@windlass/grpc';
 
 const deadlineMs = 1_500;
 
@@ -16,7 +16,7 @@ export function callWith(
   method: DescMethod,
   messages: readonly Uint8Array[],
 ): Promise<status> {
-  const path = pathOf(method);
+  const path = getMethodPath(method);
   const options = { deadline: Date.now() + deadlineMs };
   const metadata = new Metadata();
   const [first = new Uint8Array(0)] = messages;

@@ -104,19 +104,19 @@ function extremeMessage(
     if (field.fieldKind === 'list') {
       const list = message.get(field);
       for (let items = random.integer(0, itemsMax); items > 0; items -= 1) {
-        const item = valueOf(field, known, random, depth);
+        const item = generateValue(field, known, random, depth);
         if (item !== null) list.add(item);
       }
       continue;
     }
-    const value = valueOf(field, known, random, depth);
+    const value = generateValue(field, known, random, depth);
     if (value !== null && field.fieldKind !== 'map') message.set(field, value);
   }
   return message;
 }
 
 /** Null: none. */
-function valueOf(field: DescField, known: KnownValues, random: Random, depth: number) {
+function generateValue(field: DescField, known: KnownValues, random: Random, depth: number) {
   if (field.message !== undefined) {
     return depth < depthMax ? extremeMessage(field.message, known, random, depth + 1) : null;
   }

@@ -20,13 +20,13 @@ for (const program of brokenPrograms.filter(({ name }) => name.includes(part))) 
   let round = 0;
   while (found === null && round < Number(rounds)) {
     round += 1;
-    found = await problemOf(bundle, round);
+    found = await findViolation(bundle, round);
   }
   report(program, found, round, performance.now() - beganMs);
   folder.remove();
 }
 
-async function problemOf(program: string, seed: number): Promise<string | null> {
+async function findViolation(program: string, seed: number): Promise<string | null> {
   try {
     const options = { program, seed, durationMs: Number(seconds) * 1_000 };
     const { problem } = await (where === 'regions'

@@ -27,7 +27,7 @@ export async function hurtCluster(options: FaultyClusterOptions): Promise<FaultR
   const cluster = await startLockmgr({
     nodes: 3,
     ...(program === undefined ? {} : { program }),
-    ...(hurt === 'processes' ? {} : { nodeEnv: network.envOf }),
+    ...(hurt === 'processes' ? {} : { nodeEnv: network.getEnv }),
   });
   const faults = [
     ...(hurt === 'network' ? [] : processFaults(cluster)),

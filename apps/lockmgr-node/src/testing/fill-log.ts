@@ -42,10 +42,10 @@ async function append(log: Wal, count: number): Promise<void> {
 async function image(log: Wal): Promise<void> {
   await append(log, Number(entries));
   const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
-  await log.saveSnapshot({ index: last, term: 1, configuration }, piecesOf(Number(pieces)));
+  await log.saveSnapshot({ index: last, term: 1, configuration }, generateChunks(Number(pieces)));
 }
 
-async function* piecesOf(count: number): AsyncGenerator<Uint8Array> {
+async function* generateChunks(count: number): AsyncGenerator<Uint8Array> {
   for (let piece = 0; piece < count; piece += 1) {
     await Promise.resolve();
     yield new Uint8Array(100_000);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HistoryRecorder } from './history-recorder.ts';
 
 /** The deadline in the history for a session that its client has given up. */
-function deadlineOf(lock: { readonly remainingMs: number }): number {
+function recordDeadline(lock: { readonly remainingMs: number }): number {
   const recorder = new HistoryRecorder();
   const session = recorder.newSession();
   recorder.sure(session, lock);
@@ -11,12 +11,12 @@ function deadlineOf(lock: { readonly remainingMs: number }): number {
 }
 
 it('has no deadline in the future if the lock has no time left', () => {
-  expect(deadlineOf({ remainingMs: 0 })).toBe(0);
+  expect(recordDeadline({ remainingMs: 0 })).toBe(0);
 });
 
 it('has no later deadline if this process was paused in between', () => {
   const endMs = performance.now() + 5_000;
-  const at = deadlineOf({
+  const at = recordDeadline({
     get remainingMs() {
       const leftMs = endMs - performance.now();
       const untilMs = performance.now() + 20;

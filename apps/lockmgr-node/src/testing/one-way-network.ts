@@ -11,7 +11,7 @@ import { assert } from '@windlass/base';
 
 export type OneWayNetwork = {
   /** For the option nodeEnv of startLockmgr. */
-  readonly envOf: (name: string) => Readonly<Record<string, string>>;
+  readonly getEnv: (name: string) => Readonly<Record<string, string>>;
   /** Blocks everything from `from` to `to`. Takes names, and addresses as in LOCKMGR_PEERS. */
   readonly cut: (from: NetworkNode, to: NetworkNode) => void;
   /** `caller` can no longer connect to `callee`, as if the name had a wrong address. */
@@ -81,7 +81,7 @@ export async function openNetwork(): Promise<OneWayNetwork> {
   for (let index = 0; index < nodesMax; index += 1) {
     const server = createServer();
     server.on('connect', (request: IncomingMessage, near: Duplex) => {
-      open(nameOf(index), request.url ?? '', near);
+      open(getNodeName(index), request.url ?? '', near);
     });
     servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -91,8 +91,8 @@ export async function openNetwork(): Promise<OneWayNetwork> {
   }
 
   return {
-    envOf: (name) => {
-      const port = ports.find((_port, index) => nameOf(index) === name);
+    getEnv: (name) => {
+      const port = ports.find((_port, index) => getNodeName(index) === name);
       return { PEER_HTTP_PROXY: 'true', grpc_proxy: `http://127.0.0.1:${port ?? 0}` };
     },
     cut: (from, to) => {
@@ -118,7 +118,7 @@ export async function openNetwork(): Promise<OneWayNetwork> {
   };
 }
 
-function nameOf(index: number): string {
+function getNodeName(index: number): string {
   return `lockmgr-${index}`;
 }
 

@@ -4,7 +4,7 @@ import { groupKey, regionsGroup } from '../peers/routes.ts';
 
 const deadlineMs = 20_000;
 
-export function operatorOf(address: string, token: string) {
+export function connectOperator(address: string, token: string) {
   const { close, operators } = nodeClients(address);
   const options = {
     deadlineMs,

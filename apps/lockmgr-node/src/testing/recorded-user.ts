@@ -165,7 +165,7 @@ async function acquire(
   const call = recorder.call(key, { kind: 'acquire', session, sequence, mode, permits, limit });
   try {
     const lock = await takeLock(locks, { key, kind: wish, waitMs: isTry ? 0 : waitMs }, reentrant);
-    recorder.complete(call, grantOf(lock));
+    recorder.complete(call, toOutput(lock));
     if (lock === null) return { kind: 'held' };
     recorder.sure(session, lock);
     return { kind: 'granted', lock };
@@ -176,7 +176,7 @@ async function acquire(
   }
 }
 
-function grantOf(lock: Lock | null) {
+function toOutput(lock: Lock | null) {
   if (lock === null) return { kind: 'held' } as const;
   return { kind: 'granted', token: lock.token, holdCount: lock.holdCount } as const;
 }

@@ -12,7 +12,7 @@ import {
   type LockmgrNode,
   type LockmgrRegions,
 } from '@windlass/testkit';
-import { operatorOf } from './operator.ts';
+import { connectOperator } from './operator.ts';
 import { type Fault, killed, killedUnheard, ofAll, paused } from './process-faults.ts';
 import { patiently } from './test-cluster.ts';
 
@@ -75,7 +75,7 @@ export function regionFaults(
 
 async function mayAllBeLost(regions: readonly LockmgrCluster[], token: string): Promise<boolean> {
   const [address = ''] = regions[0]?.addresses ?? [];
-  const operator = operatorOf(address, token);
+  const operator = connectOperator(address, token);
   try {
     const seen = (await operator.status()).regions;
     return seen.length === regions.length && seen.every(({ mayBeLost }) => mayBeLost);

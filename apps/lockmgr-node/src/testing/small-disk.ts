@@ -43,7 +43,7 @@ export async function openSmallDisk(folder: string, sizeMib: number): Promise<Sm
   const problems: string[] = [];
   for (const way of ways) {
     const held = await hold(way, folder, sizeMib);
-    if (held.ok) return diskOf(held, way, folder);
+    if (held.ok) return createDisk(held, way, folder);
     problems.push(`unshare ${way.unshare.join(' ')}: ${held.problem}`);
   }
   throw new Error(`no small disk can be made: ${problems.join('; ')}`);
@@ -67,7 +67,7 @@ async function hold(
     holder.once('close', () => resolve());
     holder.once('error', () => resolve());
   });
-  const problem = textOf(holder.stderr);
+  const problem = readAll(holder.stderr);
   const ready = await Promise.race([firstLine(holder.stdout), ended.then(() => null)]);
   if (ready !== 'ready') return { ok: false, problem: (await problem).trim() };
   const end = () => {
@@ -77,7 +77,7 @@ async function hold(
   return { ok: true, pid: required(holder.pid, 'a pid'), end };
 }
 
-function diskOf({ pid, end }: Held, { enter }: Way, folder: string): SmallDisk {
+function createDisk({ pid, end }: Held, { enter }: Way, folder: string): SmallDisk {
   const args = ['--target', String(pid), ...enter, '--'];
   return {
     env: { [enterVariable]: JSON.stringify(args) },
@@ -106,7 +106,7 @@ async function firstLine(stream: Readable): Promise<string | null> {
   return null;
 }
 
-async function textOf(stream: Readable): Promise<string> {
+async function readAll(stream: Readable): Promise<string> {
   let text = '';
   for await (const chunk of stream) text += String(chunk);
   return text;

@@ -39,7 +39,7 @@ export function testCluster(
     },
     /** Runs after the test, in reverse order. */
     cleanUp: (cleanup: Cleanup) => void cleanups.push(cleanup),
-    clientsOf: (address: string) => {
+    connect: (address: string) => {
       const clients = nodeClients(address);
       cleanups.push(clients.close);
       return clients;

@@ -49,7 +49,7 @@ function databaseWith(change: Partial<DatabaseRecord>): DatabaseRecord {
   };
 }
 
-function operationOf(
+function buildOperation(
   { id, name, ...database }: DatabaseRecord,
   type: OperationType,
   change: Partial<DatabaseOperation> = {},
@@ -78,10 +78,10 @@ function operationOf(
 }
 
 /** The objects by their plural name, and each write. */
-function clusterOf(objects: Readonly<Record<string, readonly KubeObject[]>>) {
+function createFakeCluster(objects: Readonly<Record<string, readonly KubeObject[]>>) {
   type Kind = { readonly plural: string };
   const writes: string[] = [];
-  const itemsOf = ({ plural }: Kind) => objects[plural] ?? [];
+  const listItems = ({ plural }: Kind) => objects[plural] ?? [];
   const writing = (verb: string) => async (kind: Kind) => {
     writes.push(`${verb} ${kind.plural}`);
     return ready;
@@ -89,14 +89,14 @@ function clusterOf(objects: Readonly<Record<string, readonly KubeObject[]>>) {
   const kube = {
     serves: async ({ plural }: Kind) => plural in objects,
     get: async (kind: Kind) => {
-      const [found] = itemsOf(kind);
+      const [found] = listItems(kind);
       if (found !== undefined) return found;
       const missing = { status: 404, reason: 'NotFound', about: 'object', message: '' } as const;
       throw new KubeError({ operation: 'get', ...missing });
     },
     list: async () => ({ items: [{ metadata: { name: 'the-namespace' } }] }),
-    listAll: async (kind: Kind) => ({ items: itemsOf(kind) }),
-    listMetadata: async (kind: Kind) => itemsOf(kind),
+    listAll: async (kind: Kind) => ({ items: listItems(kind) }),
+    listMetadata: async (kind: Kind) => listItems(kind),
     create: writing('create'),
     apply: writing('apply'),
     delete: writing('delete'),
@@ -112,10 +112,10 @@ function clusterOf(objects: Readonly<Record<string, readonly KubeObject[]>>) {
 async function check(
   database: DatabaseRecord,
   operation: DatabaseOperation | null,
-  objects: Parameters<typeof clusterOf>[0],
+  objects: Parameters<typeof createFakeCluster>[0],
   { isLeaseLost = false, wasCreated = true } = {},
 ): Promise<DatabaseUpdate & { readonly writes: readonly string[] }> {
-  const { kube, writes } = clusterOf(objects);
+  const { kube, writes } = createFakeCluster(objects);
   const lease: DatabaseLease = { token: '1', database, operation, wasCreated };
   let result: DatabaseUpdate | null = null;
   const deps: AdvanceDeps = {
@@ -155,7 +155,7 @@ it('deletes the late resource of a deleted database, but not after it was create
 it("creates no database whose backups the operator can't make", async () => {
   const operator = 'cloudnative-pg';
   const database = databaseWith({ operator, spec: { ...spec, backupSchedule: '0 3 * * *' } });
-  const created = await check(database, operationOf(database, 'create'), {});
+  const created = await check(database, buildOperation(database, 'create'), {});
   expect(created).toMatchObject({
     writes: [],
     operation: { status: 'failed', reason: expect.stringContaining("can't back up") },
@@ -178,7 +178,7 @@ it.each([
     const checkWith = (version: string) => {
       const isUpdate = type === 'update';
       const database = databaseWith({ operator, spec: isUpdate ? spec : { ...spec, version } });
-      const operation = operationOf(database, type, { change: isUpdate ? { version } : {} });
+      const operation = buildOperation(database, type, { change: isUpdate ? { version } : {} });
       const objects = { clusters, clusterimagecatalogs: [catalogue] };
       return check(database, operation, objects, { wasCreated: isUpdate });
     };
@@ -195,7 +195,7 @@ it('never restores a backup into a database that already has data', async () => 
   const database = databaseWith({ spec: { ...spec, restoredFrom } });
   const served = { restoresessions: [] };
   for (const objects of [{ postgreses: [ready] }, { persistentvolumeclaims: [{ metadata }] }]) {
-    const retried = await check(database, operationOf(database, 'create'), {
+    const retried = await check(database, buildOperation(database, 'create'), {
       ...served,
       ...objects,
     });
@@ -204,7 +204,7 @@ it('never restores a backup into a database that already has data', async () => 
       operation: { status: 'failed', reason: expect.stringContaining('already has data') },
     });
   }
-  const first = await check(database, operationOf(database, 'create'), served);
+  const first = await check(database, buildOperation(database, 'create'), served);
   expect(first.writes).toEqual(['create postgreses', 'apply restoresessions']);
 });
 
@@ -213,7 +213,7 @@ it('replaces no lost database with an empty one, but one that was deleted before
   const offer = { metadata: { name: '17.2' }, spec: { version: '17.2' } };
   const objects = { postgresversions: [offer] };
   const recreate = (wasCreated: boolean) =>
-    check(database, operationOf(database, 'recreate'), objects, { wasCreated });
+    check(database, buildOperation(database, 'recreate'), objects, { wasCreated });
   expect(await recreate(true)).toMatchObject({
     writes: [],
     operation: { status: 'failed', reason: expect.stringContaining('data is lost') },
@@ -224,13 +224,13 @@ it('replaces no lost database with an empty one, but one that was deleted before
 it('deletes a database that never had an operator, even with its data', async () => {
   const database = databaseWith({ engine: 'mysql', operator: null });
   for (const removesData of [false, true]) {
-    const deletion = operationOf(database, 'delete', { removesData });
+    const deletion = buildOperation(database, 'delete', { removesData });
     expect(await check(database, deletion, {})).toMatchObject({
       status: 'gone',
       operation: { kind: 'settled', status: 'done' },
     });
   }
-  const created = await check(database, operationOf(database, 'create'), {});
+  const created = await check(database, buildOperation(database, 'create'), {});
   expect(created).toMatchObject({ status: 'present', operation: { kind: 'open' } });
 });
 
@@ -242,7 +242,7 @@ it.each(['recreate', 'halt'] as const)(
       ...ready,
       metadata: { ...metadata, deletionTimestamp: '2026-01-01T00:00:00Z' },
     };
-    const operation = operationOf(database, type, { change: { halted: type === 'halt' } });
+    const operation = buildOperation(database, type, { change: { halted: type === 'halt' } });
     expect(await check(database, operation, { postgreses: [terminating] })).toMatchObject({
       writes: [],
       operation: { kind: 'open', step: 'starting' },
@@ -252,7 +252,7 @@ it.each(['recreate', 'halt'] as const)(
 
 it('cancels a creation that waits for an operator', async () => {
   const database = databaseWith({ engine: 'mysql', operator: null });
-  const cancelled = operationOf(database, 'create', { isCancelled: true });
+  const cancelled = buildOperation(database, 'create', { isCancelled: true });
   expect((await check(database, cancelled, {})).operation).toMatchObject({
     kind: 'settled',
     status: 'cancelled',
@@ -268,7 +268,7 @@ it.each([
     const database = databaseWith({});
     const { operation, reading } = await check(
       database,
-      operationOf(database, 'recreate', change),
+      buildOperation(database, 'recreate', change),
       {},
     );
     expect(operation).toMatchObject({ kind: 'settled', status });
@@ -286,14 +286,14 @@ it('keeps showing why its creation failed, and leaves nothing behind when it is 
   const never = { wasCreated: false };
   const { reading } = await check(database, null, {}, never);
   expect(reading).toMatchObject({ reason: 'NotCreated', message: 'no 99.9' });
-  const deletion = operationOf(database, 'delete', { step: 'progressing' });
+  const deletion = buildOperation(database, 'delete', { step: 'progressing' });
   expect(await check(database, deletion, {}, never)).toMatchObject({ status: 'gone' });
   expect(await check(database, deletion, {})).toMatchObject({ status: 'deleted' });
 });
 
 it("isn't recreated with volumes that Kubernetes is about to delete", async () => {
   const database = databaseWith({ operator: 'cloudnative-pg' });
-  const operation = operationOf(database, 'recreate');
+  const operation = buildOperation(database, 'recreate');
   const owner = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'orders', uid: '0' };
   const owned = { metadata: { ...metadata, ownerReferences: [owner] } };
   expect(await check(database, operation, { persistentvolumeclaims: [owned] })).toMatchObject({
@@ -307,7 +307,7 @@ it("isn't recreated with volumes that Kubernetes is about to delete", async () =
 it('withdraws a cancelled request, even if the request could not be made any more', async () => {
   const database = databaseWith({});
   const change = { version: '17.4' };
-  const update = operationOf(database, 'update', { change, step: 'pending', isCancelled: true });
+  const update = buildOperation(database, 'update', { change, step: 'pending', isCancelled: true });
   // The catalogue doesn't offer 17.4 any more.
   const objects = { postgreses: [ready], postgresopsrequests: [{ metadata }] };
   expect(await check(database, update, objects)).toMatchObject({

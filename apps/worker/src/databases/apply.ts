@@ -8,12 +8,12 @@ import {
   type ChangeInput,
   type DatabaseIdentity,
   type Driver,
+  getRequestDriver,
   isCreation,
   OperationType,
-  requestNameOf,
-  requestsOf,
   type SecretReference,
   type Step,
+  toRequestName,
   type Write,
 } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
@@ -24,7 +24,7 @@ import {
   type KubeObject,
   type Resource,
   secrets,
-  userLabelOf,
+  toUserLabel,
 } from '@windlass/kube';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
@@ -104,7 +104,7 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   'make-request': makeRequest,
   // Fails with a conflict if the operator has changed the request since, because it may have started.
   'withdraw-request': (deps, { driver, operation, request }) => {
-    const { kind } = requestsOf(driver, operation.type);
+    const { kind } = getRequestDriver(driver, operation.type);
     return deleteObject(deps, kind, required(request, 'the request'), { ifUnchanged: true });
   },
   'change-resource': (deps, context) => {
@@ -143,10 +143,10 @@ async function prepareRequest(
 async function makeRequest({ kube, signal }: Cluster, context: OperationContext): Promise<void> {
   const { database, operation, driver, spec, resource } = context;
   const { id, type, change, deadline } = operation;
-  const requests = requestsOf(driver, type);
+  const requests = getRequestDriver(driver, type);
   const manifest = requests.make({
-    name: requestNameOf(database.resourceName, id),
-    identity: identityOf(database),
+    name: toRequestName(database.resourceName, id),
+    identity: toIdentity(database),
     type,
     change,
     spec,
@@ -161,7 +161,7 @@ async function createResource(deps: ApplyDeps, context: OperationContext): Promi
   const { database, operation, driver, spec } = context;
   // A recreated database has its data already, and must not wait for a restore.
   const restoredFrom = operation.type === OperationType.Recreate ? null : spec.restoredFrom;
-  const manifest = driver.toResource(identityOf(database), { ...spec, restoredFrom });
+  const manifest = driver.toResource(toIdentity(database), { ...spec, restoredFrom });
   const resource =
     context.resource ?? (await kube.create(driver.resource, manifest, { fieldManager, signal }));
   await applyBackupObjects(deps, { ...context, resource });
@@ -190,7 +190,7 @@ async function applyBackupObjects(
 ): Promise<void> {
   for (const { kind } of backupObjects) {
     const manifest = required(driver.backups, 'a driver with backups').toObject(kind, {
-      identity: identityOf(database),
+      identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),
       encryptionSecret: required(backupSecret, 'the Secret of backups'),
@@ -229,6 +229,6 @@ async function deleteObject(
   await kube.delete(kind, { namespace, name }, { preconditions, signal });
 }
 
-function identityOf({ name, resourceName, namespace, userId }: DatabaseRecord): DatabaseIdentity {
-  return { name, resourceName, namespace, userId, userLabel: userLabelOf(userId) };
+function toIdentity({ name, resourceName, namespace, userId }: DatabaseRecord): DatabaseIdentity {
+  return { name, resourceName, namespace, userId, userLabel: toUserLabel(userId) };
 }

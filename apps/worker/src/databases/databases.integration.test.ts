@@ -19,7 +19,7 @@ beforeAll(async () => {
 }, 240_000);
 afterAll(() => fixture.close());
 
-function resourceOf({ resourceName: name }: DatabaseRecord) {
+function fetchResource({ resourceName: name }: DatabaseRecord) {
   return fixture.kube.get(driver.resource, { namespace: fixture.namespace, name });
 }
 
@@ -51,7 +51,7 @@ describe('a database', { timeout: 120_000 }, () => {
     ];
     for (const operation of operations)
       expect((await databases.ended(operation)).status).toBe('done');
-    expect(driver.read(await resourceOf(database)).spec).toMatchObject({
+    expect(driver.read(await fetchResource(database)).spec).toMatchObject({
       replicas: 3,
       storage: '2Gi',
       halted: false,
@@ -72,13 +72,13 @@ describe('a database', { timeout: 120_000 }, () => {
     expect((await fixture.databases.getDatabase(databases.scope, 'orders'))?.status).toBe(
       'deleted',
     );
-    expect(await dataOf(database)).not.toEqual([]);
+    expect(await listDataObjects(database)).not.toEqual([]);
     expect(
       await databases.ended(await databases.start('orders', 'delete', {}, { removesData: true })),
     ).toMatchObject({
       status: 'done',
     });
-    expect(await dataOf(database)).toEqual([]);
+    expect(await listDataObjects(database)).toEqual([]);
     expect(await fixture.databases.getDatabase(databases.scope, 'orders')).toBeNull();
   });
 });
@@ -95,7 +95,7 @@ describe('a deletion', { timeout: 120_000 }, () => {
     await edit('/metadata/finalizers', ['windlass.dev/test']);
     const deletion = await databases.start('kept', 'delete');
     await eventually(async () => {
-      expect(await resourceOf(database)).toMatchObject({
+      expect(await fetchResource(database)).toMatchObject({
         metadata: { deletionTimestamp: expect.any(String) },
         spec: { deletionPolicy: 'Halt' },
       });
@@ -190,7 +190,7 @@ describe('a backup', { timeout: 120_000 }, () => {
       });
     }
     const copy = await databases.healthy('ledger-copy', { restoredFrom });
-    expect(await resourceOf(copy)).toMatchObject({
+    expect(await fetchResource(copy)).toMatchObject({
       spec: { init: { waitForInitialRestore: true } },
     });
   });
@@ -205,7 +205,7 @@ describe('a backup', { timeout: 120_000 }, () => {
   });
 });
 
-async function dataOf({ resourceName }: DatabaseRecord): Promise<readonly string[]> {
+async function listDataObjects({ resourceName }: DatabaseRecord): Promise<readonly string[]> {
   const options = {
     namespace: fixture.namespace,
     labelSelector: `app.kubernetes.io/instance=${resourceName}`,
@@ -240,7 +240,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
     const halt = [{ op: 'add', path: '/spec/halted', value: true }] as const;
     await fixture.kube.jsonPatch(driver.resource, key, halt, { fieldManager: 'test' });
     await eventually(async () => {
-      expect(driver.read(await resourceOf(database)).spec.halted).toBe(false);
+      expect(driver.read(await fetchResource(database)).spec.halted).toBe(false);
     });
     await annotate(database, '');
     expect(await databases.ended(operation)).toMatchObject({ status: 'done' });

@@ -1,6 +1,6 @@
 /** A worker that crashes in every other step, before it can record the result. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { driverFor, requestsOf } from '@windlass/database-model';
+import { driverFor, getRequestDriver } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { createLog } from '@windlass/telemetry';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -65,9 +65,9 @@ it('repeats no step that has an effect, and completes every operation (invariant
       status: 'done',
     });
   }
-  const { kind, targetNameOf } = requestsOf(driver, 'restart');
+  const { kind, getTargetName } = getRequestDriver(driver, 'restart');
   const { items } = await fixture.kube.listAll(kind, { namespace: fixture.namespace });
-  expect(items.map(targetNameOf)).toEqual([database.resourceName]);
+  expect(items.map(getTargetName)).toEqual([database.resourceName]);
   controller.abort();
   await working;
 }, 120_000);

@@ -8,6 +8,7 @@ import {
   type DatabaseSpec,
   DriftAction,
   type Driver,
+  getRequestDriver,
   isAppliedTo,
   isCreation,
   type LiveState,
@@ -15,8 +16,7 @@ import {
   type Observation,
   OperationType,
   readMark,
-  requestNameOf,
-  requestsOf,
+  toRequestName,
 } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import {
@@ -71,7 +71,7 @@ export async function observeOperation(
   const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
   const observation = {
     ...(await observeProgress(cluster, context)),
-    resource: stateOf(resource),
+    resource: getResourceState(resource),
     isRepair: operation.origin === 'drift',
     isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
     wasSubmitted: wasSubmitted(operation, resource),
@@ -91,7 +91,7 @@ function wasSubmitted({ id, step }: DatabaseOperation, resource: KubeObject | nu
   return (step !== 'starting' && step !== 'queued') || (resource && readMark(resource))?.id === id;
 }
 
-function stateOf(resource: KubeObject | null): Observation['resource'] {
+function getResourceState(resource: KubeObject | null): Observation['resource'] {
   if (resource === null) return 'absent';
   return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
 }
@@ -106,10 +106,14 @@ export async function findRequest(
     readonly operation: Pick<DatabaseOperation, 'id' | 'type'>;
   },
 ): Promise<KubeObject | null> {
-  if (driver.methodOf(operation.type) !== 'request') return null;
+  if (driver.getMethod(operation.type) !== 'request') return null;
   const { namespace, resourceName } = database;
-  const name = requestNameOf(resourceName, operation.id);
-  return findObject(kube, requestsOf(driver, operation.type).kind, { namespace, name, signal });
+  const name = toRequestName(resourceName, operation.id);
+  return findObject(kube, getRequestDriver(driver, operation.type).kind, {
+    namespace,
+    name,
+    signal,
+  });
 }
 
 async function findBackupObjects(
@@ -121,7 +125,7 @@ async function findBackupObjects(
   const { namespace, resourceName: name } = database;
   const { type, change } = operation;
   return Promise.all(
-    backups.objectKindsOf({ type, spec: { ...spec, ...change } }).map(async (kind) => {
+    backups.getObjectKinds({ type, spec: { ...spec, ...change } }).map(async (kind) => {
       const object = await findObject(kube, kind, { namespace, name, signal });
       return { kind, reading: object === null ? null : backups.readObject(object) };
     }),
@@ -135,10 +139,10 @@ async function observeProgress(
 ): Promise<Pick<Observation, 'method' | 'isReached'>> {
   const { operation, driver, spec, resource, request, backupObjects } = context;
   const { type, change, removesData, createdAt: acceptedAt } = operation;
-  const kind = driver.methodOf(type);
+  const kind = driver.getMethod(type);
   switch (kind) {
     case 'request': {
-      const reading = request === null ? null : requestsOf(driver, type).read(request);
+      const reading = request === null ? null : getRequestDriver(driver, type).read(request);
       const isReached = resource !== null && isAppliedTo(change, driver.read(resource).spec);
       return { method: { kind, request: reading }, isReached };
     }

@@ -127,15 +127,19 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
 
   it.each(named)('accept every request of %s, with all its changes', async (_name, driver) => {
     const requests = Object.values(OperationType).filter(
-      (type) => driver.methodOf(type) === 'request' && type !== OperationType.Backup,
+      (type) => driver.getMethod(type) === 'request' && type !== OperationType.Backup,
     );
     expect(requests).toHaveLength(7);
     for (const type of requests) {
       if (type === OperationType.Scale && driver.replicasProblem(5, 3) !== null) continue;
       const change = changes[type] ?? {};
-      const { kind, targetNameOf, changeIn } = driver.requests;
-      const created = await kube.create(kind, driver.requests.make(inputOf(type, change)), dryRun);
-      expect(targetNameOf(created)).toBe(identity.resourceName);
+      const { kind, getTargetName, changeIn } = driver.requests;
+      const created = await kube.create(
+        kind,
+        driver.requests.make(buildInput(type, change)),
+        dryRun,
+      );
+      expect(getTargetName(created)).toBe(identity.resourceName);
       const { config: _unread, ...readable } = change;
       expect(changeIn(created)).toEqual(readable);
     }
@@ -143,10 +147,10 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
 
   it.each(named)('accept every object for backups of %s', async (_name, driver) => {
     const backups = required(driver.backups, 'backups');
-    const session = backups.sessions.make(inputOf(OperationType.Backup, {}));
+    const session = backups.sessions.make(buildInput(OperationType.Backup, {}));
     await kube.create(backups.sessions.kind, session, dryRun);
     for (const type of [OperationType.ScheduleBackups, OperationType.Create]) {
-      const kind = required(backups.objectKindsOf({ type, spec: backedUp })[0], type);
+      const kind = required(backups.getObjectKinds({ type, spec: backedUp })[0], type);
       const manifest = backups.toObject(kind, {
         identity,
         spec: backedUp,
@@ -162,7 +166,7 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
 
 const owner = { metadata: { uid: '6d3f2c0e-0000-4000-8000-000000000000' }, spec: {} };
 
-function inputOf(type: OperationType, change: SpecChange): RequestInput {
+function buildInput(type: OperationType, change: SpecChange): RequestInput {
   const name = 'orders-x7k2p-0123456789ab';
   const spec = { ...usual, replicas: 3 };
   return { name, identity, type, change, spec, resource: owner, timeoutSeconds: 3_600 };

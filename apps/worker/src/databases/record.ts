@@ -38,7 +38,7 @@ const notCreated = 'NotCreated';
 export function updateAfterStep(context: OperationContext, outcome: StepOutcome): DatabaseUpdate {
   const { operation, driver, spec, resource } = context;
   const progress = progressAfter(operation, outcome);
-  const reading = readingOf(context, driver, resource, progress);
+  const reading = toReading(context, driver, resource, progress);
   const update = { operator: driver.operator, reading, operation: progress };
   if (outcome.kind !== 'end' || outcome.status !== 'done') {
     return { ...update, spec, status: context.database.status };
@@ -58,7 +58,7 @@ export function updateWithoutOperation(
   driver: Driver,
   resource: KubeObject | null,
 ): DatabaseUpdate {
-  const reading = readingOf(lease, driver, resource, null);
+  const reading = toReading(lease, driver, resource, null);
   return { ...unchanged(lease.database), operator: driver.operator, reading };
 }
 
@@ -148,7 +148,7 @@ function statusAfter({ database, operation, wasCreated }: OperationContext): Dat
 }
 
 /** The health that the resource shows, or else why there is no resource. */
-function readingOf(
+function toReading(
   { database, operation }: DatabaseLease,
   driver: Driver,
   resource: KubeObject | null,

@@ -14,7 +14,7 @@ afterAll(async () => {
 });
 
 describe('changes with kubectl are kept', () => {
-  const imageOf = async (name: string) =>
+  const fetchImage = async (name: string) =>
     (await fixture.find(name))?.spec?.template?.spec?.containers[0]?.image;
 
   it('an undo, even after the next restart', async () => {
@@ -27,7 +27,7 @@ describe('changes with kubectl are kept', () => {
     }));
     await fixture.ended(bad);
     await undoRollout(fixture, identifier);
-    expect(await imageOf(identifier)).toBe('nginx:good');
+    expect(await fetchImage(identifier)).toBe('nginx:good');
     await fixture.wakeSync(identifier);
     await eventually(async () => {
       const row = await fixture.requests.getDeployment({ userId: 'ada' }, identifier);
@@ -42,7 +42,7 @@ describe('changes with kubectl are kept', () => {
     expect(restarted.revision).toBe(bad.revision + 1);
     const live = await fixture.kube.get(deployments, { namespace, name: identifier });
     expect(live.spec?.template?.metadata?.annotations).toHaveProperty('windlass.dev/restarted-at');
-    expect(await imageOf(identifier)).toBe('nginx:good');
+    expect(await fetchImage(identifier)).toBe('nginx:good');
   });
 
   it('a rollback restores them with the settings from the API', async () => {

@@ -103,7 +103,7 @@ async function carryOut(
   claim: ClaimedRevision,
   isLeased: () => boolean,
 ): Promise<Verdict | 'next'> {
-  const outcome = await runWithTraceparent(traceparentOf(claim), () =>
+  const outcome = await runWithTraceparent(chooseTraceparent(claim), () =>
     withSpan(
       'revision.try',
       { identifier: claim.identifier, revision: claim.revision, operation: claim.operation },
@@ -135,7 +135,7 @@ async function carryOut(
       });
     }
     case 'passing': {
-      const delayMs = delayOf(claim, outcome, deps.backoff);
+      const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
       deps.log.warn('revision_try_failed', { ...fields, ...outcome.error, delay_ms: delayMs });
       const isOurs = await deps.revisions.releaseRevision(
         claim,
@@ -154,7 +154,7 @@ async function carryOut(
 }
 
 /** Delays after an outage are shorter than after a failure, so that work resumes soon. */
-function delayOf(
+function computeRetryDelayMs(
   { attempt }: ClaimedRevision,
   { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'passing' }>,
   backoff: BackoffPolicy,
@@ -168,14 +168,16 @@ function delayOf(
  * The work belongs to the trace of the request. The message that woke the worker may have another
  * trace, because it can come from another revision or from the sweeper.
  */
-function traceparentOf({ traceparent }: ClaimedRevision): string | null {
+function chooseTraceparent({ traceparent }: ClaimedRevision): string | null {
   const current = currentTraceparent();
   if (traceparent === null) return current;
-  return current !== null && traceIdOf(current) === traceIdOf(traceparent) ? current : traceparent;
+  return current !== null && getTraceId(current) === getTraceId(traceparent)
+    ? current
+    : traceparent;
 }
 
 /** The trace ID of a traceparent of version 00: 32 hexadecimal digits. */
-function traceIdOf(traceparent: string): string {
+function getTraceId(traceparent: string): string {
   return traceparent.slice(3, 35);
 }
 

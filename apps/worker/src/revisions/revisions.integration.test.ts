@@ -238,7 +238,7 @@ describe('a revision', () => {
     // Load balancers have such a finalizer until the cloud has removed them.
     await held(['example.com/load-balancer']);
     await kube.delete(services, key);
-    const claim = claimOf(fixture, request.id, 'leaving', request.revision + 1, 'nginx:new');
+    const claim = buildClaim(fixture, request.id, 'leaving', request.revision + 1, 'nginx:new');
     const retry = () =>
       attemptAs(kube, () => true, {
         ...claim,
@@ -299,7 +299,7 @@ describe('a revision', () => {
 it('refuses the Secret that encrypts the backups, whatever the API allows', async () => {
   const request = await fixture.create('curious');
   await fixture.ended(request);
-  const update = claimOf(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
+  const update = buildClaim(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
   const env = [{ name: 'KEY', secretKeyRef: { name: 'backups', key: 'RESTIC_PASSWORD' } }];
   const reading = { ...update, spec: { ...update.spec, env }, patch: { env } };
   const outcome = await attemptAs(fixture.kube, () => true, reading);
@@ -325,7 +325,7 @@ it('refuses the Secret that encrypts the backups, whatever the API allows', asyn
 it('refuses a change that mounts the volume of a failed one, because others may have one with this name', async () => {
   const request = await fixture.create('dangling');
   await fixture.ended(request);
-  const update = claimOf(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
+  const update = buildClaim(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
   const volumeMounts = [{ name: 'host', mountPath: '/host' }];
   const patch = { initContainers: [{ name: 'i', image: 'a', volumeMounts }] };
   const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
@@ -337,7 +337,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
   it('when its worker was paused before reading, and kubectl has restored an older one since', async () => {
     const request = await fixture.create('paused');
     await fixture.ended(request);
-    const late = claimOf(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
+    const late = buildClaim(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
     expect(await attemptAs(fixture.kube, () => false, late)).toEqual({
       kind: 'done',
       written: null,
@@ -349,8 +349,8 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
   it('when its worker reads the object before the newer write, and writes after it', async () => {
     const request = await fixture.create('between');
     await fixture.ended(request);
-    const claim = claimOf(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
-    const newest = claimOf(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
+    const claim = buildClaim(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
+    const newest = buildClaim(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
     let isPaused = false;
     const kube = {
       ...fixture.kube,
@@ -375,7 +375,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
     await attemptAs(
       fixture.kube,
       () => true,
-      claimOf(fixture, request.id, 'undead', request.revision, 'nginx:old'),
+      buildClaim(fixture, request.id, 'undead', request.revision, 'nginx:old'),
     );
     expect(await fixture.find('undead')).not.toBeNull();
     await fixture.wakeSync('undead');
@@ -467,7 +467,7 @@ function attemptAs(
   return attemptRevision(deps, claim);
 }
 
-function claimOf(
+function buildClaim(
   { namespace }: WorkerFixture,
   request: string,
   identifier: string,

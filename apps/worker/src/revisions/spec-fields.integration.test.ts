@@ -38,8 +38,8 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
   await fixture.ended(
     await fixture.create(name, { ...ofPod, envFrom, volumes, initContainers: [migrate] }),
   );
-  const podOf = async () => (await fixture.find(name))?.spec?.template?.spec;
-  expect(await podOf()).toMatchObject({ ...ofPod, containers: [{ envFrom }] });
+  const fetchPodSpec = async () => (await fixture.find(name))?.spec?.template?.spec;
+  expect(await fetchPodSpec()).toMatchObject({ ...ofPod, containers: [{ envFrom }] });
 
   const path = '/spec/template/spec/initContainers/0/workingDir';
   await kube.jsonPatch(deployments, { namespace, name }, [{ op: 'add', path, value: '/app' }], {
@@ -52,17 +52,17 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
       outsideChanges: [{ fields: ['spec.template.spec.initContainers[name=migrate].workingDir'] }],
     });
   });
-  const good = await podOf();
+  const good = await fetchPodSpec();
 
   await update(name, ({ image, replicas }) => {
     return { image, replicas, volumes, initContainers: [{ ...migrate, image: 'migrate:2' }] };
   });
-  const changed = await podOf();
+  const changed = await fetchPodSpec();
   expect(changed).toMatchObject({ initContainers: [{ image: 'migrate:2', workingDir: '/app' }] });
   expect(JSON.stringify(changed)).not.toMatch(/envFrom|nodeSelector|tolerations/);
 
   await fixture.ended(await fixture.change(name, 'ROLLBACK'));
-  expect(await podOf()).toEqual(good);
+  expect(await fetchPodSpec()).toEqual(good);
 });
 
 it("doesn't roll back to a sidecar that reads the Secret of the backups", async () => {
@@ -87,21 +87,21 @@ it("doesn't roll back to a sidecar that reads the Secret of the backups", async 
 
 const service = { ports: [{ port: 80 }] };
 const ingress = { host: 'shop.example.com' };
-const ingressOf = (name: string) =>
+const findIngress = (name: string) =>
   findObject(fixture.kube, ingresses, { namespace: fixture.namespace, name });
 
 it('creates, changes and removes the Ingress, which belongs to the Deployment', async () => {
   const name = 'published';
   await fixture.ended(await fixture.create(name, { service, ingress }));
   const uid = (await fixture.find(name))?.metadata.uid;
-  expect(await ingressOf(name)).toMatchObject({
+  expect(await findIngress(name)).toMatchObject({
     metadata: { ownerReferences: [{ kind: 'Deployment', uid }] },
     spec: { rules: [ingress] },
   });
 
   const moved = { host: 'www.example.com', path: '/shop' };
   await update(name, (spec) => ({ ...spec, ingress: moved }));
-  expect(await ingressOf(name)).toMatchObject({
+  expect(await findIngress(name)).toMatchObject({
     spec: { rules: [{ host: moved.host, http: { paths: [{ path: moved.path }] } }] },
   });
   const scope = { userId: 'ada' };
@@ -111,13 +111,13 @@ it('creates, changes and removes the Ingress, which belongs to the Deployment', 
   expect(items).toContainEqual(expect.objectContaining(shown));
 
   await update(name, ({ ingress: _ingress, ...spec }) => spec);
-  expect(await ingressOf(name)).toBeNull();
+  expect(await findIngress(name)).toBeNull();
   expect(await fixture.requests.getDeployment(scope, name)).toMatchObject({ url: null });
 
   await update(name, (spec) => ({ ...spec, ingress }));
-  expect(await ingressOf(name)).not.toBeNull();
+  expect(await findIngress(name)).not.toBeNull();
   await fixture.ended(await fixture.change(name, 'DELETE'));
-  await eventually(async () => expect(await ingressOf(name)).toBeNull());
+  await eventually(async () => expect(await findIngress(name)).toBeNull());
 });
 
 it('writes nothing if somebody else has an Ingress with this name', async () => {
@@ -133,7 +133,7 @@ it('writes nothing if somebody else has an Ingress with this name', async () => 
   const request = await fixture.ended(await fixture.create(name, { service, ingress }));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
   expect(await fixture.find(name)).toBeNull();
-  expect(await ingressOf(name)).toEqual(theirs);
+  expect(await findIngress(name)).toEqual(theirs);
 });
 
 it('gives no Ingress a host that the team has lost since the change was accepted', async () => {
@@ -156,7 +156,7 @@ it('gives no Ingress a host that the team has lost since the change was accepted
   const late = { service, ingress: { host: 'late.example.com' } };
   const request = await fixture.ended(await fixture.create('late', late));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
-  expect(await ingressOf('late')).toBeNull();
+  expect(await findIngress('late')).toBeNull();
   const changed = await update('moved', (spec) => ({
     ...spec,
     service: { ports: [{ port: 81 }] },

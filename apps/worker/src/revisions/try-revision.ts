@@ -29,7 +29,7 @@ import {
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
 import { checkRecords, type RecordChecks } from './check-records.ts';
-import { identityOf } from './identity.ts';
+import { toIdentity } from './identity.ts';
 import {
   type AttemptOutcome,
   FailureCode,
@@ -170,7 +170,7 @@ async function readAndWrite(
 ): Promise<AttemptOutcome> {
   const { kube, signal } = deps;
   const { operation, spec } = claim;
-  const change = { ...claim, identity: identityOf(claim) };
+  const change = { ...claim, identity: toIdentity(claim) };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =

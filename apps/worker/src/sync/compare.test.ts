@@ -41,7 +41,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
     throw failure;
   };
   const store = {
-    holderOf: async (namespace: string, identifier: string) =>
+    findHolder: async (namespace: string, identifier: string) =>
       namespace === 'foreign' ? null : { namespace, identifier, adopted: null },
     takeDueRechecks: async () => [{ namespace: 'closed', identifier: 'web', adopted: null }],
     newestObservedVersion: async () => '1',

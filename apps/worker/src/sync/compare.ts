@@ -72,7 +72,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
   }
   for (const object of present.values()) {
     const { namespace = '', name = '' } = object.metadata;
-    const holder = await deps.store.holderOf(namespace, name);
+    const holder = await deps.store.findHolder(namespace, name);
     if (holder !== null && isShown(holder, object)) {
       await syncIfPossible(deps, holder, object, unavailable);
     }

@@ -10,7 +10,7 @@ import type {
   ObservedStore,
   Standing,
 } from '@windlass/deployment-store';
-import { isRevisionOfOurs, podHashOf, readRunningSpec } from '@windlass/deployment-store';
+import { computePodHash, isRevisionOfOurs, readRunningSpec } from '@windlass/deployment-store';
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
@@ -37,7 +37,7 @@ export async function handleSync(
   const { namespace, name, resourceVersion } = wake;
   // Usually, this is the event of our own write.
   if (resourceVersion !== '' && deps.recorded.covers(namespace, name, resourceVersion)) return;
-  const holder = await deps.store.holderOf(namespace, name);
+  const holder = await deps.store.findHolder(namespace, name);
   // Belongs to another installation, whose namespaces this one may not be allowed to read.
   if (holder === null) return;
   const object = await find(deps, holder);
@@ -143,7 +143,7 @@ export async function catchUp(
   const { identifier } = holder;
   const { requestId, revision } = readOwnership(object.metadata);
   const spec = await readRunningSpec(kube, holder, object, { signal });
-  const running = { spec, uid: object.metadata.uid ?? '', podHash: podHashOf(object) };
+  const running = { spec, uid: object.metadata.uid ?? '', podHash: computePodHash(object) };
   if (!(await store.catchUp({ identifier, requestId, revision, claim, ...running }))) return false;
   log.warn('records_caught_up', { identifier, revision });
   wakeActivity(identifier);

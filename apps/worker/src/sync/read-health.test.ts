@@ -15,7 +15,7 @@ const warning = (uid: string, reason: string) => ({
 });
 
 /** Lists like Kubernetes does: filtered by the field selector, sorted by name, up to the limit. */
-function clusterOf(objects: Readonly<Record<string, readonly object[]>>): KubeClient {
+function createFakeCluster(objects: Readonly<Record<string, readonly object[]>>): KubeClient {
   const list = async (
     { plural }: { readonly plural: string },
     {
@@ -41,7 +41,7 @@ const stuck = (name: string): Deployment => ({
 });
 
 it('finds the reason for a stuck rollout even if the namespace has many others', async () => {
-  const kube = clusterOf({
+  const kube = createFakeCluster({
     replicasets: [owned('web-1', 'web')],
     pods: [owned('web-1-a', 'web-1', { status: { phase: 'Pending' } })],
     events: [
@@ -63,7 +63,7 @@ it('finds a single failing pod among hundreds', async () => {
     (_, index) => `web-1-${String(index).padStart(3, '0')}`,
   );
   const failing = { reason: 'Evicted', message: 'the node was low on memory', phase: 'Failed' };
-  const kube = clusterOf({
+  const kube = createFakeCluster({
     replicasets: [owned('web-1', 'web')],
     pods: [
       ...names.map((name) => owned(name, 'web-1', { status: ready })),
@@ -78,7 +78,7 @@ it("doesn't trust a complete rollout without its pods", async () => {
   const state = { running: { startedAt: new Date().toISOString() } };
   const lastState = { terminated: { exitCode: 1 } };
   const containerStatuses = [{ name: 'web', ready: true, restartCount: 6, state, lastState }];
-  const kube = clusterOf({
+  const kube = createFakeCluster({
     replicasets: [owned('web-1', 'web')],
     pods: [owned('web-1-a', 'web-1', { status: { containerStatuses } })],
   });

@@ -24,7 +24,7 @@ export function createRecordedVersions(
   monotonicMs: () => number = () => performance.now(),
 ): RecordedVersions {
   const versions = new Map<string, { readonly version: string; readonly atMs: number }>();
-  const versionOf = (key: string): string | undefined => {
+  const findVersion = (key: string): string | undefined => {
     const known = versions.get(key);
     return known !== undefined && monotonicMs() - known.atMs < rememberedMs
       ? known.version
@@ -33,7 +33,7 @@ export function createRecordedVersions(
   return {
     note: (namespace, name, resourceVersion) => {
       const key = `${namespace}/${name}`;
-      const known = versionOf(key);
+      const known = findVersion(key);
       versions.delete(key);
       const isNewer = known === undefined || compareResourceVersions(resourceVersion, known) > 0;
       versions.set(key, { version: isNewer ? resourceVersion : known, atMs: monotonicMs() });
@@ -42,7 +42,7 @@ export function createRecordedVersions(
       if (oldest.done !== true) versions.delete(oldest.value);
     },
     covers: (namespace, name, resourceVersion) => {
-      const known = versionOf(`${namespace}/${name}`);
+      const known = findVersion(`${namespace}/${name}`);
       return known !== undefined && compareResourceVersions(known, resourceVersion) >= 0;
     },
   };

@@ -38,9 +38,9 @@ describe('the state of the cluster', { timeout }, () => {
     await fixture.ended(await fixture.create('read-again'));
     await rowWhen('read-again', ({ unreadSince }) => unreadSince === null);
     await fixture.observed.recordReading(1);
-    await eventually(async () => expect((await rowOf('read-again'))?.unreadSince).not.toBeNull());
+    await eventually(async () => expect((await findRow('read-again'))?.unreadSince).not.toBeNull());
     const stop = fixture.start();
-    await eventually(async () => expect((await rowOf('read-again'))?.unreadSince).toBeNull());
+    await eventually(async () => expect((await findRow('read-again'))?.unreadSince).toBeNull());
     await stop();
   });
 
@@ -145,7 +145,7 @@ describe('a deletion outside of Windlass', { timeout }, () => {
       id: 'relist-1',
       ...encodeMessage(RelistWakeSchema, {}),
     });
-    await eventually(async () => (await rowOf('unseen'))?.health === 'Missing', {
+    await eventually(async () => (await findRow('unseen'))?.health === 'Missing', {
       deadlineMs: rolloutDeadlineMs,
     });
     expect(await fixture.find('unseen')).toBeNull();
@@ -167,13 +167,13 @@ describe('a cluster that was created again or restored from a backup', () => {
       healthVersion: former,
       replicas: 7,
     });
-    expect((await rowOf('moved'))?.replicas).toBe(7);
+    expect((await findRow('moved'))?.replicas).toBe(7);
     await publish(fixture.bus, {
       subject: subjects.relist(fixture.prefix),
       id: 'relist-2',
       ...encodeMessage(RelistWakeSchema, {}),
     });
-    await eventually(async () => (await rowOf('moved'))?.replicas === 1, {
+    await eventually(async () => (await findRow('moved'))?.replicas === 1, {
       deadlineMs: rolloutDeadlineMs,
     });
   });
@@ -187,7 +187,7 @@ async function rowWhen(
   return eventually(
     async () => {
       await fixture.wakeSync(name);
-      const row = await rowOf(name);
+      const row = await findRow(name);
       if (row === null || !predicate(row)) {
         throw new Error(`${name} is ${row?.health}: ${row?.healthReason} ${row?.healthMessage}`);
       }
@@ -197,6 +197,6 @@ async function rowWhen(
   );
 }
 
-function rowOf(name: string): Promise<DeploymentRecord | null> {
+function findRow(name: string): Promise<DeploymentRecord | null> {
   return fixture.requests.getDeployment({ userId: 'ada' }, name);
 }

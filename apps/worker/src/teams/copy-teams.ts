@@ -4,7 +4,7 @@ import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { findRejectedEntries, teamLabel, teamNamespaceOf } from './team-namespace.ts';
+import { findRejectedEntries, teamLabel, toTeamNamespace } from './team-namespace.ts';
 
 export type TeamsDeps = {
   readonly kube: Pick<KubeClient, 'listAll'>;
@@ -66,7 +66,7 @@ export async function copyTeams(
     }
     reported.set(namespace, entries);
   }
-  const labelled = list.items.flatMap(({ metadata }) => teamNamespaceOf(metadata) ?? []);
+  const labelled = list.items.flatMap(({ metadata }) => toTeamNamespace(metadata) ?? []);
   for (const changed of await teams.saveList(version, labelled)) {
     log.info('team_namespace_changed', changed);
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { teamLabel, teamNamespaceOf } from './team-namespace.ts';
+import { teamLabel, toTeamNamespace } from './team-namespace.ts';
 
 const shop = { name: 'shop-prod', labels: { [teamLabel]: 'shop' } };
 
@@ -8,7 +8,7 @@ it('reads lists that are separated by commas, with any spaces and line breaks', 
     'windlass.dev/groups': 'acme:shop, /Shop Developers,\n acme:shop,',
     'windlass.dev/hosts': '*.Shop.example.com',
   };
-  expect(teamNamespaceOf({ ...shop, annotations })).toEqual({
+  expect(toTeamNamespace({ ...shop, annotations })).toEqual({
     namespace: 'shop-prod',
     team: 'shop',
     groups: ['/Shop Developers', 'acme:shop'],
@@ -19,11 +19,11 @@ it('reads lists that are separated by commas, with any spaces and line breaks', 
 
 it("leaves out what PostgreSQL can't store", () => {
   const annotations = { 'windlass.dev/users': 'a\u0000da,\ud800,bob' };
-  expect(teamNamespaceOf({ ...shop, annotations })?.users).toEqual(['bob']);
+  expect(toTeamNamespace({ ...shop, annotations })?.users).toEqual(['bob']);
 });
 
 it('finds no team in an empty label', () => {
-  expect(teamNamespaceOf({ ...shop, labels: { [teamLabel]: '' } })).toBeNull();
+  expect(toTeamNamespace({ ...shop, labels: { [teamLabel]: '' } })).toBeNull();
 });
 
 it.each([
@@ -37,5 +37,5 @@ it.each([
   ['team=shop,YWRh==', ['YWRh==', 'team=shop']],
 ])('reads a JSON list, and never splits a distinguished name: %s', (text, groups) => {
   const annotations = { 'windlass.dev/groups': text };
-  expect(teamNamespaceOf({ ...shop, annotations })?.groups).toEqual(groups);
+  expect(toTeamNamespace({ ...shop, annotations })?.groups).toEqual(groups);
 });

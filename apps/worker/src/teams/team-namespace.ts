@@ -6,15 +6,15 @@ import type { TeamNamespace } from '@windlass/postgres';
 export const teamLabel = 'windlass.dev/team';
 
 /** Null without a team, also if the label is empty. */
-export function teamNamespaceOf({ name, labels, annotations }: ObjectMeta): TeamNamespace | null {
+export function toTeamNamespace({ name, labels, annotations }: ObjectMeta): TeamNamespace | null {
   const team = labels?.[teamLabel] ?? '';
   if (name === undefined || team === '') return null;
   return {
     namespace: name,
     team,
-    groups: itemsOf(annotations?.['windlass.dev/groups']),
-    users: itemsOf(annotations?.['windlass.dev/users']),
-    hosts: itemsOf(annotations?.['windlass.dev/hosts']?.toLowerCase()),
+    groups: parseItems(annotations?.['windlass.dev/groups']),
+    users: parseItems(annotations?.['windlass.dev/users']),
+    hosts: parseItems(annotations?.['windlass.dev/hosts']?.toLowerCase()),
   };
 }
 
@@ -28,7 +28,7 @@ export function findRejectedEntries({ annotations }: ObjectMeta): readonly strin
 /** PostgreSQL can't store some of these. One such item would stop the updates of all teams. */
 const unprintable = /[\p{Cc}\p{Cs}]/u;
 
-function itemsOf(annotation = ''): readonly string[] {
+function parseItems(annotation = ''): readonly string[] {
   return [...new Set(parseNameList(annotation).names)]
     .filter((item) => item !== '' && !unprintable.test(item))
     .sort();

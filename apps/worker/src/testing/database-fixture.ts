@@ -3,8 +3,8 @@ import { newUuid, ok } from '@windlass/base';
 import {
   type DatabaseSpec,
   type OperationType,
-  resourceNameOf,
   type SpecChange,
+  toResourceName,
   usualSpec,
 } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
@@ -60,7 +60,7 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
       ...accepting,
       name,
       namespace,
-      resourceName: resourceNameOf(name, 'abc12'),
+      resourceName: toResourceName(name, 'abc12'),
       engine: 'postgres',
       operator: null,
       spec: { ...usual, ...spec },

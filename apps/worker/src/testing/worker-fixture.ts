@@ -185,7 +185,7 @@ export async function workerFixture(
             return { ok: true, value: operationChange('ROLLBACK', spec, args) };
           }
           const changed = change(spec);
-          return { ok: true, value: { spec: changed, patch: patchOf(spec, changed) } };
+          return { ok: true, value: { spec: changed, patch: computePatch(spec, changed) } };
         },
       });
       if (outcome.kind !== 'accepted') throw new Error(`the change is ${outcome.kind}`);
@@ -220,7 +220,7 @@ export async function workerFixture(
 }
 
 /** The merge patch that leads from one spec to the other. */
-function patchOf(before: DeploymentSpec, after: DeploymentSpec): object {
+function computePatch(before: DeploymentSpec, after: DeploymentSpec): object {
   const removed = Object.keys(before).filter((name) => !(name in after));
   const changed = Object.entries(after).filter(
     ([name, value]) =>

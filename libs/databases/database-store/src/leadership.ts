@@ -6,7 +6,7 @@
 import { required } from '@windlass/base';
 import type { DatabaseSpec, Operator, SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { binding, ownJson, queryOne, sqlStateOf } from '@windlass/postgres/sql';
+import { binding, getSqlState, ownJson, queryOne } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { type LastBackup, recordBackups } from './record-backups.ts';
@@ -70,17 +70,17 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
   return {
     leader: bound(readLeader),
     elect: bound((_postgres, instanceId: string, leaseMs: number) =>
-      termOf(postgres, electStatement, [instanceId, leaseMs]),
+      queryTerm(postgres, electStatement, [instanceId, leaseMs]),
     ),
     begin: bound(async (_postgres, instanceId: string, leaseMs: number) =>
       required(
-        await termOf(postgres, beginStatement, [instanceId, leaseMs]),
+        await queryTerm(postgres, beginStatement, [instanceId, leaseMs]),
         'the row of the leadership',
       ),
     ),
     renew: bound(
       async (_postgres, term: string, leaseMs: number) =>
-        (await termOf(postgres, renewStatement, [term, leaseMs])) !== null,
+        (await queryTerm(postgres, renewStatement, [term, leaseMs])) !== null,
     ),
     resign: bound(async ({ prisma }, term: string) => {
       await prisma.reconcilerLeadership.updateMany({
@@ -100,7 +100,7 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
   };
 }
 
-async function termOf(
+async function queryTerm(
   { prisma }: Postgres,
   statement: string,
   values: readonly unknown[],
@@ -186,7 +186,7 @@ async function startFix(
     });
   } catch (error) {
     // Another leader added an operation at the same moment.
-    if (sqlStateOf(error) === uniqueViolation) return null;
+    if (getSqlState(error) === uniqueViolation) return null;
     throw error;
   }
 }

@@ -11,11 +11,11 @@ import {
   afterUuid,
   inScope,
   listInScope,
-  pageOf,
   type Queryable,
   queryOne,
   type ScopedList,
   scopeValues,
+  toPage,
 } from '@windlass/postgres/sql';
 import type {
   DatabaseFilter,
@@ -92,7 +92,7 @@ export async function listDatabases(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return pageOf(rows, page, databaseRecord, ({ id }) => id);
+  return toPage(rows, page, databaseRecord, ({ id }) => id);
 }
 
 const shownHealth = `CASE WHEN ${unreadSince} IS NULL THEN d.health ELSE 'unknown' END`;
@@ -142,5 +142,5 @@ export async function listOperations(
   });
   // They have the same database, so all or none are in the scope.
   const visible = rows.filter(({ database }) => isInScope(scope, database));
-  return pageOf(visible, page, operationRecord, ({ id }) => id);
+  return toPage(visible, page, operationRecord, ({ id }) => id);
 }

@@ -61,10 +61,10 @@ export async function readDeploymentState(
   const isRevisionOurs = deployment !== null && isRevisionOfOurs(deployment);
   const former =
     deployment !== null && operation === 'ROLLBACK'
-      ? formerTemplate(spec, identity, await replicaSetsOf(kube, deployment, options))
+      ? formerTemplate(spec, identity, await listReplicaSets(kube, deployment, options))
       : null;
   const adoption = deployment !== null &&
-    operation === 'ADOPT' && { podHash: podHashOf(deployment) };
+    operation === 'ADOPT' && { podHash: computePodHash(deployment) };
   const ingress = await findIngress(kube, change, deployment, options);
   return {
     deployment,
@@ -125,12 +125,12 @@ export async function readRunningSpec(
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */
-export function podHashOf({ spec }: Deployment): string {
+export function computePodHash({ spec }: Deployment): string {
   return hash('sha256', canonicalJson(spec?.template ?? {}));
 }
 
 /** Selectors of several Deployments can overlap, so the owner decides. */
-export async function replicaSetsOf(
+export async function listReplicaSets(
   kube: Pick<KubeClient, 'listAll'>,
   { metadata, spec }: Deployment,
   options: CallOptions,

@@ -1,11 +1,11 @@
 /** Deployments in PostgreSQL and in Kubernetes. Read next: stores.ts, cluster.ts. */
 export {
+  computePodHash,
   type DeploymentState,
   isRevisionOfOurs,
-  podHashOf,
+  listReplicaSets,
   readDeploymentState,
   readRunningSpec,
-  replicaSetsOf,
   sendPlanned,
 } from './cluster.ts';
 export type * from './dead-letters/dead-letters.ts';

@@ -154,12 +154,12 @@ describe('scopes', () => {
     await change(db.store, deleting);
     await finish(db.store, 'former');
     await accept(db.store, 'former', { actor: bob });
-    const revisionsOf = async (userId: string) =>
+    const listRevisionNumbers = async (userId: string) =>
       (await db.store.listRevisions({ userId }, 'former', firstPage)).items.map(
         ({ revision }) => revision,
       );
-    expect(await revisionsOf('alice')).toEqual([2, 1]);
-    expect(await revisionsOf('bob')).toEqual([3]);
+    expect(await listRevisionNumbers('alice')).toEqual([2, 1]);
+    expect(await listRevisionNumbers('bob')).toEqual([3]);
     const mine = scaling('former', 5);
     expect(await db.store.changeRequest(mine)).toEqual({ kind: 'not-found' });
   });
@@ -198,7 +198,7 @@ describe('lists', () => {
     expect(await deploymentNames({ health: ['Progressing'] })).toEqual(all);
   });
 
-  const pagesOf: Record<string, (page: PageInput) => Promise<Page<unknown>>> = {
+  const listersByName: Record<string, (page: PageInput) => Promise<Page<unknown>>> = {
     listRequests: (page) => db.store.listRequests(everything, {}, page),
     listDeployments: (page) => db.store.listDeployments(everything, {}, page),
     listRevisions: (page) => db.store.listRevisions(everything, 'former', page),
@@ -206,24 +206,27 @@ describe('lists', () => {
     listAudit: (page) => db.journal.listAudit(everything, {}, page),
   };
 
-  it.each(Object.entries(pagesOf))('page through %s without losing a row', async (_name, list) => {
-    const all = await list(firstPage);
-    expect(all.items.length).toBeGreaterThan(1);
-    expect(all.next).toBeNull();
-    const seen: unknown[] = [];
-    let after: PageInput['after'] = null;
-    do {
-      const page: Page<unknown> = await list({ limit: 1, after });
-      expect(page.items).toHaveLength(1);
-      seen.push(...page.items);
-      after = page.next;
-    } while (after !== null);
-    expect(seen).toEqual(all.items);
-  });
+  it.each(Object.entries(listersByName))(
+    'page through %s without losing a row',
+    async (_name, list) => {
+      const all = await list(firstPage);
+      expect(all.items.length).toBeGreaterThan(1);
+      expect(all.next).toBeNull();
+      const seen: unknown[] = [];
+      let after: PageInput['after'] = null;
+      do {
+        const page: Page<unknown> = await list({ limit: 1, after });
+        expect(page.items).toHaveLength(1);
+        seen.push(...page.items);
+        after = page.next;
+      } while (after !== null);
+      expect(seen).toEqual(all.items);
+    },
+  );
 
   it('refuse a cursor key of another list', async () => {
     const page = { limit: 1, after: { after: 'x', id: "x' OR true" } };
-    const { listDeployments: _byName, ...byNumber } = pagesOf;
+    const { listDeployments: _byName, ...byNumber } = listersByName;
     for (const list of Object.values(byNumber)) {
       await expect(list(page)).rejects.toMatchObject({ code: 'invalid-cursor' });
     }

@@ -17,7 +17,7 @@ import { replayDeadLetter } from './dead-letters/replay-dead-letter.ts';
 import { catchUp } from './observed/catch-up.ts';
 import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
-import { holderOf } from './observed/installation.ts';
+import { findHolder } from './observed/installation.ts';
 import { listObservedVersions } from './observed/list-observed-versions.ts';
 import type { ObservedStore } from './observed/observed.ts';
 import { forgetObservedVersions, newestObservedVersion } from './observed/observed-history.ts';
@@ -35,7 +35,7 @@ import { listDeployments } from './requests/list-deployments.ts';
 import { listRequests } from './requests/list-requests.ts';
 import { listRevisions } from './requests/list-revisions.ts';
 import { putRequest } from './requests/put-request.ts';
-import { usageOf } from './requests/quotas.ts';
+import { countUsage } from './requests/quotas.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/end-revision.ts';
@@ -81,7 +81,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       checkAddress: convertingErrors((scope, requestId, spec) =>
         checkAddress(postgres.prisma, scope, requestId, spec),
       ),
-      usageOf: bound(usageOf),
+      countUsage: bound(countUsage),
     },
     revisions: {
       claimRevision: convertingErrors(createClaimRevision(postgres)),
@@ -97,7 +97,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       recordReading: convertingErrors((validMs) =>
         recordClusterReading(postgres, deploymentsReadingKey, validMs),
       ),
-      holderOf: bound(holderOf),
+      findHolder: bound(findHolder),
       takeDueRechecks: bound(takeDueRechecks),
       listObservedVersions: bound(listObservedVersions),
       newestObservedVersion: bound(newestObservedVersion),

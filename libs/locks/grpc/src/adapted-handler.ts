@@ -17,7 +17,7 @@ import type { Log } from '@windlass/telemetry';
 import { GrpcError, type GrpcStatus, isOurFault, statusOf } from './grpc-error.ts';
 import type { MethodObserver, ObservedCall } from './observe.ts';
 import { MalformedMessage } from './service-definition.ts';
-import { contextOf } from './unary-context.ts';
+import { createUnaryContext } from './unary-context.ts';
 
 export type AnyHandler = (...parameters: readonly unknown[]) => unknown;
 type Unary = ServerUnaryCall<unknown, unknown>;
@@ -42,7 +42,7 @@ type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => G
  * The only place that logs the cause of a failed call. It doesn't log refusals, nor errors after
  * the caller has disconnected.
  */
-export function refusalsOf(method: string, log: Log): ErrorHandler {
+export function createErrorHandler(method: string, log: Log): ErrorHandler {
   return (error, { cancelled }) => {
     const status = statusOf(error);
     if (isOurFault(status)) {
@@ -60,7 +60,7 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
       return (call: Unary, callback: Callback) => {
         const observed = method.observer.begin(call.metadata);
         observeGoing(call, observed);
-        const handle = () => handler(readable(method, call), contextOf(call));
+        const handle = () => handler(readable(method, call), createUnaryContext(call));
         handleSingleResponse(method, call, observed, callback, handle);
       };
     case 'client_streaming':

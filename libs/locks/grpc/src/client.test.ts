@@ -3,7 +3,7 @@ import { credentials } from '@grpc/grpc-js';
 import { LockService } from '@windlass/proto/lock/v1';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { grpcClient } from './client.ts';
-import { errorOf, metrics } from './testing/clients.ts';
+import { catchGrpcError, metrics } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 
 /** What the client sent to a proxy that accepts no request. */
@@ -46,7 +46,7 @@ describe('the HTTP proxy of the environment', () => {
   });
 
   it('is used if requested', async () => {
-    await errorOf(validateWith({ httpProxy: true }));
+    await catchGrpcError(validateWith({ httpProxy: true }));
     expect(heard[0]).toContain(`CONNECT ${demo.address}`);
   });
 });

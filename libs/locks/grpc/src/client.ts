@@ -19,7 +19,7 @@ import {
   type GrpcLimits,
 } from './limits.ts';
 import { codeName } from './observe.ts';
-import { asBuffer, pathOf } from './service-definition.ts';
+import { asBuffer, getMethodPath } from './service-definition.ts';
 
 export type GrpcClientOptions = ChannelSettings & {
   readonly credentials: ChannelCredentials;
@@ -46,7 +46,7 @@ type UnaryCalls<Methods extends GenServiceMethods> = {
 
 export type GrpcClient<Methods extends GenServiceMethods> = {
   readonly calls: UnaryCalls<Methods>;
-  /** For streams: `channel.makeBidiStreamRequest(pathOf(method), …, callMetadata())`. */
+  /** For streams: `channel.makeBidiStreamRequest(getMethodPath(method), …, callMetadata())`. */
   readonly channel: Client;
   /** Cancels all calls in flight. */
   readonly close: () => void;
@@ -95,7 +95,7 @@ type Observe = (method: string, code: number, durationMs: number) => void;
 
 function unaryCall(channel: Client, method: DescMethod, observe: Observe) {
   const { input, output } = method;
-  const path = pathOf(method);
+  const path = getMethodPath(method);
   const serialize = (value: MessageInitShape<typeof input>) =>
     asBuffer(toBinary(input, create(input, value)));
   return (request: MessageInitShape<typeof input>, options: CallOptions): Promise<unknown> => {

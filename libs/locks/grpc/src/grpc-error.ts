@@ -12,7 +12,7 @@ import {
 } from '@bufbuild/protobuf';
 import { type Any, anyPack, anyUnpack } from '@bufbuild/protobuf/wkt';
 import { status as codes, Metadata } from '@grpc/grpc-js';
-import { codeOf, grpcStatusOf, isTransient, WindlassError } from '@windlass/errors';
+import { getErrorCode, isTransient, toGrpcStatus, WindlassError } from '@windlass/errors';
 import { ErrorInfoSchema, StatusSchema } from '@windlass/proto/google/rpc';
 
 const detailsKey = 'grpc-status-details-bin';
@@ -70,21 +70,21 @@ export type GrpcStatus = {
  * server has failed, or that a retry may help.
  */
 export function statusOf(error: unknown): GrpcStatus {
-  const known = error instanceof GrpcError ? error : grpcErrorOf(error);
+  const known = error instanceof GrpcError ? error : toGrpcError(error);
   const metadata = new Metadata();
-  if (known.details.length > 0) metadata.set(detailsKey, detailsOf(known));
+  if (known.details.length > 0) metadata.set(detailsKey, encodeDetails(known));
   return { code: known.code, details: known.message, metadata };
 }
 
-function grpcErrorOf(error: unknown): GrpcError {
+function toGrpcError(error: unknown): GrpcError {
   if (error instanceof DomainError) return error.toGrpcError();
   if (error instanceof WindlassError && error.code !== 'internal') {
     const info = create(ErrorInfoSchema, {
-      reason: codeOf(error),
+      reason: getErrorCode(error),
       domain,
       metadata: Object.fromEntries(error.fields.map(({ field, message }) => [field, message])),
     });
-    return new GrpcError(grpcStatusOf(error), error.detail, {
+    return new GrpcError(toGrpcStatus(error), error.detail, {
       details: [anyPack(ErrorInfoSchema, info)],
       cause: error,
     });
@@ -98,7 +98,7 @@ function grpcErrorOf(error: unknown): GrpcError {
   });
 }
 
-function detailsOf({ code, message, details }: GrpcError): Buffer {
+function encodeDetails({ code, message, details }: GrpcError): Buffer {
   const status = create(StatusSchema, { code, message, details: [...details] });
   return Buffer.from(toBinary(StatusSchema, status));
 }

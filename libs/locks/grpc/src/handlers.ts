@@ -9,9 +9,13 @@ import type {
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Log } from '@windlass/telemetry';
-import { type AnyHandler, adapted, refusalsOf } from './adapted-handler.ts';
+import { type AnyHandler, adapted, createErrorHandler } from './adapted-handler.ts';
 import { type CallObserver, unobserved } from './observe.ts';
-import { createResponseSerializer, pathOf, serviceDefinition } from './service-definition.ts';
+import {
+  createResponseSerializer,
+  getMethodPath,
+  serviceDefinition,
+} from './service-definition.ts';
 import type { UnaryContext } from './unary-context.ts';
 
 type Request<Method extends GenServiceMethods[string], Raw> = Raw extends true
@@ -73,7 +77,7 @@ export function serve<
       Object.fromEntries(
         service.methods.map((method) => {
           const { localName, methodKind: kind } = method;
-          const path = pathOf(method);
+          const path = getMethodPath(method);
           const isRaw = raw.includes(localName);
           const adaptedHandler = adapted({
             kind,
@@ -81,7 +85,7 @@ export function serve<
             handler: Reflect.get(handlers, localName) as AnyHandler,
             serialize: createResponseSerializer(method, isRaw),
             observer: isRaw && kind !== 'unary' ? unobserved : observe(path),
-            handleError: refusalsOf(path, log),
+            handleError: createErrorHandler(path, log),
           });
           return [localName, adaptedHandler];
         }),

@@ -18,9 +18,9 @@ export {
   channelOptions,
   defaultGrpcLimits,
 } from './limits.ts';
-export { bearerToken, type PeerIdentity, peerOf } from './peer.ts';
+export { bearerToken, getPeerIdentity, type PeerIdentity } from './peer.ts';
 export { startGrpcServer } from './server.ts';
-export { asBuffer, pathOf } from './service-definition.ts';
+export { asBuffer, getMethodPath } from './service-definition.ts';
 export {
   type ClientTlsFiles,
   clientCredentials,

@@ -4,7 +4,7 @@ import { status as codes } from '@grpc/grpc-js';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { eventually } from '@windlass/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
-import { errorOf, lockClient, rawClient, sendBytes } from './testing/clients.ts';
+import { catchGrpcError, lockClient, rawClient, sendBytes } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 
 /** Long enough that no call reaches it, even on a busy machine. */
@@ -35,7 +35,7 @@ describe('closing', () => {
     const startedMs = performance.now();
     const closed = demo.server.close(5_000);
     const late = connect(demo.address).calls.validate({ key: 'a' }, { deadlineMs });
-    expect(await errorOf(late)).toMatchObject({ code: codes.UNAVAILABLE });
+    expect(await catchGrpcError(late)).toMatchObject({ code: codes.UNAVAILABLE });
     demo.finishSlow();
     expect(await underWay).toMatchObject({ valid: true });
     await closed;
@@ -44,7 +44,7 @@ describe('closing', () => {
 
   it('cancels the remaining calls at the deadline', async () => {
     const demo = await start();
-    const underWay = errorOf(
+    const underWay = catchGrpcError(
       connect(demo.address).calls.validate({ key: 'endless' }, { deadlineMs }),
     );
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
@@ -72,7 +72,7 @@ describe('a client that disappeared without closing its connection', () => {
     const client = connect(`127.0.0.1:${proxy.port}`);
     const controller = new AbortController();
     const options = { deadlineMs, signal: controller.signal };
-    const lost = errorOf(client.calls.validate({ key: 'endless' }, options));
+    const lost = catchGrpcError(client.calls.validate({ key: 'endless' }, options));
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
     proxy.swallow();
     await eventually(() => expect(demo.seen.cancelled).toContain('endless with 1'));
@@ -86,7 +86,9 @@ describe('a caller whose connection breaks', () => {
     const demo = await start();
     const proxy = await blackHoleProxy(demo.server.port);
     const address = `127.0.0.1:${proxy.port}`;
-    const lost = errorOf(connect(address).calls.validate({ key: 'until gone' }, { deadlineMs }));
+    const lost = catchGrpcError(
+      connect(address).calls.validate({ key: 'until gone' }, { deadlineMs }),
+    );
     const other = rawClient(address);
     ends.push(() => other.close());
     const { installSnapshot } = RaftService.method;

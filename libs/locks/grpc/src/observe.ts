@@ -53,7 +53,7 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
     return {
       begin: (metadata) => {
         const startedMs = performance.now();
-        const span = startSpan(name, attributes, 'server', traceOf(metadata));
+        const span = startSpan(name, attributes, 'server', getTraceparent(metadata));
         let isOver = false;
         inFlight.inc();
         return {
@@ -77,7 +77,7 @@ export function codeName(code: number): string {
   return codes[code] ?? `CODE_${code}`;
 }
 
-function traceOf(metadata: Metadata): string | null {
+function getTraceparent(metadata: Metadata): string | null {
   const [value] = metadata.get('traceparent');
   return typeof value === 'string' ? value : null;
 }

@@ -1,22 +1,22 @@
 import { Metadata } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { bearerToken, peerOf } from './peer.ts';
+import { bearerToken, getPeerIdentity } from './peer.ts';
 
-function callOf(certificate: Record<string, unknown> | undefined) {
+function createCall(certificate: Record<string, unknown> | undefined) {
   return {
     getPeer: () => '10.0.0.1:5000',
     getAuthContext: () => ({ sslPeerCertificate: certificate }) as never,
   };
 }
 
-describe('peerOf', () => {
+describe('getPeerIdentity', () => {
   it('reads subject, organizations and names, sorted, without addresses', () => {
     const certificate = {
       subject: { CN: 'node-1', O: ['nodes', 'region-a'] },
       subjectaltname: 'URI:spiffe://windlass/node-1, DNS:node-1.lockmgr, IP Address:10.0.0.1',
       fingerprint256: 'AA:BB',
     };
-    expect(peerOf(callOf(certificate))).toEqual({
+    expect(getPeerIdentity(createCall(certificate))).toEqual({
       address: '10.0.0.1:5000',
       certificate: {
         commonName: 'node-1',
@@ -34,7 +34,7 @@ describe('peerOf', () => {
         'DNS:"evil\\u002c DNS:admin", URI:"http://x/, DNS:admin", email:DNS:ops@corp.com',
       fingerprint256: '',
     };
-    expect(peerOf(callOf(certificate)).certificate).toMatchObject({
+    expect(getPeerIdentity(createCall(certificate)).certificate).toMatchObject({
       commonName: '',
       organizations: [],
       names: ['evil, DNS:admin', 'http://x/, DNS:admin'],
@@ -42,12 +42,12 @@ describe('peerOf', () => {
   });
 
   it('has no certificate without mutual TLS', () => {
-    expect(peerOf(callOf(undefined)).certificate).toBeNull();
+    expect(getPeerIdentity(createCall(undefined)).certificate).toBeNull();
   });
 });
 
 describe('bearerToken', () => {
-  const metadataOf = (...values: readonly string[]) => {
+  const createMetadata = (...values: readonly string[]) => {
     const metadata = new Metadata();
     for (const value of values) metadata.add('authorization', value);
     return metadata;
@@ -60,11 +60,11 @@ describe('bearerToken', () => {
     ['Bearer', null],
     ['Bearer a b', null],
   ])('reads %j', (value, token) => {
-    expect(bearerToken(metadataOf(value))).toBe(token);
+    expect(bearerToken(createMetadata(value))).toBe(token);
   });
 
   it('refuses several tokens', () => {
-    expect(bearerToken(metadataOf('Bearer a', 'Bearer b'))).toBeNull();
-    expect(bearerToken(metadataOf())).toBeNull();
+    expect(bearerToken(createMetadata('Bearer a', 'Bearer b'))).toBeNull();
+    expect(bearerToken(createMetadata())).toBeNull();
   });
 });

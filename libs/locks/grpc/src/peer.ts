@@ -22,7 +22,7 @@ export type PeerIdentity = {
 
 type PeerCall = { readonly getPeer: () => string; readonly getAuthContext: () => AuthContext };
 
-export function peerOf(call: PeerCall): PeerIdentity {
+export function getPeerIdentity(call: PeerCall): PeerIdentity {
   const certificate = call.getAuthContext().sslPeerCertificate;
   return {
     address: call.getPeer(),
@@ -30,8 +30,8 @@ export function peerOf(call: PeerCall): PeerIdentity {
       certificate === undefined
         ? null
         : {
-            commonName: listOf(certificate.subject.CN)[0] ?? '',
-            organizations: listOf(certificate.subject.O),
+            commonName: toArray(certificate.subject.CN)[0] ?? '',
+            organizations: toArray(certificate.subject.O),
             names: alternativeNames(certificate.subjectaltname ?? ''),
             fingerprint: certificate.fingerprint256,
           },
@@ -47,7 +47,7 @@ export function bearerToken(metadata: Metadata, key = 'authorization'): string |
 }
 
 /** Node returns a single value as a string, and several values as a list. */
-function listOf(value: string | readonly string[] | undefined): readonly string[] {
+function toArray(value: string | readonly string[] | undefined): readonly string[] {
   if (value === undefined) return [];
   return typeof value === 'string' ? [value] : value;
 }

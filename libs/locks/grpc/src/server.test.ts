@@ -13,8 +13,8 @@ import { runWithTraceparent } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callMetadata } from './client.ts';
-import { pathOf } from './service-definition.ts';
-import { errorOf, lockClient, metrics, rawClient, sendBytes } from './testing/clients.ts';
+import { getMethodPath } from './service-definition.ts';
+import { catchGrpcError, lockClient, metrics, rawClient, sendBytes } from './testing/clients.ts';
 import { type DemoServer, startDemoServer, startRawServer } from './testing/demo-server.ts';
 
 const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
@@ -46,7 +46,7 @@ const validate = (key: string) => client.calls.validate({ key }, { deadlineMs })
 
 function openSession(from = client) {
   return from.channel.makeBidiStreamRequest(
-    pathOf(LockService.method.session),
+    getMethodPath(LockService.method.session),
     (frame: bigint) =>
       Buffer.from(toBinary(SessionRequestSchema, create(SessionRequestSchema, { frame }))),
     (bytes) => fromBinary(SessionResponseSchema, bytes).renewedFrame,
@@ -77,7 +77,7 @@ describe('calls', () => {
 
   it('are counted by method and code, on both sides', async () => {
     await validate('a');
-    await errorOf(validate('conflict'));
+    await catchGrpcError(validate('conflict'));
     const called =
       /request_duration_seconds_count\{.*LockService\/Validate",code="FAILED_PRECONDITION"\} \d/;
     expect(called.test(await demo.metrics.text())).toBe(true);
@@ -93,7 +93,7 @@ describe('calls', () => {
     const { exchange } = RaftService.method;
     const leaving = new AbortController();
     const gone = { deadlineMs, signal: leaving.signal };
-    const givenUp = errorOf(ownClient.calls.validate({ key: 'until gone' }, gone));
+    const givenUp = catchGrpcError(ownClient.calls.validate({ key: 'until gone' }, gone));
     await eventually(() => expect(own.seen.traces).toHaveLength(1));
     leaving.abort();
     await givenUp;
@@ -137,7 +137,7 @@ describe('calls', () => {
 
 describe('errors', () => {
   it('use the registry, with an ErrorInfo', async () => {
-    const error = await errorOf(validate('conflict'));
+    const error = await catchGrpcError(validate('conflict'));
     expect(error).toMatchObject({ code: codes.FAILED_PRECONDITION, message: 'It is busy.' });
     expect(error.detail(ErrorInfoSchema)).toMatchObject({
       reason: 'conflict',
@@ -148,18 +148,18 @@ describe('errors', () => {
   });
 
   it('can have their own details', async () => {
-    const error = await errorOf(validate('detail'));
+    const error = await catchGrpcError(validate('detail'));
     expect(error).toMatchObject({ code: codes.ABORTED, codeName: 'ABORTED' });
     expect(error.detail(LockErrorSchema)).toMatchObject({ code: LockCode.NOT_HELD });
   });
 
   it('hide the details of bugs, which are logged once, and of outages', async () => {
-    const bug = await errorOf(validate('bug'));
+    const bug = await catchGrpcError(validate('bug'));
     expect(bug).toMatchObject({ code: codes.INTERNAL });
     expect(bug.message).not.toContain('hunter2');
     const logged = demo.entries.filter(({ msg }) => msg === 'grpc_call_failed');
     expect(logged).toMatchObject([{ error: { message: 'hunter2 is undefined' } }]);
-    const away = await errorOf(validate('away'));
+    const away = await catchGrpcError(validate('away'));
     expect(away).toMatchObject({ code: codes.UNAVAILABLE });
     expect(away.message).not.toContain('10.0.0.1');
   });
@@ -170,7 +170,7 @@ describe('errors', () => {
     expect(outcome).toMatchObject({ code: codes.INTERNAL });
     expect(outcome.details).not.toContain('term');
     const logged = demo.entries.filter(({ msg }) => msg === 'grpc_call_failed');
-    expect(logged.at(-1)).toMatchObject({ method: pathOf(RaftService.method.probe) });
+    expect(logged.at(-1)).toMatchObject({ method: getMethodPath(RaftService.method.probe) });
     other.close();
   });
 
@@ -227,7 +227,7 @@ describe('raw methods', () => {
     const other = rawClient(address);
     const { promise, resolve } = Promise.withResolvers<Buffer | undefined>();
     const asIs = (bytes: Buffer) => bytes;
-    const path = pathOf(RaftService.method.probe);
+    const path = getMethodPath(RaftService.method.probe);
     const bytes = Buffer.from(truncated);
     other.makeUnaryRequest(path, asIs, asIs, bytes, (_error, response) => resolve(response));
     expect(await promise).toEqual(Buffer.from(truncated.toReversed()));
@@ -238,14 +238,16 @@ describe('raw methods', () => {
 
 describe('limits', () => {
   it('refuse a message that is too large, without effect on other calls', async () => {
-    const error = await errorOf(validate('k'.repeat(10_001)));
+    const error = await catchGrpcError(validate('k'.repeat(10_001)));
     expect(error).toMatchObject({ code: codes.RESOURCE_EXHAUSTED });
     expect(await validate('a')).toMatchObject({ valid: true });
   });
 
   it('end a call at its deadline, on both sides', async () => {
     const startedMs = performance.now();
-    const error = await errorOf(client.calls.validate({ key: 'endless' }, { deadlineMs: 100 }));
+    const error = await catchGrpcError(
+      client.calls.validate({ key: 'endless' }, { deadlineMs: 100 }),
+    );
     expect(error).toMatchObject({ code: codes.DEADLINE_EXCEEDED });
     expect(performance.now() - startedMs).toBeLessThan(5_000);
     await eventually(() =>
@@ -256,7 +258,7 @@ describe('limits', () => {
   it('end a call that its caller cancels before the deadline', async () => {
     const before = demo.seen.traces.length;
     const controller = new AbortController();
-    const call = errorOf(
+    const call = catchGrpcError(
       client.calls.validate({ key: 'endless' }, { deadlineMs, signal: controller.signal }),
     );
     await eventually(() => expect(demo.seen.traces).toHaveLength(before + 1));
@@ -268,14 +270,14 @@ describe('limits', () => {
   it('never send a call that was already cancelled', async () => {
     const before = demo.seen.traces.length;
     const call = client.calls.validate({ key: 'a' }, { deadlineMs, signal: AbortSignal.abort() });
-    expect(await errorOf(call)).toMatchObject({ code: codes.CANCELLED });
+    expect(await catchGrpcError(call)).toMatchObject({ code: codes.CANCELLED });
     expect(demo.seen.traces).toHaveLength(before);
   });
 
   it('fail at the deadline if no server is listening', async () => {
     const nobody = lockClient('127.0.0.1:1');
     const call = nobody.calls.validate({ key: 'a' }, { deadlineMs: 2_000 });
-    expect(await errorOf(call)).toMatchObject({ code: codes.UNAVAILABLE });
+    expect(await catchGrpcError(call)).toMatchObject({ code: codes.UNAVAILABLE });
     nobody.close();
   });
 

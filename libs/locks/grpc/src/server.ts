@@ -53,23 +53,25 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   const stopHealth = addHealth({ server, log, observe }, services);
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = serverCredentials(options.tls, log, options.reloadIntervalMs);
-  const port = await bind(server, `${hostOf(options.address)}:${options.port}`, credentials).catch(
-    (error: unknown) => {
-      stop();
-      throw error;
-    },
-  );
+  const port = await bind(
+    server,
+    `${formatHost(options.address)}:${options.port}`,
+    credentials,
+  ).catch((error: unknown) => {
+    stop();
+    throw error;
+  });
   return {
     port,
     close: (deadlineMs) => {
       stop();
       stopHealth();
-      return shutDown(server, `${hostOf(options.address)}:${port}`, deadlineMs, log);
+      return shutDown(server, `${formatHost(options.address)}:${port}`, deadlineMs, log);
     },
   };
 }
 
-function hostOf(address: string): string {
+function formatHost(address: string): string {
   return address.includes(':') ? `[${address}]` : address;
 }
 

@@ -30,7 +30,7 @@ export class MalformedMessage {
 }
 
 /** The path of a method in HTTP/2: /package.Service/Method. */
-export function pathOf(method: DescMethod): string {
+export function getMethodPath(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
@@ -50,7 +50,7 @@ function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition
   const { input, output, methodKind } = method;
   const isStreaming = methodKind === 'server_streaming' || methodKind === 'bidi_streaming';
   return {
-    path: pathOf(method),
+    path: getMethodPath(method),
     requestStream: methodKind === 'client_streaming' || methodKind === 'bidi_streaming',
     responseStream: isStreaming,
     requestSerialize: isRaw ? asBuffer : (value) => asBuffer(toBinary(input, create(input, value))),

@@ -16,7 +16,7 @@ import { ReflectionService } from '@grpc/reflection';
 import { required } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import { HealthImplementation, service as healthService } from 'grpc-health-check';
-import { type AnyHandler, adapted, refusalsOf } from './adapted-handler.ts';
+import { type AnyHandler, adapted, createErrorHandler } from './adapted-handler.ts';
 import { GrpcError, type GrpcStatus } from './grpc-error.ts';
 import type { CallObserver } from './observe.ts';
 import { asBuffer, readable } from './service-definition.ts';
@@ -106,7 +106,7 @@ function adaptServer(
           responseStream ? onStream(input as never, handle) : call(handle, input),
         serialize,
         observer: observe(path),
-        handleError: refusalsOf(path, log),
+        handleError: createErrorHandler(path, log),
       });
       const own = {
         ...method,

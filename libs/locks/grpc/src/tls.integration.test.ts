@@ -8,7 +8,7 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { eventually, locateServers, temporaryFolder, writeCertificates } from '@windlass/testkit';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { grpcClient } from './client.ts';
-import { errorOf, metrics } from './testing/clients.ts';
+import { catchGrpcError, metrics } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 import { type ClientTlsFiles, clientCredentials } from './tls.ts';
 
@@ -68,7 +68,7 @@ describe('mutual TLS', () => {
       connect(demo, { ...mutualFiles(second), caFile: caFile ?? '' }),
     ];
     for (const call of rejected) {
-      expect(await errorOf(call())).toMatchObject({ code: codes.UNAVAILABLE });
+      expect(await catchGrpcError(call())).toMatchObject({ code: codes.UNAVAILABLE });
     }
     expect(demo.seen.peers).toHaveLength(1);
   });
@@ -80,7 +80,7 @@ describe('TLS', () => {
     expect(await connect(demo, { caFile: join(first, 'ca.crt') })()).toMatchObject({ valid: true });
     expect(demo.seen.peers.at(-1)).toMatchObject({ certificate: null });
     const stranger = connect(demo, { caFile: join(second, 'ca.crt') });
-    expect(await errorOf(stranger())).toMatchObject({ code: codes.UNAVAILABLE });
+    expect(await catchGrpcError(stranger())).toMatchObject({ code: codes.UNAVAILABLE });
   });
 
   it('uses renewed files for new connections, keeps open ones, and ignores invalid files', async () => {
@@ -99,7 +99,7 @@ describe('TLS', () => {
     });
     expect(await early()).toMatchObject({ valid: true });
     const late = connect(demo, { caFile: join(first, 'ca.crt') });
-    expect(await errorOf(late())).toMatchObject({ code: codes.UNAVAILABLE });
+    expect(await catchGrpcError(late())).toMatchObject({ code: codes.UNAVAILABLE });
   });
 
   it("refuses to start if certificate and key don't match", async () => {

@@ -44,7 +44,7 @@ export function serverCredentials(
   const { certificateFile, clientCaFile, privateKeyFile } = files;
   const caFile = clientCaFile === undefined ? {} : { caFile: clientCaFile };
   const paths = { certificateFile, privateKeyFile, ...caFile };
-  const first = contextOf(paths);
+  const first = loadTlsFiles(paths);
   const credentials = new FileCredentials(first.options, clientCaFile !== undefined);
   const stop = watchFiles(paths, first, 'server', log, intervalMs, (options) =>
     credentials.replace(options),
@@ -62,7 +62,7 @@ export function renewedClientCredentials(
   intervalMs = reloadIntervalMs,
 ): { readonly credentials: ChannelCredentials; readonly stop: () => void } {
   if (files === null) return { credentials: clientCredentials(null), stop: () => undefined };
-  const first = contextOf(files);
+  const first = loadTlsFiles(files);
   const renewed = new RenewedCertificates(first.options);
   const credentials = experimental.createCertificateProviderChannelCredentials(
     renewed,
@@ -86,7 +86,7 @@ function watchFiles(
   const about = { side, file: files.certificateFile ?? files.caFile };
   const timer = setInterval(() => {
     try {
-      const next = contextOf(files);
+      const next = loadTlsFiles(files);
       if (next.text === current.text) return;
       current = next;
       replace(next.options);
@@ -118,7 +118,7 @@ type FileOptions = Readonly<Partial<Record<'cert' | 'key' | 'ca', Buffer>>>;
 type LoadedFiles = { readonly options: FileOptions; readonly text: string };
 
 /** Throws if OpenSSL can't use the files. Otherwise, only the first connection would fail. */
-function contextOf({ caFile, certificateFile, privateKeyFile }: ClientTlsFiles): LoadedFiles {
+function loadTlsFiles({ caFile, certificateFile, privateKeyFile }: ClientTlsFiles): LoadedFiles {
   const [cert, key, ca] = [certificateFile, privateKeyFile, caFile].map(readIfAny);
   const options = { ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) };
   createSecureContext(options);

@@ -1,6 +1,6 @@
 /** Information about a unary call, for its handler. */
 import type { Metadata, ServerUnaryCall } from '@grpc/grpc-js';
-import { type PeerIdentity, peerOf } from './peer.ts';
+import { getPeerIdentity, type PeerIdentity } from './peer.ts';
 
 /** A unary call, without its request. */
 export type UnaryContext = {
@@ -14,7 +14,7 @@ export type UnaryContext = {
   peer(): PeerIdentity;
 };
 
-export function contextOf(call: ServerUnaryCall<unknown, unknown>): UnaryContext {
+export function createUnaryContext(call: ServerUnaryCall<unknown, unknown>): UnaryContext {
   return new CallContext(call);
 }
 
@@ -50,6 +50,6 @@ class CallContext implements UnaryContext {
   }
 
   peer(): PeerIdentity {
-    return peerOf(this.#call);
+    return getPeerIdentity(this.#call);
   }
 }

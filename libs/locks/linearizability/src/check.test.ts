@@ -28,37 +28,37 @@ function read(value: number, [calledAt, returnedAt]: Times): Operation<Input, Ou
   return { caller: 'reader', input: 'read', output: value, calledAt, returnedAt };
 }
 
-const kindOf = (operations: readonly Operation<Input, Output>[]) =>
+const checkKind = (operations: readonly Operation<Input, Output>[]) =>
   checkLinearizability(register, operations).kind;
 
 describe('checkLinearizability of a register', () => {
   it('accepts an empty history and one operation after the other', () => {
-    expect(kindOf([])).toBe('linearizable');
-    expect(kindOf([write(1, [0, 1]), read(1, [2, 3])])).toBe('linearizable');
+    expect(checkKind([])).toBe('linearizable');
+    expect(checkKind([write(1, [0, 1]), read(1, [2, 3])])).toBe('linearizable');
   });
 
   it('lets overlapping operations take effect in either order, but only in one', () => {
     const writes = [write(1, [0, 10]), write(2, [0, 10])];
-    expect(kindOf([...writes, read(1, [11, 12]), read(1, [13, 14])])).toBe('linearizable');
-    expect(kindOf([...writes, read(2, [11, 12]), read(2, [13, 14])])).toBe('linearizable');
-    expect(kindOf([...writes, read(2, [11, 12]), read(1, [13, 14])])).toBe('violation');
+    expect(checkKind([...writes, read(1, [11, 12]), read(1, [13, 14])])).toBe('linearizable');
+    expect(checkKind([...writes, read(2, [11, 12]), read(2, [13, 14])])).toBe('linearizable');
+    expect(checkKind([...writes, read(2, [11, 12]), read(1, [13, 14])])).toBe('violation');
   });
 
   it('rejects a read of a value that was overwritten before the call', () => {
-    expect(kindOf([write(1, [0, 1]), write(2, [2, 3]), read(1, [4, 5])])).toBe('violation');
+    expect(checkKind([write(1, [0, 1]), write(2, [2, 3]), read(1, [4, 5])])).toBe('violation');
   });
 
   it('treats a return and a call at the same time as overlapping', () => {
-    expect(kindOf([write(1, [0, 5]), read(0, [5, 6])])).toBe('linearizable');
-    expect(kindOf([write(1, [0, 5]), read(0, [6, 7])])).toBe('violation');
+    expect(checkKind([write(1, [0, 5]), read(0, [5, 6])])).toBe('linearizable');
+    expect(checkKind([write(1, [0, 5]), read(0, [6, 7])])).toBe('violation');
   });
 
   it('allows an operation with unknown output to take effect late or never, but not before its call', () => {
     const unknown = write(9, [10, null]);
-    expect(kindOf([unknown, read(0, [20, 21]), read(9, [900, 901])])).toBe('linearizable');
-    expect(kindOf([unknown, read(0, [900, 901])])).toBe('linearizable');
-    expect(kindOf([unknown, read(9, [1, 2])])).toBe('violation');
-    expect(kindOf([unknown, read(9, [20, 21]), read(0, [22, 23])])).toBe('violation');
+    expect(checkKind([unknown, read(0, [20, 21]), read(9, [900, 901])])).toBe('linearizable');
+    expect(checkKind([unknown, read(0, [900, 901])])).toBe('linearizable');
+    expect(checkKind([unknown, read(9, [1, 2])])).toBe('violation');
+    expect(checkKind([unknown, read(9, [20, 21]), read(0, [22, 23])])).toBe('violation');
   });
 
   it('finds the first operation that can not be explained, and the order before it', () => {

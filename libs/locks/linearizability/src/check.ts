@@ -23,7 +23,7 @@ export function checkLinearizability<State, Input, Output>(
 ): Verdict<State, Input, Output> {
   const search = new Search(model, operations, limits);
   let returned = 0;
-  for (const event of eventsOf(operations)) {
+  for (const event of toEvents(operations)) {
     if (!event.isReturn) {
       search.call(event.operation);
       continue;
@@ -116,7 +116,7 @@ class Search<State, Input, Output> {
       prefixLength,
       failed: this.#operation(number),
       concurrent,
-      linearization: numbersOf(this.#longest.path).map((each) => this.#operation(each)),
+      linearization: listOperations(this.#longest.path).map((each) => this.#operation(each)),
       state: this.#longest.state,
     };
   }
@@ -220,7 +220,7 @@ class Search<State, Input, Output> {
   }
 }
 
-function eventsOf(operations: readonly Operation<unknown, unknown>[]): readonly Event[] {
+function toEvents(operations: readonly Operation<unknown, unknown>[]): readonly Event[] {
   const events = operations.flatMap(({ calledAt, returnedAt, output }, operation): Event[] => {
     assert(
       (returnedAt === null) === (output === null),
@@ -239,7 +239,7 @@ function isLonger(left: Configuration<unknown>, right: Configuration<unknown>): 
   return left.early.length + left.used.length > right.early.length + right.used.length;
 }
 
-function numbersOf(path: Path | null): readonly number[] {
+function listOperations(path: Path | null): readonly number[] {
   const numbers: number[] = [];
   for (let place = path; place !== null; place = place.before) numbers.push(place.operation);
   return numbers.reverse();

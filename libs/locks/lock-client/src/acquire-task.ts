@@ -1,7 +1,7 @@
 /** One call of acquire, from the local queue to the lock or an error. */
 import { LockCode, LockMode, OperationKind, type OperationResult } from '@windlass/lock-wire';
 import type { LocalEntrant } from './local-queue.ts';
-import { LockError, lockErrorOf } from './lock-error.ts';
+import { LockError, toLockError } from './lock-error.ts';
 import { SessionOperation } from './session/session-operation.ts';
 
 export type AcquireRequest = {
@@ -86,7 +86,7 @@ export class AcquireTask extends SessionOperation implements LocalEntrant {
 
   override completed(result: OperationResult): void {
     if (result.code === LockCode.Ok) this.#finish({ kind: 'granted', result });
-    else this.failed(lockErrorOf(result.code, result.message, this.key));
+    else this.failed(toLockError(result.code, result.message, this.key));
   }
 
   override failed(error: LockError): void {

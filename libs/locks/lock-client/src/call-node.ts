@@ -15,7 +15,7 @@ import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
 import { attemptTimeoutMs, failureBackoff } from './session/limits.ts';
 import type { Surroundings } from './surroundings.ts';
-import { type CallFailure, failureOf, type Transport } from './transport.ts';
+import { type CallFailure, type Transport, toCallFailure } from './transport.ts';
 
 export type NodeCalls = {
   readonly addresses: readonly string[];
@@ -46,14 +46,20 @@ export async function callNode<Method extends DescMethodUnary>(
   let explained: CallFailure | null = null;
   for (let attempt = 1; ; attempt += 1) {
     if (closing.aborted) throw new LockError('Closed', 'the client is closed');
-    const address = addressOf(calls, attempt);
+    const address = pickAddress(calls, attempt);
     const remainingMs = endMs - surroundings.nowMs();
     const timeoutMs = isRepeatable ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
     try {
-      const response = await transport.call(address, pathOf(method), bytes, timeoutMs, closing);
+      const response = await transport.call(
+        address,
+        getMethodPath(method),
+        bytes,
+        timeoutMs,
+        closing,
+      );
       return fromBinary<Method['output']>(method.output, response);
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = toCallFailure(error);
       if (closing.aborted) throw new LockError('Closed', 'the client is closed', error);
       const delayMs = backoffDelayMs(attempt, failureBackoff, surroundings.random);
       const isLate = surroundings.nowMs() + delayMs >= endMs;
@@ -88,7 +94,10 @@ export function lockErrorOfFailure({ cause, code, message }: CallFailure): LockE
   return new LockError(code ?? 'Unavailable', message, cause);
 }
 
-export function pathOf(method: { readonly name: string; readonly parent: { typeName: string } }) {
+export function getMethodPath(method: {
+  readonly name: string;
+  readonly parent: { typeName: string };
+}) {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
@@ -100,7 +109,7 @@ export function messageBytes<Schema extends DescMessage>(
 }
 
 /** The preferred node first, then all others in turn. */
-export function addressOf({ addresses, preferred }: NodeCalls, attempt: number): string {
+export function pickAddress({ addresses, preferred }: NodeCalls, attempt: number): string {
   const first = preferred();
   // -1: the leader isn't in `addresses`, and is tried before them.
   const place = first === '' ? 0 : addresses.indexOf(first);

@@ -182,15 +182,15 @@ export function assembleClient(
   }
 
   return {
-    acquire: async (key, wait = {}) => acquire(key, wantedOf(wait), wait),
-    tryAcquire: async (key, wait = {}) => tryAcquire(key, wantedOf(wait), wait),
+    acquire: async (key, wait = {}) => acquire(key, toLockSpec(wait), wait),
+    tryAcquire: async (key, wait = {}) => tryAcquire(key, toLockSpec(wait), wait),
     withLock: async (key, run, wait = {}) => {
-      await using lock = await acquire(key, wantedOf(wait), wait);
+      await using lock = await acquire(key, toLockSpec(wait), wait);
       return await functions.run(lock, run);
     },
     semaphore: (key, limit) => ({
-      acquire: (wait = {}) => acquire(key, permitsOf(limit, wait), wait),
-      tryAcquire: (wait = {}) => tryAcquire(key, permitsOf(limit, wait), wait),
+      acquire: (wait = {}) => acquire(key, toSemaphoreSpec(limit, wait), wait),
+      tryAcquire: (wait = {}) => tryAcquire(key, toSemaphoreSpec(limit, wait), wait),
     }),
     elect: (election, wait = {}) =>
       campaign({ value: options.clientName || 'leader', ...wait }, (spec) =>
@@ -210,7 +210,7 @@ export function assembleClient(
 /** Also allows the prefix `dns:///`. */
 const addressPattern = /^(?:dns:\/\/\/)?[^\s,/]+:\d{1,5}$/;
 
-function wantedOf({ mode, reentrant }: AcquireOptions): LockSpec {
+function toLockSpec({ mode, reentrant }: AcquireOptions): LockSpec {
   requireOneOf('mode', mode, ['exclusive', 'shared']);
   return {
     mode: mode === 'shared' ? LockMode.Shared : LockMode.Exclusive,
@@ -225,6 +225,6 @@ function requireOneOf(name: string, value: string | undefined, allowed: readonly
   throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, is ${value}`);
 }
 
-function permitsOf(limit: number, { permits = 1 }: PermitOptions): LockSpec {
+function toSemaphoreSpec(limit: number, { permits = 1 }: PermitOptions): LockSpec {
   return { mode: LockMode.Semaphore, permits, limit, isReentrant: false };
 }

@@ -4,15 +4,15 @@
  */
 import { backoffDelayMs, pause } from '@windlass/base';
 import {
-  addressOf,
   isTransient,
   lockErrorOfFailure,
   mayFitElsewhere,
   type NodeCalls,
+  pickAddress,
 } from './call-node.ts';
 import { LockError } from './lock-error.ts';
 import { failureBackoff, watchGiveUpMs } from './session/limits.ts';
-import { failureOf } from './transport.ts';
+import { toCallFailure } from './transport.ts';
 
 export type Followed = {
   readonly path: string;
@@ -40,7 +40,7 @@ export async function* follow(
   let servedMs = surroundings.nowMs();
   while (!over.aborted) {
     attempt += 1;
-    const stream = transport.stream(addressOf(calls, attempt), path, request());
+    const stream = transport.stream(pickAddress(calls, attempt), path, request());
     over.addEventListener('abort', stream.cancel, { once: true });
     const silence = silenceAlarm(surroundings, silenceMs, stream.cancel);
     let cause: unknown = null;
@@ -59,7 +59,7 @@ export async function* follow(
       over.removeEventListener('abort', stream.cancel);
       stream.cancel();
     }
-    const failure = failureOf(cause);
+    const failure = toCallFailure(cause);
     // A long silence is no failure. A node that reports a missing leader is available, too.
     if (failures === 0 || failure.code === 'Unavailable') servedMs = surroundings.nowMs();
     failures += 1;

@@ -1,12 +1,12 @@
 /** Operations on a lock that is held. */
 import { LockCode, LockMode, OperationKind, type OperationResult } from '@windlass/lock-wire';
 import type { HeldLock, Released } from './held-lock.ts';
-import { type LockError, lockErrorOf } from './lock-error.ts';
+import { type LockError, toLockError } from './lock-error.ts';
 import { SessionOperation } from './session/session-operation.ts';
 
 const noMetadata = new Uint8Array(0);
 
-function fieldsOf(kind: OperationKind, hold: HeldLock, metadata: Uint8Array) {
+function toFields(kind: OperationKind, hold: HeldLock, metadata: Uint8Array) {
   const { key, token } = hold;
   const mode = LockMode.Exclusive;
   return { kind, key, mode, permits: 0, limit: 0, token, metadata, waitEndMs: 0 };
@@ -24,7 +24,7 @@ export class ReleaseOperation extends SessionOperation {
     reject: (error: LockError) => void,
     done: () => void,
   ) {
-    super(fieldsOf(OperationKind.Release, hold, noMetadata));
+    super(toFields(OperationKind.Release, hold, noMetadata));
     this.#resolve = resolve;
     this.#reject = reject;
     this.#done = done;
@@ -33,7 +33,7 @@ export class ReleaseOperation extends SessionOperation {
   override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve({ lost: false });
     else if (code === LockCode.NotHeld) this.#resolve({ lost: true });
-    else this.#reject(lockErrorOf(code, message, this.fields.key));
+    else this.#reject(toLockError(code, message, this.fields.key));
     this.#done();
   }
 
@@ -54,14 +54,14 @@ export class MetadataOperation extends SessionOperation {
     resolve: () => void,
     reject: (error: LockError) => void,
   ) {
-    super(fieldsOf(OperationKind.SetMetadata, hold, metadata));
+    super(toFields(OperationKind.SetMetadata, hold, metadata));
     this.#resolve = resolve;
     this.#reject = reject;
   }
 
   override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve();
-    else this.#reject(lockErrorOf(code, message, this.fields.key));
+    else this.#reject(toLockError(code, message, this.fields.key));
   }
 
   override failed(error: LockError): void {

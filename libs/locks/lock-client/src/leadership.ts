@@ -1,6 +1,6 @@
 /** Elections. The leader holds a lock: the token is the term, and the metadata is the value. */
 import type { HeldLock, Released } from './held-lock.ts';
-import { bytesOf, type WaitOptions } from './options.ts';
+import { toBytes, type WaitOptions } from './options.ts';
 
 export type ElectOptions = {
   /** What observers see. At most 4,096 bytes. Default: the client's name, or `leader` without one. */
@@ -40,7 +40,7 @@ export async function campaign(
     get remainingMs() {
       return lock.remainingMs;
     },
-    proclaim: (changed) => lock.setMetadata(bytesOf(changed)),
+    proclaim: (changed) => lock.setMetadata(toBytes(changed)),
     resign: () => lock.release(),
     [Symbol.asyncDispose]: async () => {
       await lock.release();

@@ -14,7 +14,10 @@ const patiently = { deadlineMs: 75_000 };
 
 const clients: LockClient[] = [];
 
-function clientOf(cluster: LockmgrCluster, options: Partial<LockClientOptions> = {}): LockClient {
+function createClient(
+  cluster: LockmgrCluster,
+  options: Partial<LockClientOptions> = {},
+): LockClient {
   const callDeadlineMs = patiently.deadlineMs;
   const client = createLockClient({ addresses: cluster.addresses, callDeadlineMs, ...options });
   clients.push(client);
@@ -38,7 +41,7 @@ describe('one node', () => {
   });
 
   it('passes a lock from one client to the next, with a higher token', async () => {
-    const [first, second] = [clientOf(cluster, { clientName: 'first' }), clientOf(cluster)];
+    const [first, second] = [createClient(cluster, { clientName: 'first' }), createClient(cluster)];
     const held = await first.acquire('handover', { metadata: 'by first' });
     expect(await second.tryAcquire('handover')).toBeNull();
     const waiting = second.acquire('handover');
@@ -56,7 +59,7 @@ describe('one node', () => {
   });
 
   it('ends a wait after its time, or when it is aborted', async () => {
-    const [first, second] = [clientOf(cluster), clientOf(cluster)];
+    const [first, second] = [createClient(cluster), createClient(cluster)];
     await using _held = await first.acquire('waits');
     await expect(second.acquire('waits', { waitMs: 100 })).rejects.toMatchObject({
       code: 'WaitTimeout',
@@ -69,7 +72,7 @@ describe('one node', () => {
   });
 
   it('lets readers share a lock, and counts re-entrant holds', async () => {
-    const [first, second] = [clientOf(cluster), clientOf(cluster)];
+    const [first, second] = [createClient(cluster), createClient(cluster)];
     const readers = [
       await first.acquire('shared', { mode: 'shared' }),
       await second.acquire('shared', { mode: 'shared' }),
@@ -86,7 +89,7 @@ describe('one node', () => {
   });
 
   it('grants no more permits than a semaphore has, even to tasks of one client', async () => {
-    const [first, second] = [clientOf(cluster), clientOf(cluster)];
+    const [first, second] = [createClient(cluster), createClient(cluster)];
     const held = [
       await first.semaphore('pool', 3).acquire(),
       await first.semaphore('pool', 3).acquire(),
@@ -101,7 +104,7 @@ describe('one node', () => {
   });
 
   it('makes tasks of one client exclude each other', async () => {
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     let inside = 0;
     let most = 0;
     const tokens: number[] = [];
@@ -122,7 +125,7 @@ describe('one node', () => {
   });
 
   it('elects one leader after the other, and observers see the values and changes', async () => {
-    const [first, second] = [clientOf(cluster), clientOf(cluster)];
+    const [first, second] = [createClient(cluster), createClient(cluster)];
     const seen: string[] = [];
     const stop = new AbortController();
     const observing = (async () => {
@@ -146,7 +149,7 @@ describe('one node', () => {
   });
 
   it('notifies the holder when an operator takes the lock away', async () => {
-    const [holder, operator] = [clientOf(cluster), clientOf(cluster)];
+    const [holder, operator] = [createClient(cluster), createClient(cluster)];
     const lock = await holder.acquire('taken');
     const lost = new Promise((resolve) => {
       lock.signal.addEventListener('abort', () => resolve(lock.signal.reason));
@@ -157,7 +160,7 @@ describe('one node', () => {
   });
 
   it('returns lists in pages, and watches from an index without losing an event', async () => {
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     const { index } = await client.get('list/0');
     const locks = [];
     for (let place = 0; place < 5; place += 1) locks.push(await client.acquire(`list/${place}`));
@@ -179,7 +182,7 @@ describe('one node', () => {
   });
 
   it('splits long lists into pages that fit into a message', async () => {
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     const metadata = new Uint8Array(4_096);
     const keys = Array.from({ length: 1_000 }, (_, at) => `large/${at}`.padEnd(1_000, '.'));
     await Promise.all(keys.map((key) => client.acquire(key, { metadata })));
@@ -192,11 +195,11 @@ describe('one node', () => {
   });
 
   it('works with many clients in one process', async () => {
-    const many = Array.from({ length: 64 }, () => clientOf(cluster));
+    const many = Array.from({ length: 64 }, () => createClient(cluster));
     const locks = await Promise.all(many.map((client, index) => client.acquire(`many/${index}`)));
     expect(new Set(locks.map(({ token }) => token)).size).toBe(64);
     await closeClients();
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     // When it closes, a client waits for an answer for one second.
     await eventually(async () => {
       expect((await client.get('many/0')).lock.holders).toEqual([]);
@@ -204,7 +207,7 @@ describe('one node', () => {
   });
 
   it('reports why the node rejects its session', async () => {
-    const client = clientOf(cluster, { ttlMs: 5 });
+    const client = createClient(cluster, { ttlMs: 5 });
     await expect(client.acquire('a')).rejects.toMatchObject({ code: 'Invalid' });
   });
 });
@@ -224,7 +227,7 @@ describe('three nodes', () => {
   it('finds the leader if it only knows followers', async () => {
     const leader = await cluster.leader();
     const addresses = cluster.addresses.filter((address) => address !== leader.address);
-    const client = clientOf(cluster, { addresses });
+    const client = createClient(cluster, { addresses });
     await using lock = await client.acquire('followers');
     expect((await client.get('followers')).lock.holders).toMatchObject([{ token: lock.token }]);
   });
@@ -255,7 +258,7 @@ describe('three nodes', () => {
   });
 
   it('keeps its locks, its places in queues and its watches when the leader is killed', async () => {
-    const [client, other] = [clientOf(cluster), clientOf(cluster)];
+    const [client, other] = [createClient(cluster), createClient(cluster)];
     const items: WatchItem[] = [];
     const stop = new AbortController();
     // Starts at a fixed index, because the watch may start after the lock was taken.
@@ -298,7 +301,7 @@ describe('three nodes', () => {
   });
 
   it('continues with the next leader when the leader stops, and loses nothing', async () => {
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     const tokens: number[] = [];
     const over = new AbortController();
     const working = (async () => {
@@ -319,7 +322,7 @@ describe('three nodes', () => {
   });
 
   it('switches to another node when the leader freezes', async () => {
-    const client = clientOf(cluster);
+    const client = createClient(cluster);
     const held = await client.acquire('freeze/held');
     const leader = await cluster.leader();
     await leader.pause();
@@ -335,7 +338,7 @@ describe('three nodes', () => {
   });
 
   it('ends a session in time if no node answers, and continues with a new one', async () => {
-    const client = clientOf(cluster, { ttlMs: 1_000 });
+    const client = createClient(cluster, { ttlMs: 1_000 });
     const lock = await client.acquire('silence');
     const lost = new Promise<void>((resolve) => {
       lock.signal.addEventListener('abort', () => resolve());

@@ -44,7 +44,7 @@ const explanations: ReadonlyMap<LockErrorCode, string> = new Map([
 ]);
 
 /** The error of an operation that ended with a code other than Ok and Queued. */
-export function lockErrorOf(code: LockCode, message: string, about: string): LockError {
+export function toLockError(code: LockCode, message: string, about: string): LockError {
   const name = names.get(code) ?? 'Unimplemented';
   const detail = message || (explanations.get(name) ?? name);
   return new LockError(name, `${about}: ${detail}`);
@@ -57,7 +57,7 @@ export function otherCluster(before: number, now: number): LockError {
 }
 
 /** The name of a code in the details of a gRPC status. null if it isn't an error. */
-export function errorCodeOf(code: number): LockErrorCode | null {
+export function toErrorCode(code: number): LockErrorCode | null {
   return names.get(code) ?? null;
 }
 

@@ -7,7 +7,7 @@ import { type AcquireOutcome, type AcquireRequest, AcquireTask } from './acquire
 import { HeldLock, type HoldOwner, type Released } from './held-lock.ts';
 import { MetadataOperation, ReleaseOperation } from './hold-operations.ts';
 import { LocalQueue } from './local-queue.ts';
-import { LockError, lockErrorOf } from './lock-error.ts';
+import { LockError, toLockError } from './lock-error.ts';
 import { ReaderTurns } from './reader-turns.ts';
 import { AddressPlan, type Route } from './session/address-plan.ts';
 import { operationsMax, timerGrainMs } from './session/limits.ts';
@@ -236,7 +236,7 @@ export class LockSession {
   }
 
   #revoked(key: string, token: number, code: LockCode): void {
-    const error = lockErrorOf(code, 'the lock was taken away', key);
+    const error = toLockError(code, 'the lock was taken away', key);
     const isIt = (hold: HeldLock) => hold.token === token && hold.key === key;
     this.#lose([...this.#holds].filter(isIt), error);
   }

@@ -89,7 +89,7 @@ export function acquireRequest(
   const { onQueued = null, signal = null, waitMs = waitMsDefault } = options;
   if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, is ${waitMs}`);
   const { isReentrant, limit, mode, permits } = spec;
-  const metadata = bytesOf(options.metadata);
+  const metadata = toBytes(options.metadata);
   const problem = validateOperation(
     acquire({ sequence: 1, key, mode, permits, limit, metadata }),
     operationBounds,
@@ -110,7 +110,7 @@ export function acquireRequest(
   };
 }
 
-export function bytesOf(value: string | Uint8Array | undefined): Uint8Array {
+export function toBytes(value: string | Uint8Array | undefined): Uint8Array {
   if (value === undefined) return noBytes;
   return typeof value === 'string' ? encoder.encode(value) : value;
 }

@@ -6,11 +6,11 @@ import {
   ObserveResponseSchema,
   WatchResponseSchema,
 } from '@windlass/proto/lock/v1';
-import { callNode, messageBytes, type NodeCalls, pathOf } from './call-node.ts';
+import { callNode, getMethodPath, messageBytes, type NodeCalls } from './call-node.ts';
 import { follow } from './follow.ts';
 import { LockError } from './lock-error.ts';
 import { watchSilenceMs } from './session/limits.ts';
-import { type LockEvent, type LockView, lockEventOf, lockViewOf } from './views.ts';
+import { type LockEvent, type LockView, toLockEvent, toLockView } from './views.ts';
 
 const {
   closeSession: close,
@@ -84,7 +84,7 @@ export async function readLock(calls: NodeCalls, key: string): Promise<LockReadi
   const { index, lock } = await callNode(calls, get, { key, scope: calls.scope });
   const none = { mode: 1, limit: 0, holders: [], waiters: [], holderCount: 0, waiterCount: 0 };
   return {
-    lock: lock === undefined ? { ...none, key, mode: 'exclusive' } : lockViewOf(lock),
+    lock: lock === undefined ? { ...none, key, mode: 'exclusive' } : toLockView(lock),
     index: Number(index),
   };
 }
@@ -98,7 +98,7 @@ export async function* listLocks(
   do {
     const page = await callNode(calls, list, { prefix, pageSize, pageToken, scope });
     pageToken = page.nextPageToken;
-    yield { locks: page.locks.map(lockViewOf), index: Number(page.index) };
+    yield { locks: page.locks.map(toLockView), index: Number(page.index) };
   } while (pageToken !== '');
 }
 
@@ -112,7 +112,7 @@ export async function* watchLocks(
   // A fixed start index: no event is lost if the connection breaks before the first message.
   let index = options.afterIndex ?? (await currentIndex(calls));
   const messages = follow(calls, {
-    path: pathOf(watch),
+    path: getMethodPath(watch),
     request: () => messageBytes(watch.input, { prefix, afterIndex: BigInt(index), scope }),
     silenceMs: watchSilenceMs,
     signal,
@@ -122,7 +122,7 @@ export async function* watchLocks(
     const { events, gap } = response;
     index = Math.max(index, Number(response.index));
     if (gap) yield { kind: 'gap', index };
-    if (events.length > 0) yield { kind: 'events', index, events: events.map(lockEventOf) };
+    if (events.length > 0) yield { kind: 'events', index, events: events.map(toLockEvent) };
   }
 }
 
@@ -137,7 +137,7 @@ export async function* observeLeader(
   /** The last term that the current node has reported. */
   let shownTerm = 0n;
   const messages = follow(calls, {
-    path: pathOf(observe),
+    path: getMethodPath(observe),
     request: () => {
       shownTerm = 0n;
       return messageBytes(observe.input, { election, scope: calls.scope });

@@ -18,10 +18,10 @@ function silentServer(): net.Server {
 }
 
 function routeTo(server: net.Server): Route {
-  return { address: addressOf(server), isCarried: false };
+  return { address: getAddress(server), isCarried: false };
 }
 
-function addressOf(server: net.Server): string {
+function getAddress(server: net.Server): string {
   const address = server.address();
   return `127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
 }
@@ -59,7 +59,7 @@ it('opens a new connection to a node that was silent', async () => {
 
 it('opens a new connection to a node that did not answer a call', async () => {
   transport = createTransport({});
-  const call = () => transport.call(addressOf(node), '/a/b', new Uint8Array(), 100, null);
+  const call = () => transport.call(getAddress(node), '/a/b', new Uint8Array(), 100, null);
   const first = connectionTo(node);
   await expect(call()).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
   await first;
@@ -70,7 +70,7 @@ it('opens a new connection to a node that did not answer a call', async () => {
 
 it('ignores the HTTP proxy in the environment', async () => {
   for (const name of ['grpc_proxy', 'https_proxy', 'http_proxy']) {
-    vi.stubEnv(name, `http://${addressOf(proxy)}`);
+    vi.stubEnv(name, `http://${getAddress(proxy)}`);
   }
   for (const name of ['no_grpc_proxy', 'no_proxy']) vi.stubEnv(name, '');
   transport = createTransport({ ownConnections: true });

@@ -21,7 +21,7 @@ import {
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
-import { errorCodeOf, type LockErrorCode } from './lock-error.ts';
+import { type LockErrorCode, toErrorCode } from './lock-error.ts';
 import { addressesKeptMax } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
 import type { SessionStream, SessionTransport, StreamListener } from './surroundings.ts';
@@ -64,7 +64,7 @@ type ByteStream = {
 };
 
 export type Transport = SessionTransport & {
-  /** @throws ServiceError; see failureOf() */
+  /** @throws ServiceError; see toCallFailure() */
   readonly call: (
     address: string,
     path: string,
@@ -114,12 +114,12 @@ function getTunnelOptions({ username, password }: URL, address: string) {
 
 export function createTransport(options: TransportOptions): Transport {
   const { ownConnections = false, tls, token } = options;
-  const credentials = credentialsOf(tls);
+  const credentials = createCredentials(tls);
   const proxy = options.proxy === undefined ? null : new URL(options.proxy);
   const clients = new Map<string, Client>();
   let isClosed = false;
 
-  function clientOf(address: string): Client {
+  function getClient(address: string): Client {
     const known = clients.get(address);
     if (known !== undefined) return known;
     // Pods get new addresses when they are replaced, so old connections are useless.
@@ -131,7 +131,7 @@ export function createTransport(options: TransportOptions): Transport {
   }
 
   function connect(address: string, isOwn: boolean): Client {
-    const ip = tls === undefined ? null : ipOf(address);
+    const ip = tls === undefined ? null : parseIp(address);
     const target = proxy === null ? address : `dns:${proxy.hostname}:${proxy.port || 80}`;
     const client = new Client(target, ip === null ? credentials : credentialsForIp(tls, ip), {
       ...channelOptions,
@@ -161,7 +161,7 @@ export function createTransport(options: TransportOptions): Transport {
 
   return {
     open: ({ address, isCarried }, listener) => {
-      const client = clientOf(address);
+      const client = getClient(address);
       const headers = metadata();
       if (isCarried) headers.set('windlass-redirect', 'no');
       const stream = openSession(client, headers, listener);
@@ -173,7 +173,7 @@ export function createTransport(options: TransportOptions): Transport {
     },
     call: (address, path, request, timeoutMs, signal) =>
       new Promise((resolve, reject) => {
-        const client = clientOf(address);
+        const client = getClient(address);
         const call = client.makeUnaryRequest<Uint8Array, Buffer>(
           path,
           asBuffer,
@@ -195,7 +195,7 @@ export function createTransport(options: TransportOptions): Transport {
         if (isClosed || signal?.aborted === true) call.cancel();
       }),
     stream: (address, path, request) => {
-      const call: ClientReadableStream<Buffer> = clientOf(address).makeServerStreamRequest(
+      const call: ClientReadableStream<Buffer> = getClient(address).makeServerStreamRequest(
         path,
         asBuffer,
         asIs,
@@ -246,7 +246,7 @@ function openSession(
     end({ ...brokenEnd, message: `frame: ${message} at byte ${offset}` });
   });
   call.on('error', (error: ServiceError) => {
-    const { cause, code, leaderAddress, message } = failureOf(error);
+    const { cause, code, leaderAddress, message } = toCallFailure(error);
     end({ code, message, leaderAddress, isRegular: false, cause });
   });
   // Comes after the last frame. If there was an error, it came first.
@@ -273,14 +273,14 @@ const brokenEnd: StreamEnd = {
 };
 
 /** Extracts the reason from the error of a call. */
-export function failureOf(error: unknown): CallFailure {
+export function toCallFailure(error: unknown): CallFailure {
   if (!isServiceError(error)) {
     const message = error instanceof Error ? error.message : String(error);
     return { code: null, status: status.UNKNOWN, message, leaderAddress: '', cause: error };
   }
-  const detail = detailOf(error.metadata);
+  const detail = findLockErrorDetail(error.metadata);
   return {
-    code: detail === null ? plainCodeOf(error) : errorCodeOf(detail.code),
+    code: detail === null ? statusToErrorCode(error) : toErrorCode(detail.code),
     status: error.code,
     message: detail === null || detail.message === '' ? error.details : detail.message,
     leaderAddress: detail?.leaderAddress ?? '',
@@ -296,7 +296,7 @@ const plainCodes: ReadonlyMap<number, LockErrorCode> = new Map([
   [status.INVALID_ARGUMENT, 'Invalid'],
 ]);
 
-function plainCodeOf({ code, details }: ServiceError): LockErrorCode | null {
+function statusToErrorCode({ code, details }: ServiceError): LockErrorCode | null {
   if (code === status.UNAVAILABLE && failedHandshake.test(details)) return 'Untrusted';
   return plainCodes.get(code) ?? null;
 }
@@ -307,7 +307,7 @@ function plainCodeOf({ code, details }: ServiceError): LockErrorCode | null {
  */
 const failedHandshake = /^No connection established\..*(?:\bcertificate\b|ERR_TLS_|SSL routines)/s;
 
-function detailOf(metadata: Metadata | undefined) {
+function findLockErrorDetail(metadata: Metadata | undefined) {
   const [bytes] = metadata?.get(detailsKey) ?? [];
   if (!Buffer.isBuffer(bytes)) return null;
   try {
@@ -326,20 +326,20 @@ function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && typeof error.code === 'number';
 }
 
-function credentialsOf(tls: TlsOptions | undefined, verify: VerifyOptions = {}) {
+function createCredentials(tls: TlsOptions | undefined, verify: VerifyOptions = {}) {
   if (tls === undefined) return grpcCredentials.createInsecure();
   const { ca, certificate, key } = tls;
   return grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate), verify);
 }
 
 function credentialsForIp(tls: TlsOptions | undefined, ip: string) {
-  return credentialsOf(tls, {
+  return createCredentials(tls, {
     checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate),
   });
 }
 
 /** Null if the host is a name. */
-function ipOf(address: string): string | null {
+function parseIp(address: string): string | null {
   const [, host = ''] = /^(?:dns:\/\/\/)?\[?(.*?)\]?:\d+$/.exec(address) ?? [];
   return isIP(host) === 0 ? null : host;
 }

@@ -53,20 +53,20 @@ export type LockEvent = {
   readonly metadata: Uint8Array;
 };
 
-export function lockViewOf(lock: LockMessage): LockView {
+export function toLockView(lock: LockMessage): LockView {
   const { holderCount, key, limit, waiterCount } = lock;
   return {
     key,
-    mode: modeNameOf(lock.mode),
+    mode: toModeName(lock.mode),
     limit,
-    holders: lock.holders.map(holderViewOf),
-    waiters: lock.waiters.map(waiterViewOf),
+    holders: lock.holders.map(toHolderView),
+    waiters: lock.waiters.map(toWaiterView),
     holderCount,
     waiterCount,
   };
 }
 
-export function lockEventOf(event: LockEventMessage): LockEvent {
+export function toLockEvent(event: LockEventMessage): LockEvent {
   return {
     kind: eventNames[event.kind] ?? 'unknown',
     key: event.key,
@@ -76,19 +76,19 @@ export function lockEventOf(event: LockEventMessage): LockEvent {
   };
 }
 
-function holderViewOf(holder: Holder): HolderView {
+function toHolderView(holder: Holder): HolderView {
   const { clientName, holdCount, metadata, permits } = holder;
   const [sessionId, token] = [Number(holder.sessionId), Number(holder.token)];
   return { sessionId, token, holdCount, permits, clientName, metadata };
 }
 
-function waiterViewOf(waiter: Waiter): WaiterView {
+function toWaiterView(waiter: Waiter): WaiterView {
   const { clientName, limit, mode, permits } = waiter;
   const [sessionId, sequence] = [Number(waiter.sessionId), Number(waiter.sequence)];
-  return { sessionId, sequence, mode: modeNameOf(mode), permits, limit, clientName };
+  return { sessionId, sequence, mode: toModeName(mode), permits, limit, clientName };
 }
 
-function modeNameOf(mode: LockMode): LockModeName {
+function toModeName(mode: LockMode): LockModeName {
   switch (mode) {
     case LockMode.SHARED:
       return 'shared';

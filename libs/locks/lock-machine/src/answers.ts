@@ -5,7 +5,7 @@
  * Only state.ts and restore.ts change them.
  */
 import { anonymousSequenceMin, LockCode, type OperationResult } from '@windlass/lock-wire';
-import { detailsOf, noResults, type Session, type StoredResult, Waiter } from './records.ts';
+import { ensureDetails, noResults, type Session, type StoredResult, Waiter } from './records.ts';
 
 /** After a failover, all waiters of a queue ask for their positions, and there can be 10,000. */
 const countedMax = 100;
@@ -16,7 +16,7 @@ export function isRepeatable(sequence: number): boolean {
 }
 
 export function findStoredResult(session: Session, sequence: number): StoredResult | null {
-  const stored = session.results[placeOf(session.results, sequence)];
+  const stored = session.results[findResultIndex(session.results, sequence)];
   return stored !== undefined && stored.sequence === sequence ? stored : null;
 }
 
@@ -25,7 +25,7 @@ export function storeResult(session: Session, stored: StoredResult): void {
   const { sequence } = stored;
   if (!isRepeatable(sequence) || sequence <= session.acknowledged) return;
   const { results } = session;
-  const place = placeOf(results, sequence);
+  const place = findResultIndex(results, sequence);
   if (results.length === 0) session.results = [stored];
   else if (results[place]?.sequence === sequence) results[place] = stored;
   else if (place === results.length) results.push(stored);
@@ -39,7 +39,7 @@ export function discardResults(session: Session, acknowledged: number): void {
   session.acknowledged = acknowledged;
   const { results } = session;
   if (results.length === 0) return;
-  const kept = placeOf(results, acknowledged + 1);
+  const kept = findResultIndex(results, acknowledged + 1);
   if (kept === results.length) session.results = noResults;
   else if (kept > 0) results.splice(0, kept);
 }
@@ -56,10 +56,10 @@ export function findWaiter(session: Session, sequence: number): Waiter | null {
 }
 
 /** Position in the queue, from 1; above countedMax: the queue length. No state may depend on it. */
-export function positionOf(waiter: Waiter): number {
+export function getQueuePosition(waiter: Waiter): number {
   let position = 1;
   for (let ahead = waiter.before; ahead !== null; ahead = ahead.before) {
-    if (position === countedMax) return detailsOf(waiter.lock).waiterCount;
+    if (position === countedMax) return ensureDetails(waiter.lock).waiterCount;
     position += 1;
   }
   return position;
@@ -94,7 +94,7 @@ export function queuedResult(sequence: number, position: number): OperationResul
 }
 
 /** Index of the first answer with this sequence or a higher one. */
-function placeOf(results: readonly StoredResult[], sequence: number): number {
+function findResultIndex(results: readonly StoredResult[], sequence: number): number {
   const last = results.at(-1);
   if (last === undefined || last.sequence < sequence) return results.length;
   let low = 0;

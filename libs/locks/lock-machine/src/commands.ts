@@ -8,7 +8,7 @@ import { endSession, endWaits, forceRelease } from './session-end.ts';
 import type { State } from './state.ts';
 import type { CommandOutcome } from './types.ts';
 
-type CommandOf<Kind extends Command['kind']> = Extract<Command, { readonly kind: Kind }>;
+type CommandOfKind<Kind extends Command['kind']> = Extract<Command, { readonly kind: Kind }>;
 
 const done: CommandOutcome = { kind: 'done' };
 
@@ -59,7 +59,7 @@ export function applyCommand(state: State, term: number, command: Command, outpu
   }
 }
 
-function openSession(state: State, command: CommandOf<'open-session'>): CommandOutcome {
+function openSession(state: State, command: CommandOfKind<'open-session'>): CommandOutcome {
   const { sessionId, ttlMs, clientName } = command;
   if (state.sessions.get(sessionId) !== undefined) {
     const message = 'the session ID is already in use; retry';
@@ -76,7 +76,7 @@ function openSession(state: State, command: CommandOf<'open-session'>): CommandO
 function expireSession(
   state: State,
   term: number,
-  command: CommandOf<'expire-session'>,
+  command: CommandOfKind<'expire-session'>,
   output: Output,
 ): void {
   const session = judged(state, term, command);
@@ -87,7 +87,7 @@ function expireSession(
 function setSilent(
   state: State,
   term: number,
-  command: CommandOf<'session-silent'>,
+  command: CommandOfKind<'session-silent'>,
 ): CommandOutcome {
   const session = judged(state, term, command);
   if (session === null) return done;
@@ -104,7 +104,7 @@ function setHeard(state: State, sessionId: number): CommandOutcome {
   return { kind: 'heard', sessionId };
 }
 
-function endWait(state: State, command: CommandOf<'end-wait'>, output: Output): void {
+function endWait(state: State, command: CommandOfKind<'end-wait'>, output: Output): void {
   const session = state.sessions.get(command.sessionId);
   output.outcomes.push(done);
   if (session !== undefined) endWaits(state, session, command.sequence, command.code, output);
@@ -117,7 +117,7 @@ function endWait(state: State, command: CommandOf<'end-wait'>, output: Output): 
 function judged(
   state: State,
   term: number,
-  command: CommandOf<'expire-session' | 'session-silent'>,
+  command: CommandOfKind<'expire-session' | 'session-silent'>,
 ): Session | null {
   const session = state.sessions.get(command.sessionId);
   if (session === undefined || term !== command.term) return null;

@@ -5,14 +5,14 @@
  */
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
 import { exhausted, findWaiter, isRepeatable, plainResult, queuedResult } from './answers.ts';
-import { holdCountMax, unitsOf } from './limits.ts';
-import { holdOf } from './lists.ts';
+import { countUnits, holdCountMax } from './limits.ts';
+import { findHold } from './lists.ts';
 import type { Output } from './output.ts';
 import {
+  findFirstWaiter,
+  getLastExclusiveToken,
   type Hold,
-  headOf,
   type Lock,
-  lastExclusiveTokenOf,
   type Request,
   type Session,
 } from './records.ts';
@@ -33,20 +33,20 @@ export function acquire(
 ): OperationResult {
   const { key, metadata, mode, sequence } = request;
   const found = state.locks.get(key);
-  const hasRoom = state.hasRoomFor(unitsOf(key, metadata));
+  const hasRoom = state.hasRoomFor(countUnits(key, metadata));
   if (found === undefined) {
     const isFullOfLocks = !state.features.countsMemory && state.locks.size >= state.limits.locksMax;
     if (!hasRoom || isFullOfLocks) return exhausted(sequence, 'locksMax');
     if (isFull(state, session)) return exhausted(sequence, 'holdsPerSessionMax');
     return grant(state, state.createLock(key, mode), session, request, output);
   }
-  const own = holdOf(found, session);
+  const own = findHold(found, session);
   const waitsForLimit = state.features.waitsForLimit && request.waitMs > 0;
   const admission = admit(found, own, request, waitsForLimit);
   if (own !== null && admission === 'reenter') return reenter(state, own, sequence);
   if (admission === 'mode-conflict') return plainResult(sequence, LockCode.ModeConflict);
   if (admission === 'limit-mismatch') return plainResult(sequence, LockCode.LimitMismatch);
-  const isNext = admission === 'grant' && headOf(found) === null;
+  const isNext = admission === 'grant' && findFirstWaiter(found) === null;
   if (!isNext && request.waitMs === 0) return plainResult(sequence, LockCode.Held);
   if (isFull(state, session)) return exhausted(sequence, 'holdsPerSessionMax');
   if (!hasRoom) return exhausted(sequence, 'locksMax');
@@ -56,9 +56,9 @@ export function acquire(
 
 /** Processes the queue until a request has to wait. Deletes the lock if it is free. */
 export function grantToWaiters(state: State, lock: Lock, output: Output): void {
-  for (let head = headOf(lock); head !== null; head = headOf(lock)) {
+  for (let head = findFirstWaiter(lock); head !== null; head = findFirstWaiter(lock)) {
     const { session, sequence } = head;
-    const own = holdOf(lock, session);
+    const own = findHold(lock, session);
     const admission = admit(lock, own, head, state.features.waitsForLimit);
     if (admission === 'wait') return;
     state.removeWaiter(head);
@@ -80,7 +80,7 @@ export function grantResult(hold: Hold, sequence: number): OperationResult {
     sequence,
     code: LockCode.Ok,
     token: hold.token,
-    lastExclusiveToken: lastExclusiveTokenOf(hold.lock),
+    lastExclusiveToken: getLastExclusiveToken(hold.lock),
     holdCount: hold.holdCount,
     position: 0,
     message: '',

@@ -15,9 +15,9 @@ import { LockMachine } from './lock-machine.ts';
 import {
   MachineDriver,
   openSession,
-  operationOf,
   restoreFrom,
   snapshotPieces,
+  toCommand,
 } from './testing/machine-driver.ts';
 import { type ApplyOutput, LockEventKind } from './types.ts';
 
@@ -106,7 +106,7 @@ describe('invariant 3: a grant applies only if its session is live in that same 
     const { lastIndex } = machine.session(2) ?? { lastIndex: 0 };
     return driver.apply(
       { kind: 'expire-session', sessionId: 2, lastIndex, term: 1 },
-      operationOf(1, release({ sequence: 0, key, token })),
+      toCommand(1, release({ sequence: 0, key, token })),
     );
   }
 
@@ -129,7 +129,7 @@ describe('invariant 3: a grant applies only if its session is live in that same 
 describe('invariant 5: only the log decides whether an expiry is stale', () => {
   const logged: readonly (readonly [string, Command | null, number, string])[] = [
     ['nothing since', null, 1, 'ended'],
-    ['an operation since', operationOf(1, cancel({ sequence: 1, acquireSequence: 9 })), 1, 'stale'],
+    ['an operation since', toCommand(1, cancel({ sequence: 1, acquireSequence: 9 })), 1, 'stale'],
     ['a renewal that was logged since', { kind: 'session-heard', sessionId: 1 }, 1, 'stale'],
     ["only its wait's end since", endWait(), 1, 'ended'],
     ['only its silence since', silent(), 1, 'ended'],
@@ -271,7 +271,7 @@ describe('limits of the machine', () => {
   it('limits the count of re-entrant holds', () => {
     const driver = new MachineDriver();
     driver.apply(openSession(1));
-    const again = operationOf(1, acquire({ sequence: 0, key }));
+    const again = toCommand(1, acquire({ sequence: 0, key }));
     driver.apply(...Array.from({ length: holdCountMax }, () => again));
     expect(driver.machine.get(key)?.holders[0]?.holdCount).toBe(holdCountMax);
     expect(driver.take(1, key)).toMatchObject({

@@ -1,13 +1,13 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
 import { findStoredResult, isRepeatable } from './answers.ts';
-import { unitsOf } from './limits.ts';
+import { countUnits } from './limits.ts';
 import {
+  countHolders,
+  findFirstWaiter,
+  getLastExclusiveToken,
   type Hold,
-  headOf,
-  holderCountOf,
   type Lock,
-  lastExclusiveTokenOf,
   type Session,
   Waiter,
 } from './records.ts';
@@ -45,10 +45,10 @@ export function brokenInvariants(state: State): readonly string[] {
 function unitsOfSession({ newestHold, newestWaiter }: Session): number {
   let units = 0;
   for (let hold = newestHold; hold !== null; hold = hold.olderOfSession) {
-    units += unitsOf(hold.lock.key, hold.metadata);
+    units += countUnits(hold.lock.key, hold.metadata);
   }
   for (let waiter = newestWaiter; waiter !== null; waiter = waiter.olderOfSession) {
-    units += unitsOf(waiter.lock.key, waiter.metadata);
+    units += countUnits(waiter.lock.key, waiter.metadata);
   }
   return units;
 }
@@ -70,7 +70,7 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
     if (tokens.has(hold.token)) broken.push(`${name()} is held twice (invariant 2)`);
     tokens.add(hold.token);
     if (hold.holdCount < 1) broken.push(`${name()} is held ${hold.holdCount} times`);
-    if (hold.token < lastExclusiveTokenOf(lock)) {
+    if (hold.token < getLastExclusiveToken(lock)) {
       broken.push(`${name()} is older than the last exclusive one (invariant 2)`);
     }
   }
@@ -82,7 +82,7 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
     broken.push(`${key}: ${permits} permits are held of ${details?.limit ?? 0} (invariant 1)`);
   }
   if (mode !== LockMode.Exclusive && details === null) broken.push(`${key}: has no details`);
-  checkEqual(broken, () => `${key}: holders`, [holderCountOf(lock), count]);
+  checkEqual(broken, () => `${key}: holders`, [countHolders(lock), count]);
   checkEqual(broken, () => `${key}: permits`, [details?.permitsHeld ?? permits, permits]);
   return count;
 }
@@ -90,7 +90,7 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
 function checkQueue(state: State, lock: Lock, broken: string[]): number {
   let count = 0;
   let before: Waiter | null = null;
-  for (let waiter = headOf(lock); waiter !== null; waiter = waiter.behind) {
+  for (let waiter = findFirstWaiter(lock); waiter !== null; waiter = waiter.behind) {
     count += 1;
     const name = () => `${lock.key}: the waiter with ticket ${waiter.ticket}`;
     if (waiter.lock !== lock || waiter.before !== before) broken.push(`${name()} is out of place`);
@@ -145,7 +145,7 @@ function checkStoredResults(session: Session, broken: string[]): void {
 }
 
 function isQueued(waiter: Waiter): boolean {
-  return waiter.before !== null || headOf(waiter.lock) === waiter;
+  return waiter.before !== null || findFirstWaiter(waiter.lock) === waiter;
 }
 
 /** @param what a function, because the text is rarely needed and this is called very often */

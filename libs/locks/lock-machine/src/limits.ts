@@ -7,7 +7,7 @@ import type { LockLimits } from '@windlass/lock-wire';
 export const defaultLimits: LockLimits = {
   /** A session with one stored answer needs about 400 bytes: 40 MB in total. */
   sessionsMax: 100_000,
-  /** Units (unitsOf) of at most 300 bytes: 600 MB. Smaller machines log a lower limit. */
+  /** Units (countUnits) of at most 300 bytes: 600 MB. Smaller machines log a lower limit. */
   locksMax: 2_000_000,
   /** If all of them want a shared lock, one entry grants it to all, in about 5 ms. */
   waitersPerLockMax: 10_000,
@@ -23,7 +23,7 @@ const unitBytes = 256;
  * Units of a hold or wait, which count towards `locksMax`: 1, plus 1 for each full 256 bytes of the
  * key, plus 1 for each started 256 bytes of metadata. So `locksMax` limits the memory.
  */
-export function unitsOf(key: string, metadata: Uint8Array): number {
+export function countUnits(key: string, metadata: Uint8Array): number {
   return 1 + Math.floor(key.length / unitBytes) + Math.ceil(metadata.length / unitBytes);
 }
 

@@ -29,7 +29,7 @@ export function byTicket(waiters: Waiter[]): Waiter[] {
 }
 
 /** The session's hold on this lock. For a semaphore: any of them. */
-export function holdOf(lock: Lock, session: Session): Hold | null {
+export function findHold(lock: Lock, session: Session): Hold | null {
   if (lock.details !== null && lock.details.holderCount > session.holdCount) {
     let hold = session.newestHold;
     while (hold !== null && hold.lock !== lock) hold = hold.olderOfSession;

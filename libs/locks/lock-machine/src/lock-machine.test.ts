@@ -6,15 +6,15 @@ import { LockMachine } from './lock-machine.ts';
 import {
   MachineDriver,
   openSession,
-  operationOf,
   restoreFrom,
   snapshotPieces,
   stateText,
+  toCommand,
 } from './testing/machine-driver.ts';
 import type { LockView } from './types.ts';
 import { UnknownVersionError, type VersionTable, versionTable } from './versions.ts';
 
-const keyOf = (index: number) => `lock/${String(index).padStart(5, '0')}`;
+const formatKey = (index: number) => `lock/${String(index).padStart(5, '0')}`;
 
 /** Sessions 1 to 10 with 400 locks each, some of them with metadata. */
 function filled(lockCount = 4_000): MachineDriver {
@@ -23,15 +23,15 @@ function filled(lockCount = 4_000): MachineDriver {
   const metadata = new TextEncoder().encode('held');
   for (let index = 0; index < lockCount; index += 1) {
     const bytes = index % 7 === 0 ? metadata : new Uint8Array(0);
-    const operation = acquire({ sequence: index + 1, key: keyOf(index), metadata: bytes });
-    driver.apply(operationOf((index % 10) + 1, operation));
+    const operation = acquire({ sequence: index + 1, key: formatKey(index), metadata: bytes });
+    driver.apply(toCommand((index % 10) + 1, operation));
   }
   return driver;
 }
 
 /** Takes or releases a random lock, or changes its metadata. */
 function stir(driver: MachineDriver, random: ReturnType<typeof seededRandom>): void {
-  const key = keyOf(random.integer(0, 4_500));
+  const key = formatKey(random.integer(0, 4_500));
   const holder = driver.machine.get(key)?.holders[0];
   if (holder === undefined) driver.take(random.integer(1, 10), key);
   else if (random.chance(0.7)) driver.give(holder.sessionId, key, holder.token);
@@ -76,15 +76,16 @@ describe('a snapshot', () => {
     const random = seededRandom('order');
     const driver = filled(300);
     driver.open(11, 12);
-    for (let index = 0; index < 300; index += 1) driver.take(11, keyOf(index), index + 1, 1_000);
+    for (let index = 0; index < 300; index += 1)
+      driver.take(11, formatKey(index), index + 1, 1_000);
     const pieces = snapshotPieces(driver.machine, 200, () => {
-      const key = keyOf(random.integer(0, 299));
+      const key = formatKey(random.integer(0, 299));
       const holder = driver.machine.get(key)?.holders[0];
       if (holder !== undefined) driver.give(holder.sessionId, key, holder.token);
     });
     const twin = filled(300);
     twin.open(11, 12);
-    for (let index = 0; index < 300; index += 1) twin.take(11, keyOf(index), index + 1, 1_000);
+    for (let index = 0; index < 300; index += 1) twin.take(11, formatKey(index), index + 1, 1_000);
     const end = (machine: LockMachine) =>
       [3, 11, 1].map((sessionId) =>
         machine.apply({ index: machine.appliedIndex + 1, term: 1 }, [
@@ -100,7 +101,7 @@ describe('a damaged snapshot', () => {
   const whole = Uint8Array.from(pieces.flatMap((piece) => [...piece]));
 
   /** Returns the error of the restore, or null. The inspection must fail in the same cases. */
-  function refusalOf(bytes: Uint8Array): string | null {
+  function findRestoreError(bytes: Uint8Array): string | null {
     const restore = LockMachine.restore();
     restore.push(bytes);
     const read = restore.finish();
@@ -120,26 +121,26 @@ describe('a damaged snapshot', () => {
   });
 
   it('is rejected, whichever bit is wrong', () => {
-    expect(refusalOf(whole)).toBeNull();
+    expect(findRestoreError(whole)).toBeNull();
     for (let index = 0; index < whole.length; index += 1) {
       const bytes = whole.slice();
       bytes[index] = required(bytes[index], 'the byte') ^ (1 << (index % 8));
-      expect(refusalOf(bytes), `byte ${index}`).not.toBeNull();
+      expect(findRestoreError(bytes), `byte ${index}`).not.toBeNull();
     }
   });
 
   it('is rejected if it is too short, too long, or something else', () => {
     for (let length = 0; length < whole.length; length += 1) {
-      expect(refusalOf(whole.slice(0, length)), `the first ${length} bytes`).toBe('damaged');
+      expect(findRestoreError(whole.slice(0, length)), `the first ${length} bytes`).toBe('damaged');
     }
-    expect(refusalOf(Uint8Array.from([...whole, 0]))).toBe('damaged');
-    expect(refusalOf(Uint8Array.from([...whole, ...whole]))).toBe('damaged');
-    expect(refusalOf(new TextEncoder().encode('something else entirely'))).toBe('damaged');
+    expect(findRestoreError(Uint8Array.from([...whole, 0]))).toBe('damaged');
+    expect(findRestoreError(Uint8Array.from([...whole, ...whole]))).toBe('damaged');
+    expect(findRestoreError(new TextEncoder().encode('something else entirely'))).toBe('damaged');
   });
 });
 
 describe('a scan', () => {
-  function pageOf(machine: LockMachine, prefix: string, afterKey: string, limit: number) {
+  function startScan(machine: LockMachine, prefix: string, afterKey: string, limit: number) {
     const scan = machine.scan(prefix, afterKey, limit);
     return (between: () => void = () => {}): readonly LockView[] => {
       for (;;) {
@@ -156,14 +157,14 @@ describe('a scan', () => {
     const stable = Array.from({ length: 4_000 }, (_, index) => index).filter((n) => n % 3 === 0);
     const seen: string[] = [];
     for (;;) {
-      const page = pageOf(
+      const page = startScan(
         driver.machine,
         'lock/',
         seen.at(-1) ?? '',
         700,
       )(() => {
         const index = random.integer(0, 4_500);
-        const key = keyOf(index);
+        const key = formatKey(index);
         const holder = driver.machine.get(key)?.holders[0];
         if (index % 3 === 0 && index < 4_000) return;
         if (holder === undefined) driver.take(1, key);
@@ -174,15 +175,15 @@ describe('a scan', () => {
     }
     expect(seen).toEqual([...new Set(seen)].toSorted());
     const keys = new Set(seen);
-    expect(stable.filter((index) => !keys.has(keyOf(index)))).toEqual([]);
+    expect(stable.filter((index) => !keys.has(formatKey(index)))).toEqual([]);
   });
 
   it('respects its prefix, its start and its limit', () => {
     const { machine } = filled(30);
     const keys = (prefix: string, afterKey: string, limit: number) =>
-      pageOf(machine, prefix, afterKey, limit)().map(({ key }) => key);
-    expect(keys('lock/0001', '', 3)).toEqual([keyOf(10), keyOf(11), keyOf(12)]);
-    expect(keys('lock/0001', keyOf(17), 9)).toEqual([keyOf(18), keyOf(19)]);
+      startScan(machine, prefix, afterKey, limit)().map(({ key }) => key);
+    expect(keys('lock/0001', '', 3)).toEqual([formatKey(10), formatKey(11), formatKey(12)]);
+    expect(keys('lock/0001', formatKey(17), 9)).toEqual([formatKey(18), formatKey(19)]);
     expect(keys('other/', '', 9)).toEqual([]);
     expect(keys('', '', 100)).toHaveLength(30);
   });
@@ -260,7 +261,7 @@ describe('apply', () => {
     driver.open(...sessions);
     const shared = acquire({ sequence: 1, key: 'k', mode: 2, waitMs: 1_000 });
     const exclusive = acquire({ sequence: 1, key: 'k', waitMs: 1_000 });
-    const commands = sessions.map((id) => operationOf(id, id <= 1_200 ? shared : exclusive));
+    const commands = sessions.map((id) => toCommand(id, id <= 1_200 ? shared : exclusive));
     driver.apply(...commands);
     const view = required(driver.machine.get('k'), 'the lock');
     expect(view).toMatchObject({ holderCount: 1_200, waiterCount: 1_100 });

@@ -115,7 +115,7 @@ export class LockMachine {
   }
 
   /** Sequences of the session's acquires that are in queues. */
-  waitsOf(sessionId: number): readonly number[] {
+  listWaits(sessionId: number): readonly number[] {
     const session = this.#state.sessions.get(sessionId);
     return session === undefined ? [] : waitersOfSession(session).map(({ sequence }) => sequence);
   }

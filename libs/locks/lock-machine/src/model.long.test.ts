@@ -56,8 +56,8 @@ function run(seed: number, seen: Map<string, number>): void {
       expected.push(model.apply(position, [command]));
     }
     const output = machine.apply(position, commands);
-    sameText(textOf(output), textOf(mergedOutputs(expected)), `seed ${seed}, entry ${index}`);
-    sameText(textOf(machine.checkInvariants()), '[]', `seed ${seed}, entry ${index}`);
+    sameText(toJson(output), toJson(mergedOutputs(expected)), `seed ${seed}, entry ${index}`);
+    sameText(toJson(machine.checkInvariants()), '[]', `seed ${seed}, entry ${index}`);
     count(seen, output, commands);
     copy?.entries.push({ position, commands });
     if (copy === null && random.chance(0.1)) {
@@ -123,7 +123,7 @@ function sameText(actual: string, expected: string, message: string): void {
   if (actual !== expected) throw new Error(`${message}:\n${actual}\ninstead of\n${expected}`);
 }
 
-function textOf(value: unknown): string {
+function toJson(value: unknown): string {
   return JSON.stringify(value);
 }
 

@@ -11,13 +11,13 @@ import {
   exhausted,
   findStoredResult,
   findWaiter,
+  getQueuePosition,
   isRepeatable,
   plainResult,
-  positionOf,
   queuedResult,
 } from './answers.ts';
 import { type AcquireRequest, acquire, grantResult, grantToWaiters } from './granting.ts';
-import { unitsOf } from './limits.ts';
+import { countUnits } from './limits.ts';
 import { holdOfSession, holdWithToken } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { type Hold, type Session, Waiter } from './records.ts';
@@ -56,7 +56,7 @@ function findRetryResult(
   const stored = sequence > session.lastSequence ? null : findStoredResult(session, sequence);
   if (stored instanceof Waiter) {
     const isSame = operation.kind === OperationKind.Acquire && stored.lock.key === operation.key;
-    return isSame ? queuedResult(sequence, positionOf(stored)) : reused(sequence);
+    return isSame ? queuedResult(sequence, getQueuePosition(stored)) : reused(sequence);
   }
   if (stored !== null) return replayResult(session, operation, stored);
   const isFull = session.results.length >= state.limits.unacknowledgedPerSessionMax;
@@ -98,7 +98,7 @@ function getAcknowledgedResult(
   const { sequence } = operation;
   if (operation.kind === OperationKind.Acquire) {
     const waiter = findWaiter(session, sequence);
-    if (waiter !== null) return queuedResult(sequence, positionOf(waiter));
+    if (waiter !== null) return queuedResult(sequence, getQueuePosition(waiter));
     const hold = holdOfSequence(session, sequence);
     if (hold !== null && hold.lock.key === operation.key) return grantResult(hold, sequence);
   }
@@ -139,12 +139,12 @@ function performAcquire(
     stored(state, session, plainResult(sequence, LockCode.Invalid, 'permits'), output);
     return;
   }
-  const result = acquire(state, session, requestOf(operation), output);
+  const result = acquire(state, session, toAcquireRequest(operation), output);
   if (result.code === LockCode.Queued) output.addResult(session.id, result);
   else stored(state, session, result, output);
 }
 
-function requestOf(operation: Operation): AcquireRequest {
+function toAcquireRequest(operation: Operation): AcquireRequest {
   const { sequence, key, mode, waitMs, metadata } = operation;
   const isSemaphore = mode === LockMode.Semaphore;
   const permits = isSemaphore ? operation.permits : 0;
@@ -226,7 +226,7 @@ function performSetMetadata(
     stored(state, session, plainResult(sequence, LockCode.NotHeld), output);
     return;
   }
-  const grown = unitsOf(key, metadata) - unitsOf(key, hold.metadata);
+  const grown = countUnits(key, metadata) - countUnits(key, hold.metadata);
   if (grown > 0 && !state.hasRoomFor(grown)) {
     stored(state, session, exhausted(sequence, 'locksMax'), output);
     return;

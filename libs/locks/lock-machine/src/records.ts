@@ -147,7 +147,7 @@ export class Waiter {
 }
 
 /** Returns the details of a lock, and creates them if there are none. */
-export function detailsOf(lock: Lock): LockDetails {
+export function ensureDetails(lock: Lock): LockDetails {
   if (lock.details !== null) return lock.details;
   const { newestHold } = lock;
   const details = new LockDetails(newestHold === null ? 0 : newestHold.token);
@@ -157,17 +157,17 @@ export function detailsOf(lock: Lock): LockDetails {
   return details;
 }
 
-export function lastExclusiveTokenOf(lock: Lock): number {
+export function getLastExclusiveToken(lock: Lock): number {
   if (lock.details !== null) return lock.details.lastExclusiveToken;
   return lock.newestHold === null ? 0 : lock.newestHold.token;
 }
 
-export function holderCountOf(lock: Lock): number {
+export function countHolders(lock: Lock): number {
   if (lock.details !== null) return lock.details.holderCount;
   return lock.newestHold === null ? 0 : 1;
 }
 
-export function headOf(lock: Lock): Waiter | null {
+export function findFirstWaiter(lock: Lock): Waiter | null {
   return lock.details === null ? null : lock.details.head;
 }
 
@@ -203,7 +203,7 @@ export function unlinkHold(hold: Hold): void {
 /** Adds a waiter to the end of its lock's queue, and to its session. */
 export function linkWaiter(waiter: Waiter): void {
   const { session } = waiter;
-  const details = detailsOf(waiter.lock);
+  const details = ensureDetails(waiter.lock);
   waiter.before = details.tail;
   if (details.tail === null) details.head = waiter;
   else details.tail.behind = waiter;
@@ -217,7 +217,7 @@ export function linkWaiter(waiter: Waiter): void {
 
 export function unlinkWaiter(waiter: Waiter): void {
   const { session } = waiter;
-  const details = detailsOf(waiter.lock);
+  const details = ensureDetails(waiter.lock);
   if (waiter.before === null) details.head = waiter.behind;
   else waiter.before.behind = waiter.behind;
   if (waiter.behind === null) details.tail = waiter.before;

@@ -6,7 +6,7 @@ import { type ByteReader, BytesError, fail, ok, type Result } from '@windlass/ba
 import { LockMode } from '@windlass/lock-wire';
 import { storeResult } from './answers.ts';
 import { byTicket } from './lists.ts';
-import { detailsOf, Hold, Lock, type Session, Waiter } from './records.ts';
+import { ensureDetails, Hold, Lock, type Session, Waiter } from './records.ts';
 import {
   type Header,
   type HoldRecord,
@@ -119,7 +119,7 @@ export class SnapshotReader {
       throw new BytesError('the snapshot has two conflicting holders');
     }
     if (mode !== LockMode.Exclusive) {
-      const details = detailsOf(lock);
+      const details = ensureDetails(lock);
       details.limit = record.limit;
       details.lastExclusiveToken = record.lastExclusiveToken;
     }

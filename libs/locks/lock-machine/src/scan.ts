@@ -9,7 +9,7 @@
  * - No key appears twice, even across pages.
  */
 import { assert, required } from '@windlass/base';
-import { headOf, type Lock } from './records.ts';
+import { findFirstWaiter, type Lock } from './records.ts';
 import type { State } from './state.ts';
 import type { LockView } from './types.ts';
 import { lockView } from './views.ts';
@@ -90,7 +90,7 @@ export class LockScan {
   }
 
   #matches(lock: Lock): boolean {
-    return !this.#isWaitedOnly || headOf(lock) !== null;
+    return !this.#isWaitedOnly || findFirstWaiter(lock) !== null;
   }
 
   #show(lock: Lock): number {

@@ -4,7 +4,7 @@ import { findWaiter, plainResult } from './answers.ts';
 import { grantToWaiters } from './granting.ts';
 import { holdsOfLock, holdsOfSession, waitersOfSession } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
-import { detailsOf, type Hold, type Lock, type Session, type Waiter } from './records.ts';
+import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import type { State } from './state.ts';
 import { LockEventKind } from './types.ts';
 
@@ -68,7 +68,7 @@ function revokeHold(state: State, hold: Hold, output: Output): void {
 
 /** Names the limit that others use, if a semaphore request had to wait for its end. Otherwise ''. */
 function timeoutReason(state: State, { limit, lock }: Waiter): string {
-  const { head, limit: held } = detailsOf(lock);
+  const { head, limit: held } = ensureDetails(lock);
   // If the holders use the same limit, the first request in the queue can be the reason.
   const other = held === limit && head !== null ? head.limit : held;
   // The limit is 0 in other modes.

@@ -2,10 +2,10 @@ import { acquire, LockMode, release } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import {
   MachineDriver,
-  operationOf,
   restoreFrom,
   snapshotPieces,
   stateText,
+  toCommand,
 } from './testing/machine-driver.ts';
 
 /** Other nodes, older versions and backups use the same bytes. */
@@ -15,15 +15,12 @@ it('the bytes of a snapshot stay the same', () => {
   const metadata = new Uint8Array([0, 127, 128, 255]);
   const { Semaphore, Shared } = LockMode;
   driver.apply(
-    operationOf(1, acquire({ sequence: 1, key: 'a', metadata })),
-    operationOf(1, acquire({ sequence: 2, key: 'ä🔒'.repeat(25) })),
-    operationOf(1, acquire({ sequence: 3, key: 'k'.repeat(200), mode: Shared })),
-    operationOf(1, release({ sequence: 2 ** 51, key: 'missing', token: 2 ** 40 })),
-    operationOf(300, acquire({ sequence: 1, key: 'a', waitMs: 1_000, metadata })),
-    operationOf(
-      300,
-      acquire({ sequence: 2, key: 's', mode: Semaphore, permits: 2, limit: 70_000 }),
-    ),
+    toCommand(1, acquire({ sequence: 1, key: 'a', metadata })),
+    toCommand(1, acquire({ sequence: 2, key: 'ä🔒'.repeat(25) })),
+    toCommand(1, acquire({ sequence: 3, key: 'k'.repeat(200), mode: Shared })),
+    toCommand(1, release({ sequence: 2 ** 51, key: 'missing', token: 2 ** 40 })),
+    toCommand(300, acquire({ sequence: 1, key: 'a', waitMs: 1_000, metadata })),
+    toCommand(300, acquire({ sequence: 2, key: 's', mode: Semaphore, permits: 2, limit: 70_000 })),
   );
   const pieces = snapshotPieces(driver.machine, 1);
   expect(pieces.map((piece) => Buffer.from(piece).toString('hex'))).toEqual([

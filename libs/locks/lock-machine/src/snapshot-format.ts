@@ -15,7 +15,7 @@ import {
   type LockMode,
   type OperationResult,
 } from '@windlass/lock-wire';
-import { type Hold, lastExclusiveTokenOf, Session, type Waiter } from './records.ts';
+import { getLastExclusiveToken, type Hold, Session, type Waiter } from './records.ts';
 
 const formatVersion = 1;
 
@@ -164,7 +164,7 @@ export function writeHold(writer: ByteWriter, hold: Hold): void {
   writer.varint(hold.session.id);
   writer.byte(lock.mode);
   writer.varint(lock.details === null ? 0 : lock.details.limit);
-  writer.varint(lastExclusiveTokenOf(lock));
+  writer.varint(getLastExclusiveToken(lock));
   writer.varint(hold.token);
   writer.varint(hold.sequence);
   writer.varint(hold.permits);

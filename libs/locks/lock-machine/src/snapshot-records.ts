@@ -21,11 +21,11 @@ export class SnapshotRecords {
 
   /** Counts of the records so far. */
   get totals(): Totals {
-    const countOf = (kind: number) => this.#counts.get(kind) ?? 0;
+    const countRecords = (kind: number) => this.#counts.get(kind) ?? 0;
     return {
-      sessions: countOf(RecordKind.Session),
-      holds: countOf(RecordKind.Hold),
-      waiters: countOf(RecordKind.Waiter),
+      sessions: countRecords(RecordKind.Session),
+      holds: countRecords(RecordKind.Hold),
+      waiters: countRecords(RecordKind.Waiter),
     };
   }
 

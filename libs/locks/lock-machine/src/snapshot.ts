@@ -9,7 +9,7 @@
 import { assert, ByteWriter } from '@windlass/base';
 import type { OperationResult } from '@windlass/lock-wire';
 import { crc32 } from './crc32.ts';
-import { type Hold, headOf, type Session, Waiter } from './records.ts';
+import { findFirstWaiter, type Hold, type Session, Waiter } from './records.ts';
 import {
   resultsPerRecordMax,
   type Totals,
@@ -152,7 +152,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
       for (let hold = lock.newestHold; hold !== null; hold = hold.olderOfLock) {
         this.#holds.push(hold);
       }
-      for (let waiter = headOf(lock); waiter !== null; waiter = waiter.behind) {
+      for (let waiter = findFirstWaiter(lock); waiter !== null; waiter = waiter.behind) {
         this.#waiters.push(waiter);
       }
     }

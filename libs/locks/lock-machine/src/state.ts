@@ -10,14 +10,14 @@ import {
   type OperationResult,
 } from '@windlass/lock-wire';
 import { discardResults, isRepeatable, storeResult } from './answers.ts';
-import { defaultLimits, unitsOf } from './limits.ts';
+import { countUnits, defaultLimits } from './limits.ts';
 import { noMetadata } from './output.ts';
 import {
-  detailsOf,
+  ensureDetails,
+  findFirstWaiter,
+  getLastExclusiveToken,
   Hold,
-  headOf,
   Lock,
-  lastExclusiveTokenOf,
   linkHold,
   linkWaiter,
   type Request,
@@ -50,7 +50,7 @@ export class State {
   lastTicket = 0;
   holdCount = 0;
   waiterCount = 0;
-  /** Units of all holds and waiters; see unitsOf(). */
+  /** Units of all holds and waiters; see countUnits(). */
   units = 0;
   version = firstVersion;
   features: Features;
@@ -61,16 +61,16 @@ export class State {
   constructor(bugs: MachineBugs, versions: VersionTable) {
     this.bugs = bugs;
     this.versions = versions;
-    this.features = this.#featuresOf(firstVersion);
+    this.features = this.#getFeatures(firstVersion);
   }
 
-  /** True if `locksMax` leaves room for these units (unitsOf). Always true without countsMemory. */
+  /** True if `locksMax` leaves room for these units (countUnits). Always true without countsMemory. */
   hasRoomFor(units: number): boolean {
     return !this.features.countsMemory || this.units + units <= this.limits.locksMax;
   }
 
   setVersion(version: number): void {
-    this.features = this.#featuresOf(version);
+    this.features = this.#getFeatures(version);
     this.version = version;
   }
 
@@ -118,7 +118,7 @@ export class State {
     this.lastToken += this.features.tokenStep;
     if (request.mode !== Mode.Exclusive && lock.details === null) {
       // The lock was free, so all its earlier tokens are at most `before`.
-      detailsOf(lock).lastExclusiveToken = before;
+      ensureDetails(lock).lastExclusiveToken = before;
     }
     lock.mode = request.mode;
     if (lock.details !== null) {
@@ -135,7 +135,7 @@ export class State {
   attachHold(hold: Hold): void {
     linkHold(hold);
     this.holdCount += 1;
-    this.units += unitsOf(hold.lock.key, hold.metadata);
+    this.units += countUnits(hold.lock.key, hold.metadata);
   }
 
   setHoldCount(hold: Hold, holdCount: number): void {
@@ -146,7 +146,7 @@ export class State {
   setMetadata(hold: Hold, metadata: Uint8Array): void {
     this.#beforeHold(hold);
     const { key } = hold.lock;
-    this.units += unitsOf(key, metadata) - unitsOf(key, hold.metadata);
+    this.units += countUnits(key, metadata) - countUnits(key, hold.metadata);
     hold.metadata = ownBytes(metadata);
   }
 
@@ -155,7 +155,7 @@ export class State {
     this.#beforeHold(hold);
     unlinkHold(hold);
     this.holdCount -= 1;
-    this.units -= unitsOf(hold.lock.key, hold.metadata);
+    this.units -= countUnits(hold.lock.key, hold.metadata);
   }
 
   addWaiter(lock: Lock, session: Session, request: Request): Waiter {
@@ -171,7 +171,7 @@ export class State {
   attachWaiter(waiter: Waiter): void {
     linkWaiter(waiter);
     this.waiterCount += 1;
-    this.units += unitsOf(waiter.lock.key, waiter.metadata);
+    this.units += countUnits(waiter.lock.key, waiter.metadata);
     storeResult(waiter.session, waiter);
   }
 
@@ -179,22 +179,22 @@ export class State {
     if (this.capture !== null && waiter.epoch !== this.epoch) this.capture.waiter(waiter);
     unlinkWaiter(waiter);
     this.waiterCount -= 1;
-    this.units -= unitsOf(waiter.lock.key, waiter.metadata);
+    this.units -= countUnits(waiter.lock.key, waiter.metadata);
   }
 
   /** Deletes a lock without holders and waiters. */
   dropLock(lock: Lock): void {
-    assert(lock.newestHold === null && headOf(lock) === null, 'a lock in use was dropped');
+    assert(lock.newestHold === null && findFirstWaiter(lock) === null, 'a lock in use was dropped');
     this.locks.delete(lock.key);
   }
 
   /** The newest exclusive token of a key; 0 if the lock is free. */
   lastExclusiveToken(key: string): number {
     const lock = this.locks.get(key);
-    return lock === undefined ? 0 : lastExclusiveTokenOf(lock);
+    return lock === undefined ? 0 : getLastExclusiveToken(lock);
   }
 
-  #featuresOf(version: number): Features {
+  #getFeatures(version: number): Features {
     const features = this.versions.get(version);
     // A node that doesn't know the version must stop. Otherwise its state would diverge.
     if (features === undefined) throw new UnknownVersionError(version, this.versions);

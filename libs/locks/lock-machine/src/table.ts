@@ -25,19 +25,19 @@ export class Table<Key extends string | number, Value> {
   }
 
   get(key: Key): Value | undefined {
-    return this.#parts[this.#partOf(key)]?.get(key);
+    return this.#parts[this.#getPartIndex(key)]?.get(key);
   }
 
   /** The key must be new. */
   add(key: Key, value: Value): void {
-    const index = this.#partOf(key);
+    const index = this.#getPartIndex(key);
     const part = this.#parts[index] ?? this.#begin(index);
     part.set(key, value);
     this.#size += 1;
   }
 
   delete(key: Key): void {
-    if (this.#parts[this.#partOf(key)]?.delete(key) === true) this.#size -= 1;
+    if (this.#parts[this.#getPartIndex(key)]?.delete(key) === true) this.#size -= 1;
   }
 
   /** The first part from `index` on that may have entries; partCount if there is none. */
@@ -62,7 +62,7 @@ export class Table<Key extends string | number, Value> {
     return part;
   }
 
-  #partOf(key: Key): number {
+  #getPartIndex(key: Key): number {
     return this.#hash(key) & (partCount - 1);
   }
 }

@@ -9,7 +9,7 @@
 export type Features = {
   /** Increase of the token counter with each grant. */
   readonly tokenStep: number;
-  /** True: `locksMax` limits the memory of holds and waits (unitsOf). False: the number of locks */
+  /** True: `locksMax` limits the memory of holds and waits (countUnits). False: the number of locks */
   readonly countsMemory: boolean;
   /** True: an acquire can wait until a semaphore's other limit is out of use. False: it fails. */
   readonly waitsForLimit: boolean;

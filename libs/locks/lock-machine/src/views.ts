@@ -1,7 +1,13 @@
 /** Views of the state for callers. They are copies, never the records themselves. */
 import { shownPerLockMax } from './limits.ts';
 import { holdsOfLock } from './lists.ts';
-import { headOf, holderCountOf, type Lock, lastExclusiveTokenOf, type Session } from './records.ts';
+import {
+  countHolders,
+  findFirstWaiter,
+  getLastExclusiveToken,
+  type Lock,
+  type Session,
+} from './records.ts';
 import type { HolderView, LockView, SessionView, WaiterView } from './types.ts';
 
 export function sessionView(session: Session): SessionView {
@@ -23,10 +29,10 @@ export function lockView(lock: Lock): LockView {
     key,
     mode,
     limit: details === null ? 0 : details.limit,
-    lastExclusiveToken: lastExclusiveTokenOf(lock),
+    lastExclusiveToken: getLastExclusiveToken(lock),
     holders: holderViews(lock),
     waiters: waiterViews(lock),
-    holderCount: holderCountOf(lock),
+    holderCount: countHolders(lock),
     waiterCount: details === null ? 0 : details.waiterCount,
   };
 }
@@ -46,7 +52,7 @@ function holderViews(lock: Lock): readonly HolderView[] {
 
 function waiterViews(lock: Lock): readonly WaiterView[] {
   const views: WaiterView[] = [];
-  let waiter = headOf(lock);
+  let waiter = findFirstWaiter(lock);
   while (waiter !== null && views.length < shownPerLockMax) {
     const { session, sequence, mode, permits, limit } = waiter;
     const clientName = session.clientName;

@@ -4,7 +4,7 @@ import type { ApplyOutput } from '@windlass/lock-machine';
 import { type Command, decodeCommands } from '@windlass/lock-wire';
 import { type Entry, EntryKind } from '@windlass/raft';
 
-export function commandsOf(entry: Entry): readonly Command[] {
+export function readCommands(entry: Entry): readonly Command[] {
   if (entry.kind !== EntryKind.Command) return [];
   const decoded = decodeCommands(entry.data);
   assert(decoded.ok, 'a committed entry can be read');

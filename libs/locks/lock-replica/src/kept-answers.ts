@@ -14,8 +14,8 @@ const perSessionMax = 1_000;
 const perSessionMin = 32;
 
 /** Without acknowledgements, answers up to this sequence are deleted; 0: none. */
-export function forgottenOf(machine: LockMachine, sessionId: number): number {
-  return machine.forgettable(sessionId, shareOf(machine.counts()));
+export function getAutoAcknowledged(machine: LockMachine, sessionId: number): number {
+  return machine.forgettable(sessionId, computeShare(machine.counts()));
 }
 
 /** True if so many answers are stored that an acknowledgement is worth a separate command. */
@@ -24,11 +24,11 @@ export function isWorthLogging(
   sessionId: number,
   acknowledgedSequence: number,
 ): boolean {
-  const excess = machine.forgettable(sessionId, 2 * shareOf(machine.counts()));
+  const excess = machine.forgettable(sessionId, 2 * computeShare(machine.counts()));
   return excess > 0 && excess <= acknowledgedSequence;
 }
 
-function shareOf({ limits, sessions }: MachineCounts): number {
+function computeShare({ limits, sessions }: MachineCounts): number {
   const share = Math.max(perSessionMin, Math.floor(resultsMax / sessions));
   return Math.min(share, perSessionMax, Math.floor(limits.unacknowledgedPerSessionMax / 2));
 }

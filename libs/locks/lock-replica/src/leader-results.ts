@@ -30,7 +30,7 @@ export function routeOutput(
   routeResults(context, batch, output);
   for (const outcome of output.outcomes) settle(context, outcome, batch);
   for (const { sessionId, key, token, code } of output.lost) {
-    const stream = context.routes.streamOf(sessionId);
+    const stream = context.routes.findSessionStream(sessionId);
     if (stream === null) continue;
     stream.revocations.push({ key, token, code });
     context.routes.touch(stream);
@@ -73,14 +73,14 @@ function placeOfWait({ waits }: Batch, first: number, sessionId: number, sequenc
 
 function deliverResult(context: ResultContext, sessionId: number, result: OperationResult): void {
   const { outbox, routes } = context;
-  const call = routes.callOf(sessionId, result.sequence);
+  const call = routes.findCall(sessionId, result.sequence);
   if (call !== null) {
     if (result.code === LockCode.Queued) return;
     routes.removeCall(call);
     outbox.answer(call, { kind: 'result', result });
     return;
   }
-  const stream = routes.streamOf(sessionId);
+  const stream = routes.findSessionStream(sessionId);
   // An anonymous operation belongs to a call that is gone, or to the leader itself.
   if (stream === null || result.sequence >= anonymousSequenceMin) return;
   stream.results.push(result);
@@ -92,10 +92,10 @@ function settle(context: ResultContext, outcome: CommandOutcome, batch: Batch | 
   switch (outcome.kind) {
     case 'opened':
       leader.clock.opened(outcome.sessionId, outcome.ttlMs, nowMs);
-      welcome(context, outcome.sessionId, outcome.ttlMs, waiterOf(batch, outcome.sessionId));
+      welcome(context, outcome.sessionId, outcome.ttlMs, findOpenWaiter(batch, outcome.sessionId));
       return;
     case 'not-opened':
-      reject(context, waiterOf(batch, outcome.sessionId), outcome.code, outcome.message);
+      reject(context, findOpenWaiter(batch, outcome.sessionId), outcome.code, outcome.message);
       return;
     case 'ended':
       ended(context, outcome.sessionId, outcome.expired);
@@ -122,7 +122,7 @@ function settle(context: ResultContext, outcome: CommandOutcome, batch: Batch | 
   }
 }
 
-function waiterOf(batch: Batch | null, sessionId: number): OpenWaiter | null {
+function findOpenWaiter(batch: Batch | null, sessionId: number): OpenWaiter | null {
   return batch?.openWaiters.get(sessionId) ?? null;
 }
 
@@ -167,10 +167,10 @@ function ended(context: ResultContext, sessionId: number, expired: boolean): voi
   outbox.notice({ kind: expired ? 'session-expired' : 'session-closed', sessionId });
   const message = expired ? 'the session has expired' : 'the session is closed';
   // Its waits have ended too, and nothing else answers them.
-  for (const call of routes.takeCallsOf(sessionId)) {
+  for (const call of routes.takeSessionCalls(sessionId)) {
     outbox.reject(call, LockCode.SessionExpired, message);
   }
-  const stream = routes.streamOf(sessionId);
+  const stream = routes.findSessionStream(sessionId);
   if (stream === null) return;
   outbox.end(stream.id, expired ? LockCode.SessionExpired : LockCode.Ok, message);
 }

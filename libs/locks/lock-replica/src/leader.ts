@@ -30,12 +30,12 @@ import {
 import { Collected } from './collected.ts';
 import { Deadlines } from './deadlines.ts';
 import { Graces, graceMs } from './graces.ts';
-import { forgottenOf, isWorthLogging } from './kept-answers.ts';
+import { getAutoAcknowledged, isWorthLogging } from './kept-answers.ts';
 import {
   isNeeded,
   type MemberRequest,
   neededMessage,
-  refusalOf,
+  toRejection,
   withReplacedLearners,
 } from './membership-plan.ts';
 import type { Outbox } from './outbox.ts';
@@ -151,7 +151,7 @@ export class Leader {
         if (this.clock.heard(sessionId) === Renewal.Log) {
           this.command({ kind: 'session-heard', sessionId });
         }
-        this.#acknowledgeResults(sessionId, forgottenOf(this.#machine, sessionId));
+        this.#acknowledgeResults(sessionId, getAutoAcknowledged(this.#machine, sessionId));
         this.#collected.batch.reads.push({ kind: 'call-renewal', call, sessionId });
         return;
       }
@@ -190,7 +190,7 @@ export class Leader {
         const target = this.#deps.raft.transferLeadership(request.to);
         if (target.ok) {
           this.#deps.outbox.answer(call, { kind: 'transferring', to: target.value });
-        } else this.#deps.outbox.answer(call, refusalOf(request, target.error));
+        } else this.#deps.outbox.answer(call, toRejection(request, target.error));
         return;
       }
       default:
@@ -205,7 +205,7 @@ export class Leader {
       return;
     }
     const endsMs = nowMs + graceMs(this.clock.ttlMs(sessionId) ?? 0);
-    this.#graces.begin(waitKeyOf(sessionId, sequence), endsMs);
+    this.#graces.begin(toWaitKey(sessionId, sequence), endsMs);
     this.timers.add(endsMs, { kind: 'call-grace', sessionId, sequence, endsMs });
   }
 
@@ -351,7 +351,7 @@ export class Leader {
   ): void {
     const proposed = this.#deps.raft.proposeConfiguration(changes);
     if (proposed.ok) this.membershipCalls.push({ call, index: proposed.value.index });
-    else this.#deps.outbox.answer(call, refusalOf(request, proposed.error));
+    else this.#deps.outbox.answer(call, toRejection(request, proposed.error));
   }
 
   #open(sessionId: number, ttlMs: number, clientName: string, waiter: OpenWaiter): void {
@@ -393,7 +393,7 @@ export class Leader {
       const message = 'another call has the same sequence; retry if you still need the result';
       outbox.reject(previous, LockCode.Unavailable, message);
     }
-    this.#operate(sessionId, numbered, forgottenOf(this.#machine, sessionId), nowMs);
+    this.#operate(sessionId, numbered, getAutoAcknowledged(this.#machine, sessionId), nowMs);
   }
 
   #fire(timer: LeaderTimer, nowMs: number): void {
@@ -409,7 +409,7 @@ export class Leader {
       }
       case 'call-grace': {
         const { endsMs, sequence, sessionId } = timer;
-        if (!this.#graces.end(waitKeyOf(sessionId, sequence), endsMs)) return;
+        if (!this.#graces.end(toWaitKey(sessionId, sequence), endsMs)) return;
         if (!machine.isWaiting(sessionId, sequence) || this.#isAttended(sessionId, sequence))
           return;
         this.command({ kind: 'end-wait', sessionId, sequence, code: LockCode.Cancelled });
@@ -418,9 +418,9 @@ export class Leader {
       case 'grace': {
         const { endsMs, sessionId } = timer;
         if (!this.#graces.end(sessionId, endsMs)) return;
-        if (routes.streamOf(sessionId) !== null) return;
+        if (routes.findSessionStream(sessionId) !== null) return;
         // A waiting call gets its own grace period when its caller is gone.
-        const waits = machine.waitsOf(sessionId);
+        const waits = machine.listWaits(sessionId);
         const left = waits.filter((sequence) => !this.#isWaitOfCall(sessionId, sequence));
         // 0 ends all waits with one command, but only if no other one is on its way into the log.
         const isAll = left.length === waits.length && !routes.hasCalls(sessionId);
@@ -437,13 +437,15 @@ export class Leader {
 
   #isAttended(sessionId: number, sequence: number): boolean {
     const { routes } = this.#deps;
-    return routes.callOf(sessionId, sequence) !== null || routes.streamOf(sessionId) !== null;
+    return (
+      routes.findCall(sessionId, sequence) !== null || routes.findSessionStream(sessionId) !== null
+    );
   }
 
   /** True if a unary call waits there, or did a moment ago. */
   #isWaitOfCall(sessionId: number, sequence: number): boolean {
-    const isCalled = this.#deps.routes.callOf(sessionId, sequence) !== null;
-    return isCalled || this.#graces.has(waitKeyOf(sessionId, sequence));
+    const isCalled = this.#deps.routes.findCall(sessionId, sequence) !== null;
+    return isCalled || this.#graces.has(toWaitKey(sessionId, sequence));
   }
 
   /**
@@ -490,6 +492,6 @@ function endUnits(session: SessionView | null): number {
   return session === null ? 1 : 1 + session.holdCount + session.waitCount;
 }
 
-function waitKeyOf(sessionId: number, sequence: number): string {
+function toWaitKey(sessionId: number, sequence: number): string {
   return `${sessionId}/${sequence}`;
 }

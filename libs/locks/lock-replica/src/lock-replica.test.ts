@@ -444,7 +444,7 @@ describe('members', () => {
 });
 
 describe('a new version of the lock machine', () => {
-  const versionsOf = ({ nodes }: TestCluster) =>
+  const listVersions = ({ nodes }: TestCluster) =>
     [...nodes.values()].map(({ replica }) => replica.machine.counts().version);
 
   it('is enabled when all members support it (invariant 11)', () => {
@@ -453,13 +453,13 @@ describe('a new version of the lock machine', () => {
     const [first, last] = three.filter((id) => id !== leader.replica.raft.status().id);
     leader.replica.peerVersion(first ?? 0, 2);
     cluster.pass(1_000);
-    expect(versionsOf(cluster)).toEqual([1, 1, 1]);
+    expect(listVersions(cluster)).toEqual([1, 1, 1]);
     leader.replica.peerVersion(last ?? 0, 1);
     cluster.pass(1_000);
-    expect(versionsOf(cluster)).toEqual([1, 1, 1]);
+    expect(listVersions(cluster)).toEqual([1, 1, 1]);
     leader.replica.peerVersion(last ?? 0, 2);
     cluster.pass(1_000);
-    expect(versionsOf(cluster)).toEqual([2, 2, 2]);
+    expect(listVersions(cluster)).toEqual([2, 2, 2]);
   });
 
   const newcomer = { id: 4, name: 'node-4', address: 'node-4:9090' };
@@ -474,7 +474,7 @@ describe('a new version of the lock machine', () => {
     const leader = cluster.leader();
     for (const id of three) leader.replica.peerVersion(id, 2);
     cluster.pass(1_000);
-    expect(versionsOf(cluster)).toEqual([2, 2, 2]);
+    expect(listVersions(cluster)).toEqual([2, 2, 2]);
     expect(cluster.call(leader, add(1)).answer()).toEqual(tooOld);
     expect(cluster.call(leader, add(0)).answer()).toEqual(tooOld);
     expect(isMember(leader)).toBe(false);

@@ -30,7 +30,7 @@ import {
   type SnapshotDescription,
 } from '@windlass/raft';
 import { abandon, giveUpRead } from './abandonment.ts';
-import { applyUnits, commandsOf } from './applied-entry.ts';
+import { applyUnits, readCommands } from './applied-entry.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { Leader } from './leader.ts';
 import { confirm, type ResultContext, routeOutput } from './leader-results.ts';
@@ -325,7 +325,7 @@ export class LockReplica {
     const position = { index: entry.index, term: entry.term };
     const leader = this.#leader;
     const batch = leader?.takeProposed(entry.index) ?? null;
-    const commands = batch?.commands ?? commandsOf(entry);
+    const commands = batch?.commands ?? readCommands(entry);
     const output = this.#machine.apply(position, commands);
     this.#appliedTerm = entry.term;
     if (output.events.length > 0) {

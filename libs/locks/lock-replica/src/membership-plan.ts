@@ -79,7 +79,7 @@ export type MemberRequest<Kind extends MemberKind = MemberKind> = Extract<
 >;
 
 /** The answer for an operator whose request Raft rejects. */
-export function refusalOf(request: MemberRequest, rejection: ProposalRejection): CallResponse {
+export function toRejection(request: MemberRequest, rejection: ProposalRejection): CallResponse {
   if (rejection !== ProposalRejection.InvalidConfiguration) {
     return { kind: 'not-now', message: obstacles[rejection] };
   }

@@ -59,7 +59,7 @@ export class Routes {
     return previous === stream ? null : previous;
   }
 
-  streamOf(sessionId: number): StreamState | null {
+  findSessionStream(sessionId: number): StreamState | null {
     return this.#streamOfSession.get(sessionId) ?? null;
   }
 
@@ -88,7 +88,7 @@ export class Routes {
   }
 
   /** The call that waits for this operation, or null. */
-  callOf(sessionId: number, sequence: number): CallId | null {
+  findCall(sessionId: number, sequence: number): CallId | null {
     return this.#callsOfSession.get(sessionId)?.get(sequence) ?? null;
   }
 
@@ -108,7 +108,7 @@ export class Routes {
   }
 
   /** Removes and returns the calls that wait for operations of a session. */
-  takeCallsOf(sessionId: number): readonly CallId[] {
+  takeSessionCalls(sessionId: number): readonly CallId[] {
     const calls = [...(this.#callsOfSession.get(sessionId)?.values() ?? [])];
     for (const call of calls) this.#waitingCalls.delete(call);
     this.#callsOfSession.delete(sessionId);

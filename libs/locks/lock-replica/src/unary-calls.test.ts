@@ -157,13 +157,13 @@ describe('a unary call', () => {
       leader.replica.call(1_000_000 + sequence, unheld(sequence));
       if (sequence % 100 === 0) cluster.settle();
     }
-    const codeOf = (sequence: number) => {
+    const getCode = (sequence: number) => {
       const response = cluster.call(leader, unheld(sequence)).answer();
       return response.kind === 'result' ? response.result.code : null;
     };
-    expect(codeOf(resultsMax + 101)).toBe(LockCode.NotHeld);
-    expect(codeOf(resultsMax)).toBe(LockCode.NotHeld);
-    expect(codeOf(1)).toBe(LockCode.SequenceForgotten);
+    expect(getCode(resultsMax + 101)).toBe(LockCode.NotHeld);
+    expect(getCode(resultsMax)).toBe(LockCode.NotHeld);
+    expect(getCode(1)).toBe(LockCode.SequenceForgotten);
   });
 
   it('gets its first answer again, even if sequences have large gaps, like timestamps', () => {
@@ -265,7 +265,7 @@ describe('a unary call', () => {
     cluster.pass(100);
     leader.holdsWrites = false;
     cluster.settle();
-    expect(leader.replica.machine.waitsOf(sessionId)).toEqual([8]);
+    expect(leader.replica.machine.listWaits(sessionId)).toEqual([8]);
   });
 
   it("doesn't keep other waits of its session alive that aren't retried at the next leader", () => {

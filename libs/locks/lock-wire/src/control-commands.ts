@@ -7,7 +7,7 @@ import { type Command, LockCode, type LockLimits } from './types.ts';
 type Control = Exclude<Command, { readonly kind: 'operation' | 'set-limits' }>;
 type SetLimitsDraft = { kind: 'set-limits'; limits: Draft<LockLimits> };
 export type ControlDraft = Draft<Control> | SetLimitsDraft;
-type DraftOf<Kind extends ControlDraft['kind']> = Extract<ControlDraft, { kind: Kind }>;
+type DraftOfKind<Kind extends ControlDraft['kind']> = Extract<ControlDraft, { kind: Kind }>;
 
 const fieldMax: Readonly<Record<ControlDraft['kind'], number>> = {
   'open-session': 2,
@@ -94,7 +94,11 @@ function readField(reader: ByteReader, tag: number, draft: ControlDraft): boolea
   }
 }
 
-function readOpenSession(reader: ByteReader, tag: number, draft: DraftOf<'open-session'>): boolean {
+function readOpenSession(
+  reader: ByteReader,
+  tag: number,
+  draft: DraftOfKind<'open-session'>,
+): boolean {
   if (tag === 0x08) draft.ttlMs = reader.uint32();
   else if (tag === 0x12) draft.clientName = reader.text();
   else return false;
@@ -104,7 +108,7 @@ function readOpenSession(reader: ByteReader, tag: number, draft: DraftOf<'open-s
 function readExpireSession(
   reader: ByteReader,
   tag: number,
-  draft: DraftOf<'expire-session'>,
+  draft: DraftOfKind<'expire-session'>,
 ): boolean {
   if (tag === 0x08) draft.lastIndex = reader.integer();
   else if (tag === 0x10) draft.term = reader.integer();
@@ -115,7 +119,7 @@ function readExpireSession(
 function readSessionSilent(
   reader: ByteReader,
   tag: number,
-  draft: DraftOf<'session-silent'>,
+  draft: DraftOfKind<'session-silent'>,
 ): boolean {
   if (tag === 0x08) draft.remainingMs = reader.uint32();
   else if (tag === 0x10) draft.lastIndex = reader.integer();
@@ -124,7 +128,7 @@ function readSessionSilent(
   return true;
 }
 
-function readEndWait(reader: ByteReader, tag: number, draft: DraftOf<'end-wait'>): boolean {
+function readEndWait(reader: ByteReader, tag: number, draft: DraftOfKind<'end-wait'>): boolean {
   if (tag === 0x08) draft.sequence = reader.integer();
   else if (tag === 0x10) {
     const code = reader.uint32();
@@ -137,7 +141,7 @@ function readEndWait(reader: ByteReader, tag: number, draft: DraftOf<'end-wait'>
 function readForceRelease(
   reader: ByteReader,
   tag: number,
-  draft: DraftOf<'force-release'>,
+  draft: DraftOfKind<'force-release'>,
 ): boolean {
   if (tag === 0x0a) draft.key = reader.text();
   else if (tag === 0x10) draft.token = reader.integer();

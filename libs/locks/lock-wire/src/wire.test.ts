@@ -191,7 +191,7 @@ describe('numbers of a newer version', () => {
 });
 
 describe('writing', () => {
-  const frameOf = (key: string, sequence = 1) => ({
+  const buildFrame = (key: string, sequence = 1) => ({
     hello: null,
     operations: [acquire({ sequence, key })],
     acknowledgedSequence: 0,
@@ -199,18 +199,20 @@ describe('writing', () => {
   });
 
   it('throws if a value does not fit into its field, and encodes the next frame correctly', () => {
-    const before = encodeSessionRequest(frameOf('a'));
+    const before = encodeSessionRequest(buildFrame('a'));
     for (const sequence of [-1, 0.5, 2 ** 53, Number.NaN]) {
-      expect(() => encodeSessionRequest(frameOf('a', sequence))).toThrow('between 0 and 2^53 - 1');
+      expect(() => encodeSessionRequest(buildFrame('a', sequence))).toThrow(
+        'between 0 and 2^53 - 1',
+      );
     }
-    expect(() => encodeSessionRequest(frameOf('\ud800'))).toThrow('lone surrogate');
-    expect(encodeSessionRequest(frameOf('a'))).toEqual(before);
+    expect(() => encodeSessionRequest(buildFrame('\ud800'))).toThrow('lone surrogate');
+    expect(encodeSessionRequest(buildFrame('a'))).toEqual(before);
   });
 
   it('returns bytes that the next frame does not change', () => {
-    const first = encodeSessionRequest(frameOf('a'));
+    const first = encodeSessionRequest(buildFrame('a'));
     const copy = Uint8Array.from(first);
-    encodeSessionRequest(frameOf('bbbbbbbbb'));
+    encodeSessionRequest(buildFrame('bbbbbbbbb'));
     expect(first).toEqual(copy);
   });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ConfigurationHistory, changeConfiguration, leaveJoint } from './configuration.ts';
 import { type ConfigurationChange, ProposalRejection } from './index.ts';
-import { configurationOf } from './node.test-support.ts';
+import { buildConfiguration } from './node.test-support.ts';
 
-const three = configurationOf([1, 2, 3], [4]);
+const three = buildConfiguration([1, 2, 3], [4]);
 const five = { id: 5, name: 'five', address: 'five:1' };
 
 describe('changeConfiguration', () => {
@@ -54,9 +54,9 @@ describe('changeConfiguration', () => {
 
 describe('ConfigurationHistory', () => {
   it('uses the newest configuration in the log, and the previous one after a truncation', () => {
-    const history = new ConfigurationHistory(0, configurationOf([1]));
-    history.adopt(5, configurationOf([1, 2]));
-    history.adopt(9, configurationOf([1, 2, 3]));
+    const history = new ConfigurationHistory(0, buildConfiguration([1]));
+    history.adopt(5, buildConfiguration([1, 2]));
+    history.adopt(9, buildConfiguration([1, 2, 3]));
     expect([0, 4, 5, 8, 9].map((index) => history.at(index).voters.length)).toEqual([
       1, 1, 2, 2, 3,
     ]);

@@ -112,8 +112,13 @@ export function recordResponse(node: NodeState, peer: Progress): void {
   node.electionElapsed = silence;
 }
 
-function quorumSilence({ configuration, heardAtOf, leaderTicks, majority }: NodeState): number {
-  return leaderTicks - quorumValue(configuration, heardAtOf, majority);
+function quorumSilence({
+  configuration,
+  getLastContact,
+  leaderTicks,
+  majority,
+}: NodeState): number {
+  return leaderTicks - quorumValue(configuration, getLastContact, majority);
 }
 
 /**
@@ -182,7 +187,7 @@ function requestVotes(node: NodeState): void {
 }
 
 function countVotes(node: NodeState): void {
-  switch (voteOutcome(node.configuration, node.voteOf, node.majority)) {
+  switch (voteOutcome(node.configuration, node.getVote, node.majority)) {
     case 'won':
       if (node.role === RaftRole.PreCandidate) {
         becomeCandidate(node, false);

@@ -12,7 +12,7 @@ import { RaftLog } from './log.ts';
 import { type Message, type MessageDraft, MessageKind, newMessage } from './messages.ts';
 import { PendingReads } from './pending-reads.ts';
 import type { Progress } from './progress.ts';
-import { type Majority, majorityOf, type ValueOf } from './quorum.ts';
+import { getMajoritySize, type Majority, type ValueGetter } from './quorum.ts';
 import {
   type Configuration,
   type NodeId,
@@ -102,7 +102,7 @@ export class NodeState {
     this.id = settings.id;
     this.settings = settings;
     this.bugs = bugs;
-    this.majority = bugs.speakForRegion === true ? () => 1 : majorityOf;
+    this.majority = bugs.speakForRegion === true ? () => 1 : getMajoritySize;
     this.log = new RaftLog(snapshot, start.entries);
     this.configurations = new ConfigurationHistory(
       snapshot?.index ?? 0,
@@ -197,16 +197,16 @@ export class NodeState {
   }
 
   /** Values to count majorities over. Created once, because every response needs them. */
-  readonly durableIndexOf: ValueOf = (id) =>
+  readonly getDurableIndex: ValueGetter = (id) =>
     id === this.id ? this.log.durable : (this.peer(id)?.match ?? 0);
 
-  readonly readSequenceOf: ValueOf = (id) =>
+  readonly getReadSequence: ValueGetter = (id) =>
     id === this.id ? this.reads.sequence : (this.peer(id)?.readSequence ?? 0);
 
-  readonly heardAtOf: ValueOf = (id) =>
+  readonly getLastContact: ValueGetter = (id) =>
     id === this.id ? this.leaderTicks : (this.peer(id)?.heardAt ?? 0);
 
-  readonly voteOf: ValueOf = (id) => {
+  readonly getVote: ValueGetter = (id) => {
     const vote = this.votes.get(id);
     if (vote === undefined) return 0;
     return vote ? 1 : -1;

@@ -132,7 +132,7 @@ export class TestNode {
   }
 }
 
-export function configurationOf(
+export function buildConfiguration(
   voters: readonly NodeId[],
   learners: readonly NodeId[] = [],
 ): Configuration {

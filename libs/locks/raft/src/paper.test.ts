@@ -11,7 +11,7 @@ import {
   type RaftStart,
 } from './index.ts';
 import { newMessage } from './messages.ts';
-import { configurationOf } from './node.test-support.ts';
+import { buildConfiguration } from './node.test-support.ts';
 
 describe('section 5.1', () => {
   it('if a server receives a request with a stale term number, it rejects the request', () => {
@@ -270,7 +270,7 @@ describe('section 7', () => {
     const node = elected();
     node.step({ ...newMessage(MessageKind.AppendResponse, 2, 1, 1), index: 1 });
     settle(node);
-    node.snapshotAvailable({ index: 1, term: 1, configuration: configurationOf([1, 2, 3]) });
+    node.snapshotAvailable({ index: 1, term: 1, configuration: buildConfiguration([1, 2, 3]) });
     node.compact(1);
     node.step({ ...newMessage(MessageKind.HeartbeatResponse, 3, 1, 1) });
     settle(node);
@@ -281,7 +281,7 @@ describe('section 7', () => {
 
   it('a snapshot replaces the log, unless it has nothing new', () => {
     const node = start({ term: 1, entries: [entry(1, 1), entry(2, 1)] });
-    const snapshot = { index: 5, term: 1, configuration: configurationOf([1, 2]) };
+    const snapshot = { index: 5, term: 1, configuration: buildConfiguration([1, 2]) };
     const message = { ...newMessage(MessageKind.Snapshot, 2, 1, 1), snapshot };
     node.step(message);
     node.step(message);
@@ -300,7 +300,7 @@ describe('section 7', () => {
     const node = start({ term: 1 });
     node.step(append(1, 0, 0, [entry(1, 1)]));
     expect(node.ready().persist?.entries).toHaveLength(1);
-    const snapshot = { index: 5, term: 1, configuration: configurationOf([1, 2, 3]) };
+    const snapshot = { index: 5, term: 1, configuration: buildConfiguration([1, 2, 3]) };
     node.step({ ...newMessage(MessageKind.Snapshot, 2, 1, 1), snapshot });
     node.step({ ...append(1, 5, 1, [entry(6, 1)]), commit: 6 });
     expect(node.ready()).toMatchObject({ persist: null, committed: [] });
@@ -312,7 +312,7 @@ describe('section 7', () => {
 
   it('a snapshot at a position in the log changes only the commit index', () => {
     const node = start({ term: 1, entries: [entry(1, 1), entry(2, 1), entry(3, 1)] });
-    const snapshot = { index: 2, term: 1, configuration: configurationOf([1, 2, 3]) };
+    const snapshot = { index: 2, term: 1, configuration: buildConfiguration([1, 2, 3]) };
     node.step({ ...newMessage(MessageKind.Snapshot, 2, 1, 1), snapshot });
     expect(node.status()).toMatchObject({ firstIndex: 1, lastIndex: 3, commit: 2 });
     expect(node.ready().persist?.snapshot ?? null).toBeNull();
@@ -328,7 +328,7 @@ describe('the caller', () => {
       node.step({ ...newMessage(MessageKind.AppendResponse, from, 1, 1), index: 2 });
     }
     expect(node.ready().committed).toHaveLength(2);
-    const snapshot = { index: 2, term: 1, configuration: configurationOf([1, 2, 3]) };
+    const snapshot = { index: 2, term: 1, configuration: buildConfiguration([1, 2, 3]) };
     expect(() => {
       node.snapshotAvailable(snapshot);
     }).toThrow('not ahead of the log on disk');
@@ -342,7 +342,7 @@ describe('the caller', () => {
   it('may finish a snapshot that is older than a received one', () => {
     const node = start({ term: 1, commit: 2, entries: [entry(1, 1), entry(2, 1)] });
     expect(node.ready().committed).toHaveLength(2);
-    const configuration = configurationOf([1, 2, 3]);
+    const configuration = buildConfiguration([1, 2, 3]);
     const snapshot = { index: 9, term: 1, configuration };
     node.step({ ...newMessage(MessageKind.Snapshot, 2, 1, 1), snapshot });
     node.snapshotAvailable({ index: 2, term: 1, configuration });
@@ -399,7 +399,7 @@ function start(found: Found, seed = 1): Raft {
   const { voters = [1, 2, 3], term = 0, votedFor = 0, commit = 0, entries = [] } = found;
   const begin: RaftStart = {
     hardState: { term, votedFor, commit },
-    snapshot: { index: 0, term: 0, configuration: configurationOf(voters) },
+    snapshot: { index: 0, term: 0, configuration: buildConfiguration(voters) },
     entries,
     applied: 0,
   };

@@ -10,7 +10,7 @@
  */
 import type { Configuration, Member, NodeId } from './types.ts';
 
-export type ValueOf = (id: NodeId) => number;
+export type ValueGetter = (id: NodeId) => number;
 
 export type VoteOutcome = 'won' | 'lost' | 'pending';
 
@@ -25,7 +25,7 @@ export function regionOfMember({ name }: Pick<Member, 'name'>): string {
 /** How many of `count` must agree. */
 export type Majority = (count: number) => number;
 
-export function majorityOf(count: number): number {
+export function getMajoritySize(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
@@ -35,15 +35,15 @@ export function majorityOf(count: number): number {
  */
 export function majorityValue(
   ids: readonly NodeId[],
-  valueOf: ValueOf,
-  needed: Majority = majorityOf,
+  getValue: ValueGetter,
+  needed: Majority = getMajoritySize,
 ): number {
   if (ids.length === 0) return Number.POSITIVE_INFINITY;
   const majority = needed(ids.length);
   let largest = 0;
   for (const candidate of ids) {
-    const value = valueOf(candidate);
-    if (value > largest && reachedBy(ids, valueOf, value) >= majority) largest = value;
+    const value = getValue(candidate);
+    if (value > largest && reachedBy(ids, getValue, value) >= majority) largest = value;
   }
   return largest;
 }
@@ -55,12 +55,12 @@ export function majorityValue(
  */
 export function quorumValue(
   configuration: Configuration,
-  valueOf: ValueOf,
-  needed: Majority = majorityOf,
+  getValue: ValueGetter,
+  needed: Majority = getMajoritySize,
 ): number {
   if (configuration.voters.length === 0) return 0;
-  const { voters, outgoing } = halvesOf(configuration);
-  return Math.min(regionsValue(voters, valueOf, needed), regionsValue(outgoing, valueOf, needed));
+  const { voters, outgoing } = getJointRegions(configuration);
+  return Math.min(regionsValue(voters, getValue, needed), regionsValue(outgoing, getValue, needed));
 }
 
 /** True if these nodes are a quorum, so they can decide without the others. */
@@ -68,16 +68,16 @@ export function isQuorum(configuration: Configuration, includes: (id: NodeId) =>
   return quorumValue(configuration, (id) => (includes(id) ? 1 : 0)) === 1;
 }
 
-/** @param voteOf 1 for a granted vote, -1 for a rejected one, 0 if there is no answer yet */
+/** @param getVote 1 for a granted vote, -1 for a rejected one, 0 if there is no answer yet */
 export function voteOutcome(
   configuration: Configuration,
-  voteOf: ValueOf,
-  needed: Majority = majorityOf,
+  getVote: ValueGetter,
+  needed: Majority = getMajoritySize,
 ): VoteOutcome {
-  const { voters, outgoing } = halvesOf(configuration);
-  const incoming = regionsOutcome(voters, voteOf, needed);
+  const { voters, outgoing } = getJointRegions(configuration);
+  const incoming = regionsOutcome(voters, getVote, needed);
   if (outgoing.length === 0) return incoming;
-  const leaving = regionsOutcome(outgoing, voteOf, needed);
+  const leaving = regionsOutcome(outgoing, getVote, needed);
   if (incoming === 'lost' || leaving === 'lost') return 'lost';
   return incoming === 'won' && leaving === 'won' ? 'won' : 'pending';
 }
@@ -86,7 +86,7 @@ type Halves = { readonly voters: Regions; readonly outgoing: Regions };
 
 const halves = new WeakMap<Configuration, Halves>();
 
-function halvesOf(configuration: Configuration): Halves {
+function getJointRegions(configuration: Configuration): Halves {
   const known = halves.get(configuration);
   if (known !== undefined) return known;
   const regions = new Map(configuration.members.map((each) => [each.id, regionOfMember(each)]));
@@ -101,39 +101,43 @@ function halvesOf(configuration: Configuration): Halves {
   return made;
 }
 
-function regionsValue(regions: Regions, valueOf: ValueOf, needed: Majority): number {
+function regionsValue(regions: Regions, getValue: ValueGetter, needed: Majority): number {
   const [only] = regions;
-  if (regions.length <= 1) return majorityValue(only ?? [], valueOf, needed);
-  const majority = majorityOf(regions.length);
+  if (regions.length <= 1) return majorityValue(only ?? [], getValue, needed);
+  const majority = getMajoritySize(regions.length);
   let largest = 0;
   for (const candidate of regions) {
-    const value = majorityValue(candidate, valueOf, needed);
+    const value = majorityValue(candidate, getValue, needed);
     if (value <= largest) continue;
     let count = 0;
-    for (const region of regions) if (majorityValue(region, valueOf, needed) >= value) count += 1;
+    for (const region of regions) if (majorityValue(region, getValue, needed) >= value) count += 1;
     if (count >= majority) largest = value;
   }
   return largest;
 }
 
-function regionsOutcome(regions: Regions, voteOf: ValueOf, needed: Majority): VoteOutcome {
+function regionsOutcome(regions: Regions, getVote: ValueGetter, needed: Majority): VoteOutcome {
   let won = 0;
   let lost = 0;
   for (const region of regions) {
-    const outcome = regionOutcome(region, voteOf, needed(region.length));
+    const outcome = regionOutcome(region, getVote, needed(region.length));
     if (outcome === 'won') won += 1;
     if (outcome === 'lost') lost += 1;
   }
-  const majority = majorityOf(regions.length);
+  const majority = getMajoritySize(regions.length);
   if (won >= majority) return 'won';
   return regions.length - lost < majority ? 'lost' : 'pending';
 }
 
-function regionOutcome(ids: readonly NodeId[], voteOf: ValueOf, majority: number): VoteOutcome {
+function regionOutcome(
+  ids: readonly NodeId[],
+  getVote: ValueGetter,
+  majority: number,
+): VoteOutcome {
   let granted = 0;
   let rejected = 0;
   for (const id of ids) {
-    const vote = voteOf(id);
+    const vote = getVote(id);
     if (vote > 0) granted += 1;
     if (vote < 0) rejected += 1;
   }
@@ -141,8 +145,8 @@ function regionOutcome(ids: readonly NodeId[], voteOf: ValueOf, majority: number
   return ids.length - rejected < majority ? 'lost' : 'pending';
 }
 
-function reachedBy(ids: readonly NodeId[], valueOf: ValueOf, value: number): number {
+function reachedBy(ids: readonly NodeId[], getValue: ValueGetter, value: number): number {
   let count = 0;
-  for (const id of ids) if (valueOf(id) >= value) count += 1;
+  for (const id of ids) if (getValue(id) >= value) count += 1;
   return count;
 }

@@ -1,7 +1,7 @@
 /** Any two quorums of regions overlap, for all layouts of up to nine nodes. */
 import { describe, expect, it } from 'vitest';
 import { changeConfiguration } from './configuration.ts';
-import { isQuorum, majorityOf, voteOutcome } from './quorum.ts';
+import { getMajoritySize, isQuorum, voteOutcome } from './quorum.ts';
 import type { Configuration, ConfigurationChange, NodeId } from './types.ts';
 
 const nodesMax = 9;
@@ -15,15 +15,15 @@ function regional(layout: readonly number[]): Configuration {
 }
 
 /** All ways to divide `count` nodes into regions, the largest region first. */
-function layoutsOf(count: number, largest = count): (readonly number[])[] {
+function listLayouts(count: number, largest = count): (readonly number[])[] {
   if (count === 0) return [[]];
   return Array.from({ length: Math.min(count, largest) }, (_, index) => index + 1).flatMap((size) =>
-    layoutsOf(count - size, size).map((rest) => [size, ...rest]),
+    listLayouts(count - size, size).map((rest) => [size, ...rest]),
   );
 }
 
 /** Quorums as bit masks. Sets that include a quorum found before are left out. */
-function quorumsOf(configuration: Configuration): readonly number[] {
+function listQuorums(configuration: Configuration): readonly number[] {
   const { voters } = configuration;
   const found: number[] = [];
   const grow = (set: number, from: number) => {
@@ -32,19 +32,19 @@ function quorumsOf(configuration: Configuration): readonly number[] {
       return;
     }
     for (let next = from; next < voters.length; next += 1) {
-      grow(set | bitOf(voters[next] ?? 0), next + 1);
+      grow(set | toBit(voters[next] ?? 0), next + 1);
     }
   };
   grow(0, 0);
   return found;
 }
 
-function bitOf(id: NodeId): number {
+function toBit(id: NodeId): number {
   return 2 ** (id - 1);
 }
 
 function has(set: number, id: NodeId): boolean {
-  return (set & bitOf(id)) !== 0;
+  return (set & toBit(id)) !== 0;
 }
 
 function changed(before: Configuration, ...changes: readonly ConfigurationChange[]): Configuration {
@@ -65,16 +65,18 @@ function neighbours(before: Configuration): readonly Configuration[] {
   return [...larger, ...before.voters.map((gone) => changed(before, { kind: 'remove', id: gone }))];
 }
 
-const layouts = Array.from({ length: nodesMax }, (_, index) => layoutsOf(index + 1)).flat();
+const layouts = Array.from({ length: nodesMax }, (_, index) => listLayouts(index + 1)).flat();
 
 describe('quorums of regions', () => {
   it('overlap, also with the quorums of all configurations that differ by one voter', () => {
     for (const layout of layouts) {
       const before = regional(layout);
-      const quorums = quorumsOf(before);
+      const quorums = listQuorums(before);
       for (const after of [before, ...neighbours(before)]) {
         expect(after.outgoing).toEqual([]);
-        const apart = quorumsOf(after).find((one) => quorums.some((other) => (one & other) === 0));
+        const apart = listQuorums(after).find((one) =>
+          quorums.some((other) => (one & other) === 0),
+        );
         expect(
           apart,
           `${layout.join()} and ${after.members.map(({ name }) => name).join()}`,
@@ -84,8 +86,10 @@ describe('quorums of regions', () => {
   });
 
   it('are a plain majority in one region', () => {
-    const sizes = quorumsOf(regional([5])).map((set) => set.toString(2).replaceAll('0', '').length);
-    expect(new Set(sizes)).toEqual(new Set([majorityOf(5)]));
+    const sizes = listQuorums(regional([5])).map(
+      (set) => set.toString(2).replaceAll('0', '').length,
+    );
+    expect(new Set(sizes)).toEqual(new Set([getMajoritySize(5)]));
   });
 
   it.each([

@@ -49,7 +49,7 @@ export class ScriptCluster {
     );
     this.nodes.set(id, node);
     node.start();
-    this.#shown.set(id, this.#roleOf(node));
+    this.#shown.set(id, this.#describeRole(node));
     return node;
   }
 
@@ -80,7 +80,7 @@ export class ScriptCluster {
   /** Prints the role and term of a node, if they have changed. */
   noteRole(node: TestNode): void {
     if (node.raft === null) return;
-    const role = this.#roleOf(node);
+    const role = this.#describeRole(node);
     if (this.#shown.get(node.id) === role) return;
     this.#shown.set(node.id, role);
     this.print(`${node.id}: ${role}`);
@@ -171,7 +171,7 @@ export class ScriptCluster {
     this.node(message.from).raft?.reportSnapshot(message.to, receiver.raft !== null);
   }
 
-  #roleOf(node: TestNode): string {
+  #describeRole(node: TestNode): string {
     const { role, term } = node.running.status();
     return `${role}, term ${term}`;
   }

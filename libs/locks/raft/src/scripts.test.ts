@@ -6,7 +6,7 @@ import {
   type NodeId,
   type RaftSettings,
 } from './index.ts';
-import { configurationOf } from './node.test-support.ts';
+import { buildConfiguration } from './node.test-support.ts';
 import { ScriptCluster } from './script-cluster.test-support.ts';
 
 await runScripts(new URL('./testdata/', import.meta.url), () => {
@@ -41,7 +41,7 @@ function run(cluster: ScriptCluster, directive: Directive): void {
       propose(cluster, id, directive.positional.slice(1));
       return;
     case 'propose-conf':
-      printResult(cluster, cluster.node(id).running.proposeConfiguration(changesOf(directive)));
+      printResult(cluster, cluster.node(id).running.proposeConfiguration(parseChanges(directive)));
       return;
     case 'transfer':
       printResult(cluster, cluster.node(id).running.transferLeadership(number('to', 0)));
@@ -119,7 +119,7 @@ function addNodes(
     if (isSetting(key)) settings[key] = Number(values[0]);
     else if (key !== 'learners' && key !== 'empty') throw new Error(`no setting ${key}`);
   }
-  const configuration = directive.named.has('empty') ? null : configurationOf(voters, learners);
+  const configuration = directive.named.has('empty') ? null : buildConfiguration(voters, learners);
   for (const id of [...voters, ...learners]) cluster.add(id, configuration, settings);
 }
 
@@ -167,7 +167,7 @@ function propose(cluster: ScriptCluster, id: NodeId, items: readonly string[]): 
   );
 }
 
-function changesOf(directive: Directive): readonly ConfigurationChange[] {
+function parseChanges(directive: Directive): readonly ConfigurationChange[] {
   return directive.input
     .split('\n')
     .filter((line) => line !== '')

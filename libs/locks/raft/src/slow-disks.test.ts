@@ -2,7 +2,7 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { type Message, RaftRole } from './index.ts';
-import { configurationOf, TestNode } from './node.test-support.ts';
+import { buildConfiguration, TestNode } from './node.test-support.ts';
 
 const electionTicks = 10;
 
@@ -22,7 +22,7 @@ function ticksToLeader(writeTicks: readonly number[], seed: number, ticksMax: nu
         uncommittedBytesMax: 65_536,
         random,
       },
-      configurationOf(ids),
+      buildConfiguration(ids),
     );
     node.start();
     return { node, writtenAt: Number.POSITIVE_INFINITY };

@@ -2,7 +2,7 @@
 import type { Random } from '@windlass/base';
 import { type Entry, EntryKind, encodeConfiguration, type Message, MessageKind } from './index.ts';
 import { newMessage } from './messages.ts';
-import { configurationOf } from './node.test-support.ts';
+import { buildConfiguration } from './node.test-support.ts';
 
 const numbers = [
   0,
@@ -32,7 +32,7 @@ export function randomMessage(random: Random): Message {
   message.logTerm = Math.min(message.term, random.pick(numbers));
   if (kind === MessageKind.Append) message.entries = randomEntries(random, message);
   if (kind === MessageKind.Snapshot) {
-    const configuration = configurationOf([1, 2, 300], random.chance(0.5) ? [2 ** 40] : []);
+    const configuration = buildConfiguration([1, 2, 300], random.chance(0.5) ? [2 ** 40] : []);
     message.snapshot = { index: random.integer(1, 500), term: random.pick(numbers), configuration };
   }
   return message;
@@ -43,7 +43,7 @@ function randomEntries(random: Random, { index, logTerm, term }: Message): reado
     const kind = random.pick(Object.values(EntryKind));
     const data =
       kind === EntryKind.Configuration
-        ? encodeConfiguration(configurationOf([1, 2], [7]))
+        ? encodeConfiguration(buildConfiguration([1, 2], [7]))
         : Uint8Array.from({ length: random.pick([0, 1, 200]) }, () => random.integer(0, 255));
     const ofLeader = random.chance(0.5) && position > 2;
     return { index: index + 1 + position, term: ofLeader ? term : logTerm, kind, data };

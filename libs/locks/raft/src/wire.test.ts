@@ -12,7 +12,7 @@ import {
   MessageKind,
 } from './index.ts';
 import { newMessage } from './messages.ts';
-import { configurationOf } from './node.test-support.ts';
+import { buildConfiguration } from './node.test-support.ts';
 import { randomMessage } from './wire.test-support.ts';
 
 const roundsOfFuzz = 3000;
@@ -31,7 +31,7 @@ describe('encoding and decoding', () => {
   });
 
   it('returns the same configurations', () => {
-    const configuration = { ...configurationOf([1, 300], [2 ** 50]), outgoing: [1] };
+    const configuration = { ...buildConfiguration([1, 300], [2 ** 50]), outgoing: [1] };
     expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual({
       ok: true,
       value: configuration,
@@ -77,18 +77,18 @@ describe('malformed bytes', () => {
     const data = new Uint8Array(0);
     const place = (index: number, term: number) => ({ index, term, kind: EntryKind.Empty, data });
     const base = { ...newMessage(MessageKind.Append, 1, 2, 5), index: 3, logTerm: 4 };
-    const errorOf = (entries: readonly ReturnType<typeof place>[]) => {
+    const getDecodeError = (entries: readonly ReturnType<typeof place>[]) => {
       const decoded = decodeMessage(encodeMessage({ ...base, entries }));
       return decoded.ok ? null : decoded.error.message;
     };
-    expect(errorOf([place(4, 4), place(5, 5)])).toBeNull();
-    expect(errorOf([place(5, 4)])).toBe('the indexes of the entries are not consecutive');
-    expect(errorOf([place(4, 3)])).toBe('an entry has an invalid term');
-    expect(errorOf([place(4, 6)])).toBe('an entry has an invalid term');
+    expect(getDecodeError([place(4, 4), place(5, 5)])).toBeNull();
+    expect(getDecodeError([place(5, 4)])).toBe('the indexes of the entries are not consecutive');
+    expect(getDecodeError([place(4, 3)])).toBe('an entry has an invalid term');
+    expect(getDecodeError([place(4, 6)])).toBe('an entry has an invalid term');
   });
 
   it('inconsistent configurations', () => {
-    const sound = configurationOf([1, 2], [3]);
+    const sound = buildConfiguration([1, 2], [3]);
     const broken = [
       { ...sound, voters: [2, 1] },
       { ...sound, voters: [] },

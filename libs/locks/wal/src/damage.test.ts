@@ -6,12 +6,12 @@ import { type WalDamage, WalDamageKind } from './damage.ts';
 import { openWal } from './open-wal.ts';
 import { fuzz } from './testing/fuzz.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
-import { command, identity, snapshotAt, stateOf } from './testing/sample-data.ts';
+import { command, generateState, identity, snapshotAt } from './testing/sample-data.ts';
 import { opened } from './testing/workload.ts';
 
 const folder = '/node';
-const pathOf = (name: string) => `${folder}/${name}`;
-const segment = (number: number) => pathOf(`segment-${String(number).padStart(16, '0')}`);
+const toPath = (name: string) => `${folder}/${name}`;
+const segment = (number: number) => toPath(`segment-${String(number).padStart(16, '0')}`);
 
 /** A log with `batches` entries of 500 bytes. A segment of 4,096 bytes has 6 of them. */
 async function written(batches: number): Promise<MemoryDisk> {
@@ -36,11 +36,11 @@ async function append(
 /** Three entries, with the mark from after the first one. */
 async function writtenWithOldMark(): Promise<MemoryDisk> {
   const disk = await written(1);
-  const oldMark = disk.read(pathOf('mark'));
+  const oldMark = disk.read(toPath('mark'));
   const { wal } = await opened(folder, options(disk));
   await append(wal, 2, 3);
   await wal.close();
-  disk.overwrite(pathOf('mark'), oldMark);
+  disk.overwrite(toPath('mark'), oldMark);
   return disk;
 }
 
@@ -131,10 +131,10 @@ describe('files', () => {
       (disk) => disk.overwrite(segment(2), disk.read(segment(2)).subarray(0, 3_000)),
       'wrong-size',
     ],
-    'no identity': [(disk) => disk.removeFile(pathOf('identity')), 'missing-identity'],
-    'a damaged identity': [(disk) => flip(disk, pathOf('identity'), 50), 'damaged-identity'],
-    'no mark': [(disk) => disk.removeFile(pathOf('mark')), 'missing-mark'],
-    'a damaged mark': [(disk) => flip(disk, pathOf('mark'), 16), 'damaged-mark'],
+    'no identity': [(disk) => disk.removeFile(toPath('identity')), 'missing-identity'],
+    'a damaged identity': [(disk) => flip(disk, toPath('identity'), 50), 'damaged-identity'],
+    'no mark': [(disk) => disk.removeFile(toPath('mark')), 'missing-mark'],
+    'a damaged mark': [(disk) => flip(disk, toPath('mark'), 16), 'damaged-mark'],
   };
 
   it.each(Object.entries(cases))('tells %s', async (_, [harm, kind]) => {
@@ -147,7 +147,7 @@ describe('files', () => {
     for (const name of ['segment-0000000000000002', 'identity']) {
       const disk = await written(20);
       const other = await written(20);
-      disk.overwrite(pathOf(name), other.read(pathOf(name)));
+      disk.overwrite(toPath(name), other.read(toPath(name)));
       expect(await damageOfDisk(disk)).toMatchObject({ kind: 'foreign-file', file: name });
     }
   });
@@ -156,11 +156,11 @@ describe('files', () => {
     'tells a newer version of %s from damage',
     async (name) => {
       const disk = await written(20);
-      const contents = disk.read(pathOf(name));
+      const contents = disk.read(toPath(name));
       const end = name === 'identity' ? contents.length : 512;
       contents.writeUInt32LE(2, 8);
       contents.writeUInt32LE(crc32c(contents, 16, end, crc32c(contents, 0, 12)), 12);
-      disk.overwrite(pathOf(name), contents);
+      disk.overwrite(toPath(name), contents);
       expect(await damageOfDisk(disk)).toMatchObject({ kind: 'newer-version', file: name });
     },
   );
@@ -190,14 +190,14 @@ describe('files', () => {
 
 describe('snapshots', () => {
   const snapshot = (index: number) =>
-    pathOf(`snapshot-${String(index).padStart(16, '0')}-0000000000000001`);
+    toPath(`snapshot-${String(index).padStart(16, '0')}-0000000000000001`);
 
   /** Snapshots at 8 and 14 of a log with 20 entries, compacted up to `compacted`. */
   async function withSnapshots(compacted: number): Promise<MemoryDisk> {
     const disk = await written(20);
     const { wal } = await opened(folder, options(disk));
     for (const index of [8, 14]) {
-      await wal.saveSnapshot(snapshotAt(index, 1), stateOf({ index, term: 1 }));
+      await wal.saveSnapshot(snapshotAt(index, 1), generateState({ index, term: 1 }));
     }
     await wal.compact(compacted);
     await wal.close();
@@ -213,7 +213,7 @@ describe('snapshots', () => {
       9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20,
     ]);
     expect(warnings).toMatchObject([{ kind: 'damaged-snapshot' }]);
-    await wal.saveSnapshot(snapshotAt(15, 1), stateOf({ index: 15, term: 1 }));
+    await wal.saveSnapshot(snapshotAt(15, 1), generateState({ index: 15, term: 1 }));
     await wal.close();
     expect(disk.paths()).toContain(snapshot(8));
   });

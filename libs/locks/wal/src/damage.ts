@@ -50,7 +50,7 @@ const rejoin =
   'and start the node again: it joins the cluster as a new member. Do this with one node at a ' +
   'time, and only while a majority of the others is healthy.';
 
-export function damageOf(
+export function createDamage(
   kind: WalDamageKind,
   file: string,
   offset: number,
@@ -76,7 +76,7 @@ export function damaged(
   offset: number,
   message: string,
 ): WalDamagedError {
-  return new WalDamagedError(damageOf(kind, file, offset, message));
+  return new WalDamagedError(createDamage(kind, file, offset, message));
 }
 
 /** A write or sync failed. The state of the disk is unknown, so nothing is tried again. */

@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { WalFailedError } from './damage.ts';
 import { MemoryDisk, systemError } from './testing/memory-disk.ts';
 import { difference, emptyModel } from './testing/model-log.ts';
-import { command, identity, snapshotAt, stateOf } from './testing/sample-data.ts';
+import { command, generateState, identity, snapshotAt } from './testing/sample-data.ts';
 import { opened } from './testing/workload.ts';
 import type { WalBatch } from './types.ts';
 
@@ -26,7 +26,7 @@ async function live(disk: MemoryDisk, failures: WalFailedError[]) {
       await wal.append(batchAt(index));
       acknowledged = index;
       if (index % 6 !== 0) continue;
-      await wal.saveSnapshot(snapshotAt(index, 1), stateOf({ index, term: 1 }));
+      await wal.saveSnapshot(snapshotAt(index, 1), generateState({ index, term: 1 }));
       await wal.compact(index);
     }
   } catch (caught) {
@@ -41,7 +41,7 @@ function batchAt(index: number): WalBatch {
   return { hardState: index === 1 ? hardState : null, entries: [command(index, 1, 600)] };
 }
 
-function modelOf(count: number) {
+function buildModel(count: number) {
   if (count === 0) return emptyModel;
   const entries = Array.from({ length: count }, (_, place) => command(place + 1, 1, 600));
   return { ...emptyModel, hardState, entries };
@@ -79,12 +79,12 @@ it('stops at the first failed write or sync', async () => {
     await expect(broken.append(next)).rejects.toBe(error);
     await expect(broken.setIdentity(identity)).rejects.toBe(error);
     const snapshot = snapshotAt(acknowledged + 1, 1);
-    await expect(broken.saveSnapshot(snapshot, stateOf(snapshot))).rejects.toBe(error);
+    await expect(broken.saveSnapshot(snapshot, generateState(snapshot))).rejects.toBe(error);
     await broken.close();
     expect(retries).toEqual([]);
     const again = await opened(folder, { ...settings, files: disk.files() });
     const found = [acknowledged, acknowledged + 1].map((count) =>
-      difference(again, modelOf(count)),
+      difference(again, buildModel(count)),
     );
     expect(found).toContain(null);
     // A power failure at this point must not lose any data that the node now relies on.
@@ -118,7 +118,7 @@ it('reports a full disk, and does not confirm a batch that has no space', async 
   await wal.close();
   disk.capacityBytes = Number.POSITIVE_INFINITY;
   const again = await opened(folder, { ...settings, files: disk.files() });
-  expect(difference(again, modelOf(20))).toBe(null);
+  expect(difference(again, buildModel(20))).toBe(null);
   await again.wal.close();
 });
 
@@ -145,7 +145,7 @@ it('continues after an incomplete write', async () => {
   }
   await wal.close();
   const again = await opened(folder, { ...settings, files });
-  expect(difference(again, modelOf(7))).toBe(null);
+  expect(difference(again, buildModel(7))).toBe(null);
   await again.wal.close();
 });
 

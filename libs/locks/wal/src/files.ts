@@ -48,7 +48,7 @@ export type WalFiles = {
   readonly lock: (path: string) => (() => void) | null;
 };
 
-const flagsOf: Readonly<Record<OpenMode, number>> = {
+const flagsByMode: Readonly<Record<OpenMode, number>> = {
   read: constants.O_RDONLY,
   write: constants.O_RDWR,
   create: constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC,
@@ -68,7 +68,7 @@ const writtenAtOnceBytesMax = 256 * 1024;
 export const systemFiles: WalFiles = {
   open: (path, mode) =>
     new Promise((resolve, reject) => {
-      open(path, flagsOf[mode], fileMode, (error, descriptor) => {
+      open(path, flagsByMode[mode], fileMode, (error, descriptor) => {
         if (error === null) resolve(systemFile(descriptor));
         else reject(error);
       });

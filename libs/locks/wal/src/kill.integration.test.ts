@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { command, stateOf, textOf } from './testing/sample-data.ts';
+import { command, generateState, readText } from './testing/sample-data.ts';
 import { opened } from './testing/workload.ts';
 
 let folder = '';
@@ -56,7 +56,7 @@ it('has all confirmed batches after each SIGKILL under load', {
     const [found, right] =
       saved === null
         ? ['', '']
-        : [await textOf(saved.chunks), await textOf(stateOf(saved.description))];
+        : [await readText(saved.chunks), await readText(generateState(saved.description))];
     expect(found).toBe(right);
     await wal.close();
     before = last;

@@ -11,8 +11,8 @@ import { assert, fail, ok, type Result } from '@windlass/base';
 import type { HardState, SnapshotDescription } from '@windlass/raft';
 import { chooseSnapshot } from './choose-snapshot.ts';
 import {
+  createDamage,
   damaged,
-  damageOf,
   FailureLatch,
   type WalDamage,
   WalDamagedError,
@@ -63,7 +63,7 @@ export async function openWal(
   await files.makeFolder(folder);
   const release = await takeLock(files, `${folder}/${lockName}`, settings.lockWaitMs);
   if (release === null) {
-    return fail(damageOf(WalDamageKind.InUse, lockName, 0, 'another process uses the folder'));
+    return fail(createDamage(WalDamageKind.InUse, lockName, 0, 'another process uses the folder'));
   }
   try {
     return ok(await openLocked(folder, settings, release));

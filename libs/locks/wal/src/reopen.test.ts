@@ -2,7 +2,7 @@
 import { seededRandom } from '@windlass/base';
 import { expect, it } from 'vitest';
 import { MemoryDisk, systemError } from './testing/memory-disk.ts';
-import { command, identity, snapshotAt, stateOf } from './testing/sample-data.ts';
+import { command, generateState, identity, snapshotAt } from './testing/sample-data.ts';
 import { opened } from './testing/workload.ts';
 
 const folder = '/node';
@@ -45,7 +45,7 @@ it('survives a power failure at any moment of the start, after an install with a
   await first.wal.append({ hardState, entries: [command(1, 1, 50), command(2, 1, 50)] });
   // The leader has other entries than this log.
   const snapshot = snapshotAt(2, 2);
-  await first.wal.receiveSnapshot(snapshot, stateOf(snapshot));
+  await first.wal.receiveSnapshot(snapshot, generateState(snapshot));
   disk.fault = (kind, path) => {
     if (kind === 'sync') throw systemError('EIO', path);
   };
@@ -71,11 +71,11 @@ it('keeps an installed snapshot while the same one is received again', async () 
   await first.wal.setIdentity(identity);
   const snapshot = snapshotAt(9, 1);
   const hardState = { term: 1, votedFor: 0, commit: 9 };
-  await first.wal.receiveSnapshot(snapshot, stateOf(snapshot));
+  await first.wal.receiveSnapshot(snapshot, generateState(snapshot));
   await first.wal.installSnapshot({ snapshot, hardState, entries: [] });
   let left = disk;
   async function* half() {
-    yield* stateOf(snapshot);
+    yield* generateState(snapshot);
     left = disk.crashed('process', seededRandom('received'));
   }
   await first.wal.receiveSnapshot(snapshot, half());
@@ -109,9 +109,9 @@ it('does not use its own snapshot if a newer one was installed during the rename
   const hardState = { term: 1, votedFor: 0, commit: 2 };
   await wal.append({ hardState, entries: [command(1, 1, 50), command(2, 1, 50)] });
   const snapshot = snapshotAt(9, 1);
-  await wal.receiveSnapshot(snapshot, stateOf(snapshot));
+  await wal.receiveSnapshot(snapshot, generateState(snapshot));
   isHeld = true;
-  const saved = wal.saveSnapshot(snapshotAt(2, 1), stateOf({ index: 2, term: 1 }));
+  const saved = wal.saveSnapshot(snapshotAt(2, 1), generateState({ index: 2, term: 1 }));
   await named.promise;
   await wal.installSnapshot({ snapshot, hardState: { ...hardState, commit: 9 }, entries: [] });
   installed.resolve();

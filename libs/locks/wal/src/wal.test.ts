@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openWal } from './open-wal.ts';
-import { command, identity, snapshotAt, stateOf, textOf } from './testing/sample-data.ts';
+import { command, generateState, identity, readText, snapshotAt } from './testing/sample-data.ts';
 import { opened } from './testing/workload.ts';
 import type { OpenedWal, Wal } from './types.ts';
 
@@ -45,7 +45,7 @@ async function appendEach(wal: Wal, from: number, to: number, term = 1): Promise
 }
 
 const indexes = (result: OpenedWal) => result.start.entries.map(({ index }) => index);
-const segmentsOf = () => readdirSync(folder).filter((name) => name.startsWith('segment-'));
+const listSegments = () => readdirSync(folder).filter((name) => name.startsWith('segment-'));
 
 describe('a segment that begins with replaced entries', () => {
   it('can be read after the previous segment was compacted', async () => {
@@ -54,7 +54,7 @@ describe('a segment that begins with replaced entries', () => {
     // Another leader replaces the last entries. The record doesn't fit into the first segment.
     await wal.append({ hardState: null, entries: entries(5, 8, 2, 700) });
     const snapshot = snapshotAt(7, 2);
-    await wal.saveSnapshot(snapshot, stateOf(snapshot));
+    await wal.saveSnapshot(snapshot, generateState(snapshot));
     await wal.compact(7);
     expect(wal.stats().segments).toBe(1);
     expect(indexes(await reopen())).toEqual([8]);
@@ -149,9 +149,9 @@ describe('segments', () => {
       const from = round * 10 + 1;
       await appendEach(wal, from, from + 9, round + 1);
       const description = snapshotAt(from + 7, round + 1);
-      await wal.saveSnapshot(description, stateOf(description));
+      await wal.saveSnapshot(description, generateState(description));
       await wal.compact(from + 7);
-      expect(segmentsOf().length).toBeLessThanOrEqual(5);
+      expect(listSegments().length).toBeLessThanOrEqual(5);
       const again = await copyOpened(wal);
       expect(indexes(again)).toEqual([from + 8, from + 9]);
       expect(again.start.snapshot).toEqual(description);
@@ -171,7 +171,7 @@ describe('segments', () => {
 
   it('are filled with zeros, and not sparse', async () => {
     await begin();
-    const [name = ''] = segmentsOf();
+    const [name = ''] = listSegments();
     expect(readFileSync(join(folder, name))).toEqual(Buffer.alloc(4_096));
   });
 
@@ -193,7 +193,7 @@ describe('snapshots', () => {
     const description = snapshotAt(5, 1);
     let appendedMeanwhile = 0;
     async function* slow(): AsyncGenerator<Uint8Array> {
-      for await (const chunk of stateOf(description)) {
+      for await (const chunk of generateState(description)) {
         await appendEach(wal, 6 + appendedMeanwhile, 7 + appendedMeanwhile);
         appendedMeanwhile += 2;
         yield chunk;
@@ -205,8 +205,8 @@ describe('snapshots', () => {
     expect(again.start.snapshot).toEqual(description);
     expect(indexes(again)).toEqual([6, 7, 8, 9, 10, 11]);
     const saved = again.wal.openSnapshot();
-    expect(await textOf(saved?.chunks ?? stateOf(description))).toBe(
-      await textOf(stateOf(description)),
+    expect(await readText(saved?.chunks ?? generateState(description))).toBe(
+      await readText(generateState(description)),
     );
   });
 
@@ -221,7 +221,7 @@ describe('snapshots', () => {
     await wal.saveSnapshot(snapshotAt(1, 1), pieces());
     const saved = (await reopen()).wal.openSnapshot();
     expect(saved?.stateBytes).toBe(large.length);
-    expect((await textOf(saved?.chunks ?? pieces())) === large.toString()).toBe(true);
+    expect((await readText(saved?.chunks ?? pieces())) === large.toString()).toBe(true);
   });
 
   it('do not change the log if their source fails', async () => {
@@ -240,9 +240,9 @@ describe('snapshots', () => {
   it('from a leader replace the log and the state', async () => {
     const wal = await begin();
     await appendEach(wal, 1, 20);
-    await wal.saveSnapshot(snapshotAt(3, 1), stateOf({ index: 3, term: 1 }));
+    await wal.saveSnapshot(snapshotAt(3, 1), generateState({ index: 3, term: 1 }));
     const snapshot = snapshotAt(15, 2);
-    await wal.receiveSnapshot(snapshot, stateOf(snapshot));
+    await wal.receiveSnapshot(snapshot, generateState(snapshot));
     expect(wal.openSnapshot()?.description.index).toBe(3);
     const hardState = { term: 2, votedFor: 0, commit: 15 };
     await wal.installSnapshot({ snapshot, hardState, entries: entries(16, 16, 2) });
@@ -259,7 +259,7 @@ describe('snapshots', () => {
   it('are removed at the next start if they were not installed', async () => {
     const wal = await begin();
     await appendEach(wal, 1, 2);
-    await wal.receiveSnapshot(snapshotAt(9, 2), stateOf({ index: 9, term: 2 }));
+    await wal.receiveSnapshot(snapshotAt(9, 2), generateState({ index: 9, term: 2 }));
     const again = await reopen();
     expect(again.start.snapshot).toBe(null);
     expect(indexes(again)).toEqual([1, 2]);
@@ -269,7 +269,7 @@ describe('snapshots', () => {
   it('can be ahead of the log, because only other nodes have the entries on disk', async () => {
     const wal = await begin();
     await wal.append({ hardState: { term: 1, votedFor: 3, commit: 0 }, entries: entries(1, 2) });
-    await wal.saveSnapshot(snapshotAt(6, 2), stateOf({ index: 6, term: 2 }));
+    await wal.saveSnapshot(snapshotAt(6, 2), generateState({ index: 6, term: 2 }));
     const again = await reopen();
     expect(again.start.hardState).toEqual({ term: 2, votedFor: 0, commit: 6 });
     expect(again.start.entries).toEqual([]);

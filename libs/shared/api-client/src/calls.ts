@@ -2,7 +2,7 @@
 import { newUuid } from '@windlass/base';
 import createClient, { type Client, type Middleware } from 'openapi-fetch';
 import type { components, paths } from './gen/openapi.ts';
-import { ApiProblem, parseObject, problemOf, UNEXPECTED_ANSWER } from './problem.ts';
+import { ApiProblem, parseObject, readProblem, UNEXPECTED_ANSWER } from './problem.ts';
 import { keyHeaders, type Send } from './send.ts';
 
 export type Schemas = components['schemas'];
@@ -34,7 +34,7 @@ export function createCalls(options: {
     onResponse: async ({ response, options: { parseAs } }) => {
       if (response.status === NOT_MODIFIED) return;
       if (response.ok && (await isExpected(response, parseAs))) return;
-      throw await problemOf(response, nowMs());
+      throw await readProblem(response, nowMs());
     },
   };
   calls.use(middleware);

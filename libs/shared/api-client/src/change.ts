@@ -15,7 +15,7 @@ export type ChangeOptions = {
 const ACCEPTED = 202;
 
 /** The options for openapi-fetch. */
-export function initOf<Params>(params: Params, { requestId, signal }: ChangeOptions = {}) {
+export function toRequestInit<Params>(params: Params, { requestId, signal }: ChangeOptions = {}) {
   const header = requestId === undefined ? {} : { 'X-Request-ID': requestId };
   return { params: { ...params, header }, ...(signal === undefined ? {} : { signal }) };
 }
@@ -23,7 +23,7 @@ export function initOf<Params>(params: Params, { requestId, signal }: ChangeOpti
 type DryRun = { readonly valid: boolean };
 
 /** The response to a change. `accepted` is false if the API had nothing to do. */
-export async function outcomeOf<Body extends object>(
+export async function readOutcome<Body extends object>(
   call: Promise<FetchResult<Body | DryRun>>,
 ): Promise<{ readonly body: Exclude<Body, DryRun>; readonly accepted: boolean }> {
   const body = await bodyOf(call);

@@ -115,7 +115,7 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
     ...systemSurroundings,
     ...(options.fetch === undefined ? {} : { fetch: options.fetch }),
   };
-  const credentials = () => credentialsOf(options);
+  const credentials = () => getCredentialHeaders(options);
   const send = createSend({ surroundings, deadlineMs, credentials });
   const calls = createCalls({ baseUrl, headers, send, nowMs: surroundings.clock.nowMs });
   const source = {
@@ -141,7 +141,7 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   };
 }
 
-async function credentialsOf({
+async function getCredentialHeaders({
   userId,
   groups,
   token,

@@ -1,6 +1,6 @@
 /** Creates or updates a database, and waits for its operations. */
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
-import { type ChangeOptions, initOf, outcomeOf } from './change.ts';
+import { type ChangeOptions, readOutcome, toRequestInit } from './change.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -16,8 +16,8 @@ export async function putDatabase(
   body: Schemas['PutDatabase'],
   options?: ChangeOptions,
 ): Promise<ChangedDatabase> {
-  const init = { body, ...initOf({ path: { id } }, options) };
-  const outcome = await outcomeOf(calls.PUT('/api/v1/databases/{id}', init));
+  const init = { body, ...toRequestInit({ path: { id } }, options) };
+  const outcome = await readOutcome(calls.PUT('/api/v1/databases/{id}', init));
   return { ...outcome.body, changed: outcome.accepted };
 }
 

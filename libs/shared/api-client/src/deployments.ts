@@ -1,6 +1,6 @@
 /** Changes of deployments. Each is made only once, and throws `ApiProblem` or `ApiUnreachable`. */
 import type { Calls, Schemas } from './calls.ts';
-import { type ChangeOptions, initOf, outcomeOf } from './change.ts';
+import { type ChangeOptions, readOutcome, toRequestInit } from './change.ts';
 
 export type CreatedRequest = {
   readonly request: Schemas['DeploymentRequest'];
@@ -19,8 +19,8 @@ export async function createRequest(
   body: Schemas['CreateDeploymentRequest'],
   options?: ChangeOptions,
 ): Promise<CreatedRequest> {
-  const init = { body, ...initOf({}, options) };
-  const outcome = await outcomeOf(calls.POST('/api/v1/deployments/requests/create', init));
+  const init = { body, ...toRequestInit({}, options) };
+  const outcome = await readOutcome(calls.POST('/api/v1/deployments/requests/create', init));
   return { request: outcome.body, created: outcome.accepted };
 }
 
@@ -30,8 +30,8 @@ export async function putDeployment(
   body: Schemas['PutDeploymentRequest'],
   options?: ChangeOptions,
 ): Promise<ChangedRequest> {
-  const init = { body, ...initOf({ path: { id } }, options) };
-  const outcome = await outcomeOf(calls.PUT('/api/v1/deployments/{id}', init));
+  const init = { body, ...toRequestInit({ path: { id } }, options) };
+  const outcome = await readOutcome(calls.PUT('/api/v1/deployments/{id}', init));
   return { request: outcome.body, changed: outcome.accepted };
 }
 
@@ -41,8 +41,8 @@ export async function adoptDeployment(
   body: Schemas['AdoptDeploymentRequest'],
   options?: ChangeOptions,
 ): Promise<ChangedRequest> {
-  const init = { body, ...initOf({ path: { id } }, options) };
-  const outcome = await outcomeOf(calls.POST('/api/v1/deployments/{id}/adopt', init));
+  const init = { body, ...toRequestInit({ path: { id } }, options) };
+  const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/adopt', init));
   return { request: outcome.body, changed: outcome.accepted };
 }
 
@@ -51,7 +51,7 @@ export async function unadoptDeployment(
   id: string,
   options?: ChangeOptions,
 ): Promise<ChangedRequest> {
-  const init = { body: {}, ...initOf({ path: { id } }, options) };
-  const outcome = await outcomeOf(calls.POST('/api/v1/deployments/{id}/unadopt', init));
+  const init = { body: {}, ...toRequestInit({ path: { id } }, options) };
+  const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/unadopt', init));
   return { request: outcome.body, changed: outcome.accepted };
 }

@@ -5,7 +5,7 @@
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import { isTransient } from './long-poll.ts';
-import { type ApiProblem, ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
+import { type ApiProblem, ApiUnreachable, readProblem, UnreachableReason } from './problem.ts';
 import {
   EVENT_STREAM,
   type EventReader,
@@ -83,7 +83,7 @@ export async function* streamEvents(
         for await (const event of connection.events()) {
           failures = 0;
           lastEventId = event.id ?? lastEventId;
-          yield apiEventOf(event);
+          yield toApiEvent(event);
         }
       } finally {
         connection.close();
@@ -129,7 +129,7 @@ async function connect(
     const response = await fetch(request);
     const contentType = response.headers.get('content-type') ?? '';
     if (!response.ok || response.body === null || !contentType.startsWith(EVENT_STREAM)) {
-      return { kind: 'refused', error: await problemOf(response, clock.nowMs()) };
+      return { kind: 'refused', error: await readProblem(response, clock.nowMs()) };
     }
     const silenceMs = options.silenceMs ?? SILENCE_MS_DEFAULT;
     return { kind: 'open', ...readEvents(response.body, signal, silenceMs) };
@@ -147,7 +147,7 @@ function eventsUrl(baseUrl: string, { request, deployment }: EventsOptions): URL
   return url;
 }
 
-function apiEventOf({ id, event, data: text }: SseEvent): ApiEvent {
+function toApiEvent({ id, event, data: text }: SseEvent): ApiEvent {
   if (event === 'ready' || event === 'gap') return { kind: event, id };
   const { type, identifier, requestId, at, data } = JSON.parse(text);
   return { kind: 'activity', id, type, identifier, requestId, at, data };

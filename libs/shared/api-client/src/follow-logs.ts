@@ -1,7 +1,7 @@
 /** Follows logs. It doesn't reconnect, because a log has no position from which it could continue. */
 import type { EventSource } from './events.ts';
 import type { operations } from './gen/openapi.ts';
-import { ApiUnreachable, problemOf, UnreachableReason } from './problem.ts';
+import { ApiUnreachable, readProblem, UnreachableReason } from './problem.ts';
 import { EVENT_STREAM, readEvents, SILENCE_MS_DEFAULT, type SseEvent } from './read-events.ts';
 
 export type LogOwner = { readonly deployment: string } | { readonly database: string };
@@ -40,14 +40,14 @@ export async function* followLogs(
   if (response === null) return;
   const { headers, body } = response;
   if (!response.ok || body === null || !headers.get('content-type')?.startsWith(EVENT_STREAM)) {
-    throw await problemOf(response, source.surroundings.clock.nowMs());
+    throw await readProblem(response, source.surroundings.clock.nowMs());
   }
   const stream = readEvents(body, signal, silenceMs);
   try {
     const pods = headers.get('x-pod')?.split(',') ?? [];
     yield { kind: 'ready', pods, podCount: Number(headers.get('x-pod-count')) };
     for await (const sent of stream.events()) {
-      const event = logEventOf(sent);
+      const event = toLogEvent(sent);
       if (event !== null) yield event;
       if (event?.kind === 'end') return;
     }
@@ -87,7 +87,7 @@ function logsUrl(baseUrl: string, owner: LogOwner, query: LogQuery): URL {
 }
 
 /** Null for events that a later API may add. */
-function logEventOf({ event, data }: SseEvent): LogEvent | null {
+function toLogEvent({ event, data }: SseEvent): LogEvent | null {
   if (event === 'message') return { kind: 'line', text: data };
   return event === 'warning' || event === 'end' ? { ...JSON.parse(data), kind: event } : null;
 }

@@ -7,30 +7,31 @@ type Get<Path extends keyof CallPaths> = CallPaths[Path] extends { get: infer Op
   ? Operation
   : never;
 
-type PageOf<Path extends keyof CallPaths> =
+type ResponsePage<Path extends keyof CallPaths> =
   Get<Path> extends { responses: { 200: { content: { 'application/json': infer Body } } } }
     ? Body
     : never;
 
 /** Paths that return a list. */
 export type ListPath = {
-  [Path in keyof CallPaths]: [PageOf<Path>] extends [never]
+  [Path in keyof CallPaths]: [ResponsePage<Path>] extends [never]
     ? never
-    : PageOf<Path> extends Page<unknown>
+    : ResponsePage<Path> extends Page<unknown>
       ? Path
       : never;
 }[keyof CallPaths];
 
-export type ListItem<Path extends ListPath> = PageOf<Path> extends Page<infer Item> ? Item : never;
+export type ListItem<Path extends ListPath> =
+  ResponsePage<Path> extends Page<infer Item> ? Item : never;
 
-type QueryOf<Path extends ListPath> =
+type ListQuery<Path extends ListPath> =
   Get<Path> extends { parameters: { query?: infer Query } }
     ? Omit<NonNullable<Query>, 'cursor'>
     : never;
 
 export type ListOptions<Path extends ListPath> = {
   /** Filters, and `limit`: the number of items per page. */
-  readonly query?: QueryOf<Path>;
+  readonly query?: ListQuery<Path>;
   readonly signal?: AbortSignal;
 } & (Get<Path> extends { parameters: { path: infer Path } }
   ? { readonly path: Path }

@@ -69,9 +69,9 @@ export class ApiUnreachable extends Error {
 }
 
 /** Reads an error response. @param nowMs wall clock, for a Retry-After with a date */
-export async function problemOf(response: Response, nowMs: number): Promise<ApiProblem> {
+export async function readProblem(response: Response, nowMs: number): Promise<ApiProblem> {
   const text = await response.text();
-  const retryAfterMs = retryAfterMsOf(response.headers, nowMs);
+  const retryAfterMs = parseRetryAfterMs(response.headers, nowMs);
   const body = parseObject(text);
   const code = body === null ? undefined : Reflect.get(body, 'code');
   if (body === null || typeof code !== 'string') {
@@ -102,7 +102,7 @@ function describeRedirect({ status, headers }: Response): string | null {
 }
 
 /** Converts Retry-After (RFC 9110, section 10.2.3), seconds or a date, to milliseconds from now. */
-export function retryAfterMsOf(headers: Headers, nowMs: number): number | null {
+export function parseRetryAfterMs(headers: Headers, nowMs: number): number | null {
   const value = headers.get('retry-after');
   if (value === null) return null;
   if (/^\d+$/.test(value)) return Number(value) * 1_000;

@@ -5,7 +5,7 @@
  * only one request per ID. After a 429, the API has done nothing, so any call can be retried.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
-import { ApiUnreachable, retryAfterMsOf, UnreachableReason } from './problem.ts';
+import { ApiUnreachable, parseRetryAfterMs, UnreachableReason } from './problem.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** With the delays, this takes 5 to 11 seconds: enough for a restart of the API. */
@@ -111,7 +111,7 @@ async function sendOnce(
 }
 
 function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
-  return outcome.kind === 'answer' ? retryAfterMsOf(outcome.response.headers, nowMs) : null;
+  return outcome.kind === 'answer' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
 }
 
 function mayRepeat(request: Request, outcome: Outcome): boolean {

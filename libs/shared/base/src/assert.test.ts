@@ -21,7 +21,7 @@ describe('required', () => {
   });
 });
 
-function nameOf(kind: 'old' | 'older'): string {
+function formatKind(kind: 'old' | 'older'): string {
   switch (kind) {
     case 'old':
       return 'Old';
@@ -34,8 +34,8 @@ function nameOf(kind: 'old' | 'older'): string {
 
 describe('unreachable', () => {
   it('throws an error with the unexpected value', () => {
-    expect(nameOf('old')).toBe('Old');
+    expect(formatKind('old')).toBe('Old');
     const surprise = JSON.parse('"new"');
-    expect(() => nameOf(surprise)).toThrow('unreachable: "new"');
+    expect(() => formatKind(surprise)).toThrow('unreachable: "new"');
   });
 });

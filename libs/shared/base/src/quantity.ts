@@ -55,14 +55,14 @@ type Fraction = { readonly numerator: bigint; readonly denominator: bigint };
 function scale(value: bigint, suffix: string): Fraction | null {
   const binary = binaryExponents[suffix];
   if (binary !== undefined) return { numerator: value << BigInt(binary), denominator: 1n };
-  const decimal = decimalExponents[suffix] ?? exponentOf(suffix);
+  const decimal = decimalExponents[suffix] ?? parseExponent(suffix);
   if (decimal === null || Math.abs(decimal) > exponentMax) return null;
   return decimal >= 0
     ? { numerator: value * 10n ** BigInt(decimal), denominator: 1n }
     : { numerator: value, denominator: 10n ** BigInt(-decimal) };
 }
 
-function exponentOf(suffix: string): number | null {
+function parseExponent(suffix: string): number | null {
   return /^[eE][+-]?[0-9]+$/.test(suffix) ? Number(suffix.slice(1)) : null;
 }
 

@@ -32,7 +32,7 @@ export type SettingsDefinition<Map extends AnySettings> = {
 };
 
 /** The type of the settings in a definition. */
-export type SettingsOf<Definition> =
+export type InferSettings<Definition> =
   Definition extends SettingsDefinition<infer Map> ? SettingsOfMap<Map> : never;
 
 export type DefinitionOptions<Map extends AnySettings> = {

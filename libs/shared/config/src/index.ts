@@ -1,9 +1,9 @@
 /** Typed settings from the environment. Read next: definition.ts, setting.ts, load.ts. */
 export {
   defineSettings,
+  type InferSettings,
   type SettingProblem,
   type SettingsDefinition,
-  type SettingsOf,
 } from './definition.ts';
 export {
   configFileSettings,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, ok } from '@windlass/base';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defineSettings, type SettingsOf } from './definition.ts';
+import { defineSettings, type InferSettings } from './definition.ts';
 import { parseSettings } from './parse.ts';
 import { setting } from './setting.ts';
 
@@ -53,7 +53,7 @@ const valid = { PROXIES: '10.0.0.0/8', KEY: 'a long secret' };
 
 describe('parseSettings', () => {
   it('returns typed settings with their defaults', () => {
-    const expected: SettingsOf<typeof definition> = {
+    const expected: InferSettings<typeof definition> = {
       port: 8000,
       mode: 'header',
       proxies: ['10.0.0.0/8'],

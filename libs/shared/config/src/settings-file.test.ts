@@ -48,7 +48,7 @@ function read(text: string, env: Readonly<Record<string, string>> = {}) {
   });
 }
 
-function problemsOf(text: string, env: Readonly<Record<string, string>> = {}): readonly string[] {
+function listProblems(text: string, env: Readonly<Record<string, string>> = {}): readonly string[] {
   const outcome = read(text, env);
   return outcome.ok ? [] : outcome.error.map(({ env: name, message }) => `${name} ${message}`);
 }
@@ -123,7 +123,7 @@ lockmgr.peers: [[1], 2]
 admin.token: hunter2
 config.file: other.yaml
 `;
-    expect(problemsOf(text, { LOG_LEVEL: '', SHUTDOWN_GRACE_MS: '1 s' })).toEqual([
+    expect(listProblems(text, { LOG_LEVEL: '', SHUTDOWN_GRACE_MS: '1 s' })).toEqual([
       'lock.yaml:2 raft.electionTimeoutMs must be a number, without quotes',
       'lock.yaml:3 raft.heartbeatMs is not a known setting',
       'lock.yaml:4 region.id must be a string',
@@ -138,14 +138,14 @@ config.file: other.yaml
   });
 
   it('is shown in problems with its values: limits, and rules between settings', () => {
-    expect(problemsOf('raft.electionTimeoutMs: 5\nregion.id: far-too-long\n')).toEqual([
+    expect(listProblems('raft.electionTimeoutMs: 5\nregion.id: far-too-long\n')).toEqual([
       'lock.yaml:1 raft.electionTimeoutMs must be a whole number of at least 50, not "5"',
       'lock.yaml:2 region.id must have 1 to 9 characters, not 12',
     ]);
-    expect(problemsOf('\nraft.heartbeatIntervalMs: 100\n')).toEqual([
+    expect(listProblems('\nraft.heartbeatIntervalMs: 100\n')).toEqual([
       'lock.yaml:2 raft.heartbeatIntervalMs must be at most half of it',
     ]);
-    expect(problemsOf('', { RAFT_HEARTBEAT_INTERVAL_MS: '100' })).toEqual([
+    expect(listProblems('', { RAFT_HEARTBEAT_INTERVAL_MS: '100' })).toEqual([
       'RAFT_HEARTBEAT_INTERVAL_MS must be at most half of it',
     ]);
   });
@@ -159,15 +159,15 @@ config.file: other.yaml
     ['raft: 300\n', /^lock\.yaml:1 raft is not a known setting$/],
     ['a: &x 300\nraft.electionTimeoutMs: *x\n', /:2 raft\.electionTimeoutMs is an alias/],
   ])('is refused: %j', (text, problem) => {
-    expect(problemsOf(text).join('\n')).toMatch(problem);
+    expect(listProblems(text).join('\n')).toMatch(problem);
   });
 
   it("that doesn't exist is a problem of CONFIG_FILE", () => {
-    expect(problemsOf('', { CONFIG_FILE: 'other' })).toEqual(['CONFIG_FILE names no file']);
+    expect(listProblems('', { CONFIG_FILE: 'other' })).toEqual(['CONFIG_FILE names no file']);
   });
 
   it('never shows its secrets', () => {
-    expect(JSON.stringify(problemsOf('admin.token: hunter2\n'))).not.toContain('hunter2');
+    expect(JSON.stringify(listProblems('admin.token: hunter2\n'))).not.toContain('hunter2');
   });
 
   it('is ignored by apps without this setting', () => {

@@ -42,13 +42,13 @@ export function readSettingsFile(settings: AnySettings, path: string, text: stri
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const at = (offset: number) => `${path}:${lines.linePos(offset).line}`;
-  const reader = new FileReader(entriesOf(settings), at);
+  const reader = new FileReader(indexByFileKey(settings), at);
   for (const { message, pos } of document.errors) reader.problem(at(pos[0]), message);
   if (document.errors.length > 0) return reader.result();
   const { contents } = document;
   if (contents === null || (isScalar(contents) && contents.value === null)) return reader.result();
   if (isMap(contents)) reader.map('', contents, 1);
-  else reader.problem(at(offsetOf(contents)), 'must contain a map of settings');
+  else reader.problem(at(getOffset(contents)), 'must contain a map of settings');
   return reader.result();
 }
 
@@ -59,7 +59,7 @@ type FileEntry = {
   readonly isSecret: boolean;
 };
 
-function entriesOf(settings: AnySettings): ReadonlyMap<string, FileEntry> {
+function indexByFileKey(settings: AnySettings): ReadonlyMap<string, FileEntry> {
   const entries = new Map<string, FileEntry>();
   for (const setting of Object.values(settings)) {
     const { env, secret } = setting;
@@ -96,7 +96,7 @@ class FileReader {
     if (!isMap(node)) return;
     for (const { key, value } of node.items) {
       const name = isScalar(key) ? `${prefix}${String(key.value)}` : `${prefix}?`;
-      const offset = offsetOf(isScalar(key) ? key : node);
+      const offset = getOffset(isScalar(key) ? key : node);
       const place = `${this.#at(offset)} ${name}`;
       // Aliases are refused, because a short file could expand to a huge one.
       if (isAlias(value))
@@ -127,14 +127,16 @@ class FileReader {
     }
     // Null counts as unset, like an empty variable.
     if (node === null || (isScalar(node) && node.value === null)) return;
-    const text = textOf(node, variable === setting.env ? setting : { form: 'text' });
+    const text = toEnvValue(node, variable === setting.env ? setting : { form: 'text' });
     if (text === null) this.problem(place, formTexts[setting.form]);
     else this.#values.set(variable, { text, place });
   }
 
   /** Suggests a known name that differs only in case, dashes, underscores or dots. */
   #similar(name: string): string {
-    const meant = [...this.#entries.keys()].find((known) => lettersOf(known) === lettersOf(name));
+    const meant = [...this.#entries.keys()].find(
+      (known) => normalizeName(known) === normalizeName(name),
+    );
     return meant === undefined ? '' : `; ${meant} is`;
   }
 }
@@ -148,7 +150,7 @@ const formTexts: Readonly<Record<Setting<unknown>['form'], string>> = {
 };
 
 /** Null if the value doesn't have the type of the setting. */
-function textOf(node: Node, { form }: Pick<Setting<unknown>, 'form'>): string | null {
+function toEnvValue(node: Node, { form }: Pick<Setting<unknown>, 'form'>): string | null {
   if (isSeq(node)) {
     if (form !== 'list') return null;
     const items = node.items.map((item) =>
@@ -176,7 +178,7 @@ function isListItem(value: unknown): boolean {
   return typeof value === 'string' && !value.includes(',');
 }
 
-function lettersOf(name: string): string {
+function normalizeName(name: string): string {
   return name.replaceAll(/[-_.]/g, '').toLowerCase();
 }
 
@@ -189,6 +191,6 @@ function isNode(value: unknown): value is Node {
   return isScalar(value) || isMap(value) || isSeq(value);
 }
 
-function offsetOf(node: Node): number {
+function getOffset(node: Node): number {
   return node.range?.[0] ?? 0;
 }

@@ -4,10 +4,10 @@ export { ExitCode } from './exit-codes.ts';
 
 export { isTransient } from './passing.ts';
 export {
-  codeOf,
-  exitCodeOf,
-  grpcStatusOf,
+  getErrorCode,
   problemMediaType,
+  toExitCode,
+  toGrpcStatus,
   toProblem,
 } from './problem.ts';
 export { type ErrorCode, type ErrorEntry, errorEntry, errorRegistry } from './registry.ts';

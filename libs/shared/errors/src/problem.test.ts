@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ExitCode } from './exit-codes.ts';
 import { GrpcStatus } from './grpc.ts';
-import { exitCodeOf, grpcStatusOf, toProblem } from './problem.ts';
+import { toExitCode, toGrpcStatus, toProblem } from './problem.ts';
 import { WindlassError } from './windlass-error.ts';
 
 describe('toProblem', () => {
@@ -49,7 +49,7 @@ describe('toProblem', () => {
 describe('the other conversions', () => {
   it('return the gRPC status and the exit code of the same entry', () => {
     const error = new WindlassError('unavailable', 'away');
-    expect([grpcStatusOf(error), exitCodeOf(error)]).toEqual([
+    expect([toGrpcStatus(error), toExitCode(error)]).toEqual([
       GrpcStatus.UNAVAILABLE,
       ExitCode.TryAgain,
     ]);
@@ -57,7 +57,7 @@ describe('the other conversions', () => {
 
   it('convert unexpected errors to internal', () => {
     const error = new TypeError('x is not a function');
-    expect([grpcStatusOf(error), exitCodeOf(error)]).toEqual([
+    expect([toGrpcStatus(error), toExitCode(error)]).toEqual([
       GrpcStatus.INTERNAL,
       ExitCode.Failure,
     ]);

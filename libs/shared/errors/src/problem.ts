@@ -46,16 +46,16 @@ export function toProblem(
 }
 
 /** The gRPC status of an error, from its code; INTERNAL for unknown errors. */
-export function grpcStatusOf(error: unknown): GrpcStatus {
-  return GrpcStatus[errorEntry(codeOf(error)).grpcStatus];
+export function toGrpcStatus(error: unknown): GrpcStatus {
+  return GrpcStatus[errorEntry(getErrorCode(error)).grpcStatus];
 }
 
 /** The exit code of a command that fails with this error: 1 to 4, see ExitCode. */
-export function exitCodeOf(error: unknown): ExitCode {
-  return ExitCode[errorEntry(codeOf(error)).exitCode];
+export function toExitCode(error: unknown): ExitCode {
+  return ExitCode[errorEntry(getErrorCode(error)).exitCode];
 }
 
 /** The code of an error; `internal` for unknown errors. */
-export function codeOf(error: unknown): ErrorCode {
+export function getErrorCode(error: unknown): ErrorCode {
   return error instanceof WindlassError ? error.code : 'internal';
 }

@@ -26,7 +26,7 @@ export function fieldProblems(
   const problems: FieldProblem[] = [];
   for (const error of mergedAlternatives(errors)) {
     if (problems.length >= problemsMax) break;
-    const problem = problemOf(error, part);
+    const problem = toFieldProblem(error, part);
     const identity = `${problem.field} ${problem.message}`;
     if (seen.has(identity)) continue;
     seen.add(identity);
@@ -35,13 +35,13 @@ export function fieldProblems(
   return problems;
 }
 
-function problemOf(error: ErrorObject, part: RequestPart): FieldProblem {
+function toFieldProblem(error: ErrorObject, part: RequestPart): FieldProblem {
   const parent = pathOfPointer(error.instancePath, requestParts[part]);
   const inner = innerName(error);
   const path = inner === null ? parent : childPath(parent, inner);
   const field = path === '' ? 'body' : path;
-  const limit = limitOf(error);
-  const message = messageOf(error, part);
+  const limit = findLimit(error);
+  const message = describeError(error, part);
   return limit === null ? { field, message } : { field, message, limit };
 }
 
@@ -55,7 +55,7 @@ function innerName({ keyword, params, propertyName }: ErrorObject): string | nul
   return typeof name === 'string' ? name : null;
 }
 
-function limitOf({ keyword, params }: ErrorObject): string | number | null {
+function findLimit({ keyword, params }: ErrorObject): string | number | null {
   const value: unknown =
     params['limit'] ??
     params['format'] ??
@@ -66,12 +66,12 @@ function limitOf({ keyword, params }: ErrorObject): string | number | null {
 }
 
 /** Describes a pattern in words, because regular expressions are hard to read. */
-function formOf({ parentSchema }: ErrorObject): string {
+function describePattern({ parentSchema }: ErrorObject): string {
   const form: unknown = parentSchema?.[formKeyword];
   return typeof form === 'string' ? `must be ${form}` : 'has characters that are not allowed here';
 }
 
-function messageOf(error: ErrorObject, part: RequestPart): string {
+function describeError(error: ErrorObject, part: RequestPart): string {
   const { keyword, params } = error;
   const limit = String(params['limit']);
   switch (keyword) {
@@ -115,7 +115,7 @@ function messageOf(error: ErrorObject, part: RequestPart): string {
     case 'const':
       return `must be ${shortened(JSON.stringify(params['allowedValue']))}`;
     case 'pattern':
-      return formOf(error);
+      return describePattern(error);
     case 'format':
       return `must have the format ${String(params['format'])}`;
     case 'not':

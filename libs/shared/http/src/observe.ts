@@ -1,7 +1,7 @@
 /** Observes all requests: duration, log entry, span, and trace context. */
 import { type Log, type Metrics, startSpan } from '@windlass/telemetry';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { pathOf } from './raw-answers.ts';
+import { getUrlPath } from './raw-answers.ts';
 
 /** Routes that probes and scrapers call every few seconds: logged at debug, without spans. */
 const probePaths: ReadonlySet<string> = new Set([
@@ -52,14 +52,14 @@ export function observeRequests(server: FastifyInstance, log: Log, metrics: Metr
       span?.setAttribute('http.response.status_code', status);
       span?.end(status >= 500 ? new Error(`status ${status}`) : undefined);
       const event = isProbe ? log.debug : log.info;
-      event('http_request', fieldsOf(request, reply, status, durationMs));
+      event('http_request', toLogFields(request, reply, status, durationMs));
     });
     if (span === null) done();
     else span.run(done);
   });
 }
 
-function fieldsOf(
+function toLogFields(
   request: FastifyRequest,
   reply: FastifyReply,
   status: number,
@@ -68,7 +68,7 @@ function fieldsOf(
   const requestId = reply.getHeader('x-request-id');
   return {
     method: request.method,
-    path: pathOf(request.url),
+    path: getUrlPath(request.url),
     status,
     duration_ms: Math.round(durationMs * 100) / 100,
     ...(typeof requestId === 'string' && { request_id: requestId }),

@@ -42,7 +42,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const report = await health.ready();
       hasBeenReady ||= report.ok;
       // Until the first success, the process is starting. This isn't an error, and needs no stack.
-      const failed = failures(report, hasBeenReady ? asIs : reasonOf);
+      const failed = failures(report, hasBeenReady ? asIs : getErrorMessage);
       const failedNow = Object.keys(failed).join();
       if (failedNow !== failedBefore) {
         failedBefore = failedNow;
@@ -98,6 +98,6 @@ function asIs(error: unknown): unknown {
   return error;
 }
 
-function reasonOf(error: unknown): string {
+function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

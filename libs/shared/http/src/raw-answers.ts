@@ -56,7 +56,7 @@ export function sendOnResponse(
   response: ServerResponse,
   error: WindlassError,
 ): void {
-  const body = problemText(error, pathOf(request.url ?? ''));
+  const body = problemText(error, getUrlPath(request.url ?? ''));
   response.writeHead(error.status, {
     ...securityHeaders,
     'Content-Type': problemMediaType,
@@ -83,7 +83,7 @@ export function rejectUnsupportedRequests(server: Server): void {
 }
 
 /** The path of a URL without its query, shortened if needed: for `instance` and logs. */
-export function pathOf(url: string): string {
+export function getUrlPath(url: string): string {
   const end = url.search(/[?#]/);
   return (end === -1 ? url : url.slice(0, end)).slice(0, pathLengthMax);
 }

@@ -25,7 +25,7 @@ import { observeRequests } from './observe.ts';
 import { addProbes, type ProbeOptions } from './probes.ts';
 import {
   connectionProblem,
-  pathOf,
+  getUrlPath,
   rejectUnsupportedRequests,
   sendOnResponse,
   sendOnSocket,
@@ -58,9 +58,9 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   server.server.headersTimeout = limits.headersTimeoutMs;
   rejectUnsupportedRequests(server.server);
 
-  const methodsOf = followRoutes(server);
+  const listMethods = followRoutes(server);
   observeRequests(server, options.log, options.metrics);
-  rejectEarly(server, limits, methodsOf);
+  rejectEarly(server, limits, listMethods);
   readBodies(server);
   endJsonWithNewline(server);
   server.setErrorHandler((error, request, reply) => {
@@ -69,7 +69,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     return sendProblem(known, request, reply);
   });
   server.setNotFoundHandler((request, reply) => {
-    const error = handleUnrouted(request, reply, methodsOf);
+    const error = handleUnrouted(request, reply, listMethods);
     return error === null ? reply : sendProblem(error, request, reply);
   });
   addProbes(server, options);
@@ -140,7 +140,7 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
 function rejectEarly(
   server: FastifyInstance,
   limits: HttpLimits,
-  methodsOf: (path: string) => readonly string[],
+  listMethods: (path: string) => readonly string[],
 ): void {
   server.addHook('onRequest', (request, reply, done) => {
     reply.headers(securityHeaders);
@@ -149,7 +149,7 @@ function rejectEarly(
     } else if (request.raw.httpVersion === '1.1' && request.headers.host === undefined) {
       done(new WindlassError('malformed-request', 'The Host header is missing.'));
     } else if (request.is404) {
-      const error = handleUnrouted(request, reply, methodsOf);
+      const error = handleUnrouted(request, reply, listMethods);
       if (error !== null) done(error);
     } else {
       done();
@@ -191,9 +191,9 @@ function endJsonWithNewline(server: FastifyInstance): void {
 function handleUnrouted(
   request: FastifyRequest,
   reply: FastifyReply,
-  methodsOf: (path: string) => readonly string[],
+  listMethods: (path: string) => readonly string[],
 ): WindlassError | null {
-  const methods = methodsOf(pathOf(request.url));
+  const methods = listMethods(getUrlPath(request.url));
   if (methods.length === 0) return new WindlassError('not-found', 'This path does not exist.');
   reply.header('allow', methods.join(', '));
   if (request.method === 'OPTIONS') {
@@ -217,7 +217,7 @@ function sendProblem(
     .header('cache-control', 'no-store')
     .type(problemMediaType)
     .serializer(String)
-    .send(JSON.stringify(toProblem(error, pathOf(request.url))));
+    .send(JSON.stringify(toProblem(error, getUrlPath(request.url))));
 }
 
 function defaultRetryAfterMs({ code }: WindlassError): number | null {
@@ -234,7 +234,7 @@ function uriTooLong(limit: number): WindlassError {
 /** The only place that logs the cause of a failed request. It doesn't log refusals. */
 function logFailure(log: Log, error: WindlassError, request: FastifyRequest): void {
   if (error.status < 500) return;
-  const about = { code: error.code, method: request.method, path: pathOf(request.url) };
+  const about = { code: error.code, method: request.method, path: getUrlPath(request.url) };
   if (error.code !== 'internal') log.warn('http_request_failed', { ...about, error });
   else log.error('http_request_failed', { ...about, error: error.cause ?? error });
 }

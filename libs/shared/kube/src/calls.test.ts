@@ -10,7 +10,7 @@ import { watchRequest } from './calls.ts';
 import { deployments, type KubeClient, namespaces } from './index.ts';
 import { callSocketsMax } from './limits.ts';
 import { writeKubeconfig } from './testing/fault-proxy.ts';
-import { failureOf, openTestClient } from './testing/kube-fixture.ts';
+import { catchKubeError, openTestClient } from './testing/kube-fixture.ts';
 
 const web = { metadata: { name: 'web', namespace: 'shop' }, spec: { replicas: 1 } };
 const key = { namespace: 'shop', name: 'web' };
@@ -166,16 +166,16 @@ describe('requests of the calls', () => {
 
   it('describes the call in its error', async () => {
     response = { status: 500, body: {} };
-    const deletion = await failureOf(client.delete(deployments, key));
+    const deletion = await catchKubeError(client.delete(deployments, key));
     expect(deletion.operation).toBe('delete deployments shop/web');
     const creation = client.create(namespaces, { metadata: { name: 'shop' } }, windlass);
-    expect((await failureOf(creation)).operation).toBe('create namespaces shop');
+    expect((await catchKubeError(creation)).operation).toBe('create namespaces shop');
     expect(last().path).toBe('/api/v1/namespaces');
   });
 
   it('follows no redirect', async () => {
     response = { status: 302, headers: { location: '/login' }, body: {} };
-    const error = await failureOf(client.create(deployments, web, windlass));
+    const error = await catchKubeError(client.create(deployments, web, windlass));
     expect(error.status).toBe(302);
     expect(received.length).toBe(1);
   });

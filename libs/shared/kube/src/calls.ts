@@ -11,10 +11,10 @@ import type { CallSubject } from './kube-error.ts';
 import { logBytesDefault, logBytesMax, logLinesMax, watchGraceMs } from './limits.ts';
 import type { KubeInput, KubeVersion } from './objects.ts';
 import {
-  apiVersionOf,
   checkKey,
   checkNamespace,
   collectionPath,
+  getApiVersion,
   objectPath,
   pods,
   type Resource,
@@ -105,7 +105,7 @@ export function getCall<Kind extends KubeObject>(
   checkKey(resource, namespace, name);
   const request = { ...resource, name };
   return {
-    subject: subjectOf('get', resource, key),
+    subject: toSubject('get', resource, key),
     method: 'GET',
     send: ({ objects }) =>
       namespace === null
@@ -134,7 +134,7 @@ export function listCall<Kind extends KubeObject>(
     ...(page.continue === null ? {} : { _continue: page.continue }),
   };
   return {
-    subject: subjectOf('list', resource, { namespace, name: '' }),
+    subject: toSubject('list', resource, { namespace, name: '' }),
     method: 'GET',
     headers: selection.metadataOnly ? { Accept: metadataListType } : {},
     send: ({ objects }) =>
@@ -154,12 +154,12 @@ export function createCall<Kind extends KubeObject>(
   object: KubeInput,
   options: WriteOptions,
 ): Call<Kind> {
-  const key = keyOf(resource, object);
+  const key = toKey(resource, object);
   const { namespace } = key;
   checkNamespace(resource, namespace);
-  const request = { ...resource, ...toWriteParameters(options), body: bodyOf(resource, object) };
+  const request = { ...resource, ...toWriteParameters(options), body: toBody(resource, object) };
   return {
-    subject: subjectOf('create', resource, key),
+    subject: toSubject('create', resource, key),
     method: 'POST',
     send: ({ objects }) =>
       namespace === null
@@ -182,7 +182,7 @@ export function applyCall<Kind extends KubeObject>(
   const { uid, resourceVersion } = object.metadata;
   const both = (resourceVersion === undefined) === (uid === undefined);
   assert(both, 'an apply needs both metadata.uid and metadata.resourceVersion, or neither');
-  return patchCall('apply', resource, keyOf(resource, object), bodyOf(resource, object), options);
+  return patchCall('apply', resource, toKey(resource, object), toBody(resource, object), options);
 }
 
 const patchTypes = {
@@ -204,7 +204,7 @@ export function patchCall<Kind extends KubeObject>(
   const request = { ...resource, ...toWriteParameters(options), ...force, name, body };
   const status = options.subresource === 'status' ? 'Status' : '';
   return {
-    subject: subjectOf(type === 'apply' ? 'apply' : 'patch', resource, key),
+    subject: toSubject(type === 'apply' ? 'apply' : 'patch', resource, key),
     method: 'PATCH',
     headers: { 'Content-Type': patchTypes[type] },
     send: ({ objects }) =>
@@ -230,7 +230,7 @@ export function deleteCall(
   };
   const request = { ...resource, name, body: { apiVersion: 'v1', kind: 'DeleteOptions', ...body } };
   return {
-    subject: subjectOf('delete', resource, key),
+    subject: toSubject('delete', resource, key),
     method: 'DELETE',
     send: ({ objects }) =>
       namespace === null
@@ -273,7 +273,7 @@ export function watchRequest(
     ...toSelectors(selection),
   });
   return {
-    subject: subjectOf('watch', resource, { namespace: selection.namespace, name: '' }),
+    subject: toSubject('watch', resource, { namespace: selection.namespace, name: '' }),
     pool: 'watches',
     path: `${collectionPath(resource, selection.namespace)}?${query.toString()}`,
     headers: { Accept: metadataType },
@@ -286,7 +286,7 @@ export function podLogsCall(key: ObjectKey, options: LogOptions): Call<string> {
   assert(limitBytes > 0 && limitBytes <= logBytesMax, `limitBytes must be 1 to ${logBytesMax}`);
   const path = toLogPath(key, options, new URLSearchParams({ limitBytes: String(limitBytes) }));
   return {
-    subject: subjectOf('logs', pods, key),
+    subject: toSubject('logs', pods, key),
     method: 'GET',
     send: ({ readText }) => readText(path, limitBytes),
     isExpected: (text) => typeof text === 'string',
@@ -295,7 +295,7 @@ export function podLogsCall(key: ObjectKey, options: LogOptions): Call<string> {
 
 export function followLogsRequest(key: ObjectKey, options: FollowLogOptions): StreamRequest {
   const path = toLogPath(key, options, new URLSearchParams({ follow: 'true' }));
-  return { subject: subjectOf('logs', pods, key), pool: 'logs', path, durationMsMax: null };
+  return { subject: toSubject('logs', pods, key), pool: 'logs', path, durationMsMax: null };
 }
 
 function toLogPath(key: ObjectKey, options: FollowLogOptions, query: URLSearchParams): string {
@@ -311,19 +311,19 @@ function toLogPath(key: ObjectKey, options: FollowLogOptions, query: URLSearchPa
   return `${objectPath(pods, key.namespace, key.name)}/log?${query.toString()}`;
 }
 
-function subjectOf(verb: string, resource: Resource, key: ObjectKey): CallSubject {
+function toSubject(verb: string, resource: Resource, key: ObjectKey): CallSubject {
   const target = key.namespace === null ? key.name : `${key.namespace}/${key.name}`;
   return { verb, resource: resource.plural, kind: resource.kind, target };
 }
 
-function keyOf(resource: Resource, object: KubeInput): ObjectKey {
+function toKey(resource: Resource, object: KubeInput): ObjectKey {
   const { name, namespace } = object.metadata;
   assert(name !== undefined && name !== '', `${resource.plural}: metadata.name is missing`);
   return { namespace: namespace ?? null, name };
 }
 
-function bodyOf(resource: Resource, object: KubeInput): object {
-  return { ...object, apiVersion: apiVersionOf(resource), kind: resource.kind };
+function toBody(resource: Resource, object: KubeInput): object {
+  return { ...object, apiVersion: getApiVersion(resource), kind: resource.kind };
 }
 
 /** Kubernetes rejects unknown fields (Strict). Otherwise, it would ignore a misspelt field. */

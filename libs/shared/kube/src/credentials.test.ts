@@ -69,7 +69,7 @@ async function open(kubeconfigPath: string | null, context: string | null = null
   return credentials;
 }
 
-async function tokenOf(credentials: Credentials): Promise<string | undefined> {
+async function readAuthorization(credentials: Credentials): Promise<string | undefined> {
   return (await credentials.access()).headers['Authorization'];
 }
 
@@ -121,7 +121,9 @@ describe('what a kubeconfig may say', () => {
 
   it('sends a user and password as basic authentication', async () => {
     const user = { username: 'ada', password: 'lovelace' };
-    expect(await tokenOf(await open(await writeConfig({ user })))).toBe('Basic YWRhOmxvdmVsYWNl');
+    expect(await readAuthorization(await open(await writeConfig({ user })))).toBe(
+      'Basic YWRhOmxvdmVsYWNl',
+    );
   });
 
   it.each([
@@ -163,7 +165,7 @@ describe('a pod', () => {
     });
     await writeFile(path.join(account, 'token'), 'second');
     nowMs += 10_000;
-    expect(await tokenOf(credentials)).toBe('Bearer second');
+    expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
   it('without a service account has no way to log in: the API starts without it', async () => {
@@ -178,12 +180,12 @@ describe('credentials that change', () => {
     await writeFile(tokenFile, 'first\n');
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
     expect(credentials.access()).not.toBeInstanceOf(Promise);
-    expect(await tokenOf(credentials)).toBe('Bearer first');
+    expect(await readAuthorization(credentials)).toBe('Bearer first');
     await writeFile(tokenFile, 'second\n');
     nowMs += 9_999;
-    expect(await tokenOf(credentials)).toBe('Bearer first');
+    expect(await readAuthorization(credentials)).toBe('Bearer first');
     nowMs += 1;
-    expect(await tokenOf(credentials)).toBe('Bearer second');
+    expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
   it('reads it again at once after a refusal', async () => {
@@ -192,7 +194,7 @@ describe('credentials that change', () => {
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
     await writeFile(tokenFile, 'second');
     credentials.invalidate();
-    expect(await tokenOf(credentials)).toBe('Bearer second');
+    expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
   it('keeps its context when the file switches to another one', async () => {
@@ -224,14 +226,14 @@ describe('credentials that change', () => {
     };
     const credentials = await open(await writeConfig({ user: { exec } }));
     nowMs += 10_000;
-    expect(await tokenOf(credentials)).toBe('Bearer token-1');
+    expect(await readAuthorization(credentials)).toBe('Bearer token-1');
     credentials.invalidate();
-    expect(await tokenOf(credentials)).toBe('Bearer token-2');
+    expect(await readAuthorization(credentials)).toBe('Bearer token-2');
     nowMs += 4_999;
     credentials.invalidate();
-    expect(await tokenOf(credentials)).toBe('Bearer token-2');
+    expect(await readAuthorization(credentials)).toBe('Bearer token-2');
     nowMs += 1;
-    expect(await tokenOf(credentials)).toBe('Bearer token-3');
+    expect(await readAuthorization(credentials)).toBe('Bearer token-3');
   });
 
   it('loads once for all waiting calls', async () => {
@@ -252,7 +254,7 @@ describe('credentials that change', () => {
     const pool = credentials.connections.getPool('calls');
     await writeConfig({ cluster, user: { token: 'new' } });
     nowMs += 10_000;
-    expect(await tokenOf(credentials)).toBe('Bearer new');
+    expect(await readAuthorization(credentials)).toBe('Bearer new');
     expect(credentials.connections.getPool('calls')).toBe(pool);
     await writeFile(caFile, required(newCa, 'a root certificate'));
     nowMs += 10_000;
@@ -268,12 +270,12 @@ describe('credentials that change', () => {
     nowMs += 10_000;
     await expect(credentials.access()).rejects.toThrow(/can't be read/);
     await writeConfig();
-    expect(await tokenOf(credentials)).toBe('Bearer secret');
+    expect(await readAuthorization(credentials)).toBe('Bearer secret');
   });
 });
 
 it('reads a kubeconfig in UTF-16, as kubectl does', async () => {
   const file = await writeConfig();
   await writeFile(file, `\ufeff${await readFile(file, 'utf8')}`, 'utf16le');
-  expect(await tokenOf(await open(file))).toBe('Bearer secret');
+  expect(await readAuthorization(await open(file))).toBe('Bearer secret');
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { classifyKubeError, errorTable, type KubeErrorKind, rowOf } from './error-table.ts';
+import { classifyKubeError, errorTable, findErrorRow, type KubeErrorKind } from './error-table.ts';
 import {
   errorFromResponse,
   errorWithoutResponse,
@@ -220,7 +220,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
 
 describe('the error table', () => {
   it.each(cases)('%s: %s', (name, _case, error, kind) => {
-    expect(rowOf(error).name).toBe(name);
+    expect(findErrorRow(error).name).toBe(name);
     expect(classifyKubeError(error)).toBe(kind);
   });
 

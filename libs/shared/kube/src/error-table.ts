@@ -202,11 +202,11 @@ export const errorTable: readonly ErrorRow[] = [
 
 /** Sorts the error of a call. Anything except a KubeError is a bug, and is thrown again. */
 export function classifyKubeError(error: unknown): KubeErrorKind {
-  return rowOf(error).kind;
+  return findErrorRow(error).kind;
 }
 
 /** The row that matches, for logs and tests. */
-export function rowOf(error: unknown): ErrorRow {
+export function findErrorRow(error: unknown): ErrorRow {
   if (!(error instanceof KubeError)) throw error;
   const row = errorTable.find((candidate) => fits(candidate, error));
   if (row === undefined) throw new Error('the last row of the error table fits everything');

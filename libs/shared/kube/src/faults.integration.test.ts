@@ -10,7 +10,12 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { classifyKubeError, deployments, type KubeClient } from './index.ts';
 import { callDeadlineDefaultMs } from './limits.ts';
 import { type FaultProxy, writeKubeconfig } from './testing/fault-proxy.ts';
-import { deployment, failureOf, openTestClient, type TestClient } from './testing/kube-fixture.ts';
+import {
+  catchKubeError,
+  deployment,
+  openTestClient,
+  type TestClient,
+} from './testing/kube-fixture.ts';
 import { openProxiedCluster, type ProxiedCluster } from './testing/proxied-cluster.ts';
 
 const windlass = { fieldManager: 'windlass' };
@@ -32,7 +37,7 @@ function absent(): { readonly namespace: string; readonly name: string } {
   return { namespace, name: 'absent' };
 }
 
-async function portOf(server: Server): Promise<number> {
+async function listenOnFreePort(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('no port');
@@ -43,7 +48,7 @@ describe('missing and incomplete responses', () => {
   it('ends a call at its deadline, and closes its connection', async () => {
     proxy.fault = () => ({ kind: 'hang' });
     const startMs = performance.now();
-    const error = await failureOf(
+    const error = await catchKubeError(
       proxied.client.get(deployments, { ...absent(), deadlineMs: 200 }),
     );
     expect(error).toMatchObject({ status: 0, reason: 'DeadlineExceeded' });
@@ -60,7 +65,7 @@ describe('missing and incomplete responses', () => {
       body: list,
       headers: { 'content-length': '1000' },
     });
-    const error = await failureOf(
+    const error = await catchKubeError(
       proxied.client.get(deployments, { ...absent(), deadlineMs: 200 }),
     );
     expect(error).toMatchObject({ status: 0, reason: 'DeadlineExceeded' });
@@ -76,7 +81,7 @@ describe('missing and incomplete responses', () => {
       call,
       proxied.client.get(deployments, { ...absent(), signal: stopping.signal }),
     ]) {
-      const error = await failureOf(aborted);
+      const error = await catchKubeError(aborted);
       expect(error).toMatchObject({ status: 0, reason: 'Aborted' });
       expect(classifyKubeError(error)).toBe('passing');
     }
@@ -97,7 +102,7 @@ describe('missing and incomplete responses', () => {
     expect(proxy.requests.length).toBe(3);
     resetNext();
     const create = proxied.client.create(deployments, deployment(namespace, 'web'), windlass);
-    const error = await failureOf(create);
+    const error = await catchKubeError(create);
     expect(error).toMatchObject({ reason: 'ConnectionFailed', code: 'ECONNRESET' });
     expect(classifyKubeError(error)).toBe('passing');
     expect(proxy.requests.length).toBe(4);
@@ -106,7 +111,7 @@ describe('missing and incomplete responses', () => {
     const fresh = await openTestClient(proxy.kubeconfigPath);
     cluster.onClose(async () => fresh.client.close());
     proxy.fault = () => ({ kind: 'reset' });
-    expect((await failureOf(fresh.client.version())).code).toBe('ECONNRESET');
+    expect((await catchKubeError(fresh.client.version())).code).toBe('ECONNRESET');
     expect(proxy.requests.length).toBe(5);
   });
 
@@ -127,7 +132,7 @@ describe('missing and incomplete responses', () => {
     ['an object without metadata', '{"kind":"Deployment"}'],
   ])('takes %s as a success for passing', async (_name, body) => {
     proxy.fault = () => ({ kind: 'answer', status: 200, body });
-    const error = await failureOf(proxied.client.get(deployments, absent()));
+    const error = await catchKubeError(proxied.client.get(deployments, absent()));
     expect(error).toMatchObject({ status: 0, reason: 'MalformedAnswer' });
     expect(classifyKubeError(error)).toBe('passing');
   });
@@ -135,7 +140,7 @@ describe('missing and incomplete responses', () => {
   it('treats a truncated response as passing', async () => {
     await client.create(deployments, deployment(namespace, 'web'), windlass);
     proxy.fault = () => ({ kind: 'cut', bytes: 50 });
-    const error = await failureOf(proxied.client.get(deployments, { namespace, name: 'web' }));
+    const error = await catchKubeError(proxied.client.get(deployments, { namespace, name: 'web' }));
     expect(error).toMatchObject({ status: 0, reason: 'ConnectionFailed' });
     expect(classifyKubeError(error)).toBe('passing');
   });
@@ -143,21 +148,21 @@ describe('missing and incomplete responses', () => {
   it('limits the bytes of logs', async () => {
     const body = 'x'.repeat(2_000);
     proxy.fault = () => ({ kind: 'answer', status: 200, body });
-    const error = await failureOf(proxied.client.podLogs({ ...absent(), limitBytes: 1_000 }));
+    const error = await catchKubeError(proxied.client.podLogs({ ...absent(), limitBytes: 1_000 }));
     expect(error).toMatchObject({ status: 0, reason: 'AnswerTooLarge' });
   });
 
   it('follows a log until it is refused, aborted or cut off', async () => {
     const follow = async (signal = new AbortController().signal) =>
       (await proxied.client.followPodLogs({ ...absent(), signal }))[Symbol.asyncIterator]();
-    expect(await failureOf(follow())).toMatchObject({ status: 404 });
+    expect(await catchKubeError(follow())).toMatchObject({ status: 404 });
     expect(proxy.requests.at(-1)?.url.search).toBe('?follow=true');
 
     proxy.fault = () => ({ kind: 'answer', status: 200, body: 'größer\n', staysOpen: true });
     const leaving = new AbortController();
     const aborted = await follow(leaving.signal);
     expect((await aborted.next()).value).toBe('größer\n');
-    const next = failureOf(aborted.next());
+    const next = catchKubeError(aborted.next());
     leaving.abort();
     expect(await next).toMatchObject({ status: 0 });
     await eventually(() => expect(proxy.openSockets()).toBe(0));
@@ -165,13 +170,13 @@ describe('missing and incomplete responses', () => {
     const cut = await follow();
     await cut.next();
     proxy.resetAll();
-    expect(await failureOf(cut.next())).toMatchObject({ reason: 'ConnectionFailed' });
+    expect(await catchKubeError(cut.next())).toMatchObject({ reason: 'ConnectionFailed' });
   });
 
   it('returns Retry-After', async () => {
     const headers = { 'retry-after': '7' };
     proxy.fault = () => ({ kind: 'answer', status: 429, body: '', headers });
-    const error = await failureOf(proxied.client.get(deployments, absent()));
+    const error = await catchKubeError(proxied.client.get(deployments, absent()));
     expect(error.retryAfterMs).toBe(7_000);
   });
 
@@ -188,21 +193,21 @@ describe('missing and incomplete responses', () => {
         ? null
         : { kind: 'answer', status: 401, body: '' };
     await writeFile(tokenFile, 'new\n');
-    expect(classifyKubeError(await failureOf(rotating.client.version()))).toBe('passing');
+    expect(classifyKubeError(await catchKubeError(rotating.client.version()))).toBe('passing');
     await rotating.client.version();
   });
 
   it('treats a refused connection and an interrupted TLS handshake as passing', async () => {
     const server = net.createServer((socket) => socket.destroy());
-    const port = await portOf(server);
+    const port = await listenOnFreePort(server);
     const folder = await mkdtemp(path.join(os.tmpdir(), 'windlass-kube-client-'));
     cluster.onClose(() => rm(folder, { recursive: true }));
     const file = await writeKubeconfig(folder, port, {}, 'https');
     const cut = await openTestClient(file);
     cluster.onClose(async () => cut.client.close());
-    expect(classifyKubeError(await failureOf(cut.client.version()))).toBe('passing');
+    expect(classifyKubeError(await catchKubeError(cut.client.version()))).toBe('passing');
     await new Promise((resolve) => server.close(resolve));
-    const error = await failureOf(cut.client.version());
+    const error = await catchKubeError(cut.client.version());
     expect(error.code).toBe('ECONNREFUSED');
     expect(classifyKubeError(error)).toBe('passing');
   });
@@ -212,7 +217,7 @@ describe('missing and incomplete responses', () => {
     await Promise.all(calls);
     expect(proxy.openSockets()).toBe(4);
     proxy.freezeAll();
-    const error = await failureOf(proxied.client.version({ deadlineMs: 300 }));
+    const error = await catchKubeError(proxied.client.version({ deadlineMs: 300 }));
     expect(error.reason).toBe('DeadlineExceeded');
     await proxied.client.version();
     await eventually(() => expect(proxy.openSockets()).toBe(1));
@@ -232,7 +237,7 @@ describe('missing and incomplete responses', () => {
       onward.on('error', () => socket.destroy());
       socket.on('error', () => onward.destroy());
     });
-    const port = await portOf(server);
+    const port = await listenOnFreePort(server);
     cluster.onClose(async () => void server.close());
     const config = new KubeConfig();
     config.loadFromFile(kubeconfigPath);
@@ -255,7 +260,7 @@ describe('missing and incomplete responses', () => {
     await Promise.all([proxied.client.version(), proxied.client.version()]);
     expect(proxy.openSockets()).toBe(2);
     proxy.fault = () => ({ kind: 'hang' });
-    const inFlight = failureOf(proxied.client.version());
+    const inFlight = catchKubeError(proxied.client.version());
     await eventually(() => expect(proxy.requests.length).toBe(3));
     proxied.client.close();
     expect((await inFlight).reason).toBe('ConnectionFailed');

@@ -13,7 +13,7 @@ export {
   type KubeClient,
 } from './kube-client.ts';
 export { isDenied, KubeError } from './kube-error.ts';
-export { KubeconfigError, kubeconfigSourceOf } from './kubeconfig-source.ts';
+export { KubeconfigError, toKubeconfigSource } from './kubeconfig-source.ts';
 export { selectorText } from './label-selector.ts';
 export { logBytesMax } from './limits.ts';
 export { type ListAndWatch, listAndWatch } from './list-and-watch.ts';
@@ -35,4 +35,4 @@ export {
   services,
   statefulSets,
 } from './resources.ts';
-export { userLabelOf } from './user-label.ts';
+export { toUserLabel } from './user-label.ts';

@@ -63,21 +63,21 @@ export function createKnownObjects(): KnownObjects {
 
   const isNews = (watched: WatchedObject): boolean => {
     if (compareResourceVersions(watched.resourceVersion, floor) <= 0) return false;
-    const present = known.get(keyOf(watched));
+    const present = known.get(toKey(watched));
     if (present === undefined) return true;
     return compareResourceVersions(watched.resourceVersion, present.resourceVersion) > 0;
   };
   return {
     event: (type, watched) => {
       if (!isNews(watched)) return null;
-      if (type === 'deleted' && !known.has(keyOf(watched))) {
-        deletedDuringList?.set(keyOf(watched), watched.resourceVersion);
+      if (type === 'deleted' && !known.has(toKey(watched))) {
+        deletedDuringList?.set(toKey(watched), watched.resourceVersion);
         return null;
       }
       return { type, ...watched };
     },
     commit: (change) => {
-      const key = keyOf(change);
+      const key = toKey(change);
       if (change.type === 'deleted') {
         known.delete(key);
         deletedDuringList?.set(key, change.resourceVersion);
@@ -92,7 +92,7 @@ export function createKnownObjects(): KnownObjects {
       deletedDuringList = deleted;
       return {
         item: (watched) => {
-          const key = keyOf(watched);
+          const key = toKey(watched);
           seen.add(key);
           const deletedAt = deleted.get(key);
           if (deletedAt !== undefined && !isNewer(watched, deletedAt)) return null;
@@ -134,6 +134,6 @@ function isNewer(object: { readonly resourceVersion: string }, resourceVersion: 
 }
 
 /** Names and namespaces never contain a slash. */
-function keyOf(object: { readonly namespace: string; readonly name: string }): string {
+function toKey(object: { readonly namespace: string; readonly name: string }): string {
   return `${object.namespace}/${object.name}`;
 }

@@ -12,15 +12,15 @@ import {
 } from './index.ts';
 import type { FaultProxy } from './testing/fault-proxy.ts';
 import {
+  catchKubeError,
   configMap,
   configMaps,
   counted,
   deployment,
-  environmentOf,
-  failureOf,
+  getEnvironment,
+  getVersion,
   inParallel,
   type TestClient,
-  versionOf,
 } from './testing/kube-fixture.ts';
 import { openProxiedCluster, type ProxiedCluster } from './testing/proxied-cluster.ts';
 
@@ -48,13 +48,13 @@ describe('calls on a real API server', () => {
     );
     expect(created.metadata.uid).toBeDefined();
     const read = await client.get(deployments, key);
-    expect(environmentOf(read)).toEqual({ A: '1' });
+    expect(getEnvironment(read)).toEqual({ A: '1' });
     const applied = await client.apply(
       deployments,
       deployment(namespace, 'other', { B: '2' }),
       windlass,
     );
-    expect(environmentOf(applied)).toEqual({ B: '2' });
+    expect(getEnvironment(applied)).toEqual({ B: '2' });
     const patched = await client.jsonPatch(
       deployments,
       key,
@@ -69,7 +69,9 @@ describe('calls on a real API server', () => {
     );
     await client.delete(deployments, key);
     await eventually(async () => {
-      expect(classifyKubeError(await failureOf(client.get(deployments, key)))).toBe('not-found');
+      expect(classifyKubeError(await catchKubeError(client.get(deployments, key)))).toBe(
+        'not-found',
+      );
     });
   });
 
@@ -98,7 +100,7 @@ describe('calls on a real API server', () => {
     expect(all.items.map((item) => item.metadata.name)).toEqual(expect.arrayContaining(names));
     expect(all.items.length).toBe(names.length);
     const bounded = client.listAll(configMaps, { namespace, labelSelector, itemsMax: 11 });
-    expect(await failureOf(bounded)).toMatchObject({ reason: 'AnswerTooLarge' });
+    expect(await catchKubeError(bounded)).toMatchObject({ reason: 'AnswerTooLarge' });
   });
 
   it('restarts a list if its continue token expires', async () => {
@@ -119,7 +121,7 @@ describe('calls on a real API server', () => {
     proxy.fault = (request) =>
       request.url.searchParams.has('continue') ? { kind: 'answer', status: 410, body: '' } : null;
     const never = proxied.client.listAll(configMaps, { namespace, labelSelector });
-    expect(classifyKubeError(await failureOf(never))).toBe('gone');
+    expect(classifyKubeError(await catchKubeError(never))).toBe('gone');
   });
 
   it('checks with dryRun and writes nothing', async () => {
@@ -127,7 +129,7 @@ describe('calls on a real API server', () => {
     await client.create(deployments, deployment(namespace, 'web'), dryRun);
     await client.apply(deployments, deployment(namespace, 'web'), dryRun);
     const get = client.get(deployments, { namespace, name: 'web' });
-    expect(classifyKubeError(await failureOf(get))).toBe('not-found');
+    expect(classifyKubeError(await catchKubeError(get))).toBe('not-found');
   });
 
   it('deletes only what its preconditions name', async () => {
@@ -137,10 +139,10 @@ describe('calls on a real API server', () => {
       { resourceVersion: '1' },
       { uid: '00000000-0000-4000-8000-000000000000' },
     ]) {
-      const error = await failureOf(client.delete(configMaps, key, { preconditions }));
+      const error = await catchKubeError(client.delete(configMaps, key, { preconditions }));
       expect(classifyKubeError(error)).toBe('conflict');
     }
-    await client.delete(configMaps, key, { preconditions: versionOf(created) });
+    await client.delete(configMaps, key, { preconditions: getVersion(created) });
   });
 
   it('can use its connection again after a DELETE with a body', async () => {
@@ -149,12 +151,12 @@ describe('calls on a real API server', () => {
     for (let round = 0; round < 3; round += 1) {
       expect((await client.version()).gitVersion).toMatch(/^v1\./);
       const absent = client.delete(configMaps, { namespace, name: 'absent' });
-      expect((await failureOf(absent)).status).toBe(404);
+      expect((await catchKubeError(absent)).status).toBe(404);
     }
   });
 
   it('reads the logs of a pod', async () => {
-    const error = await failureOf(client.podLogs({ namespace, name: 'absent', tailLines: 5 }));
+    const error = await catchKubeError(client.podLogs({ namespace, name: 'absent', tailLines: 5 }));
     expect(classifyKubeError(error)).toBe('not-found');
     expect(error.operation).toBe(`logs pods ${namespace}/absent`);
   });
@@ -169,9 +171,11 @@ describe('calls on a real API server', () => {
   it('counts its calls by verb, resource and outcome', async () => {
     await client.version();
     await proxied.client.version();
-    await failureOf(proxied.client.get(deployments, { namespace, name: 'absent' }));
+    await catchKubeError(proxied.client.get(deployments, { namespace, name: 'absent' }));
     proxy.fault = () => ({ kind: 'reset' });
-    await failureOf(proxied.client.create(deployments, deployment(namespace, 'web'), windlass));
+    await catchKubeError(
+      proxied.client.create(deployments, deployment(namespace, 'web'), windlass),
+    );
     const of = (labels: string) =>
       counted(proxied.metrics, 'kube_request_duration_seconds_count', labels);
     expect(await of('verb="get",resource="version",code="200"')).toBe(1);
@@ -205,15 +209,15 @@ describe('versions and owners', () => {
       const metadata = { resourceVersion, annotations: { newer: 'yes' } };
       return client.mergePatch(deployments, key, { metadata }, windlass);
     });
-    const late = deployment(namespace, 'web', { A: 'late' }, versionOf(old));
+    const late = deployment(namespace, 'web', { A: 'late' }, getVersion(old));
     const { resourceVersion } = old.metadata;
     const patch = { metadata: { resourceVersion }, spec: { replicas: 9 } };
     const applied = client.apply(deployments, late, { ...windlass, force: true });
-    expect(classifyKubeError(await failureOf(applied))).toBe('conflict');
+    expect(classifyKubeError(await catchKubeError(applied))).toBe('conflict');
     const patched = client.mergePatch(deployments, key, patch, windlass);
-    expect(classifyKubeError(await failureOf(patched))).toBe('conflict');
+    expect(classifyKubeError(await catchKubeError(patched))).toBe('conflict');
     const found = await client.get(deployments, key);
-    expect(environmentOf(found)).toEqual({ A: '1' });
+    expect(getEnvironment(found)).toEqual({ A: '1' });
     expect(found.metadata.annotations).toMatchObject({ newer: 'yes' });
   });
 
@@ -244,22 +248,22 @@ describe('versions and owners', () => {
     );
     await client.delete(deployments, key);
     await eventually(async () => {
-      expect((await failureOf(client.get(deployments, key))).status).toBe(404);
+      expect((await catchKubeError(client.get(deployments, key))).status).toBe(404);
     });
-    const late = deployment(namespace, 'web', { A: 'late' }, versionOf(old));
+    const late = deployment(namespace, 'web', { A: 'late' }, getVersion(old));
     const apply = () => client.apply(deployments, late, { ...windlass, force: true });
-    expect(classifyKubeError(await failureOf(apply()))).toBe('conflict');
-    expect((await failureOf(client.get(deployments, key))).status).toBe(404);
+    expect(classifyKubeError(await catchKubeError(apply()))).toBe('conflict');
+    expect((await catchKubeError(client.get(deployments, key))).status).toBe(404);
     await client.create(deployments, deployment(namespace, 'web', { A: 'new' }), windlass);
-    expect(classifyKubeError(await failureOf(apply()))).toBe('conflict');
-    expect(environmentOf(await client.get(deployments, key))).toEqual({ A: 'new' });
+    expect(classifyKubeError(await catchKubeError(apply()))).toBe('conflict');
+    expect(getEnvironment(await client.get(deployments, key))).toEqual({ A: 'new' });
   });
 });
 
 describe('refusals of a real API server', () => {
   it('already-exists', async () => {
     await client.create(deployments, deployment(namespace, 'web'), windlass);
-    const error = await failureOf(
+    const error = await catchKubeError(
       client.create(deployments, deployment(namespace, 'web'), windlass),
     );
     expect(classifyKubeError(error)).toBe('already-exists');
@@ -271,7 +275,7 @@ describe('refusals of a real API server', () => {
       metadata: { name: 'web', namespace: 'absent' },
     };
     for (const call of [client.create, client.apply]) {
-      const error = await failureOf(call(deployments, elsewhere, windlass));
+      const error = await catchKubeError(call(deployments, elsewhere, windlass));
       expect(classifyKubeError(error)).toBe('final');
       expect(error.message).toBe('namespaces "absent" not found');
     }
@@ -279,7 +283,7 @@ describe('refusals of a real API server', () => {
 
   it('final: an invalid object, with all invalid fields', async () => {
     const object = { metadata: { name: 'Bad_Name', namespace }, spec: {} };
-    const error = await failureOf(client.create(deployments, object, windlass));
+    const error = await catchKubeError(client.create(deployments, object, windlass));
     expect(classifyKubeError(error)).toBe('final');
     expect(error.causes.map((cause) => cause.field)).toContain('metadata.name');
     expect(error.causes.length).toBeGreaterThan(2);
@@ -291,7 +295,7 @@ describe('refusals of a real API server', () => {
   ])('final: an unknown field %s, by name, for create and for apply', async (_where, fields) => {
     const object = { ...deployment(namespace, 'web'), ...fields };
     for (const call of [client.create, client.apply]) {
-      const error = await failureOf(call(deployments, object, windlass));
+      const error = await catchKubeError(call(deployments, object, windlass));
       expect(classifyKubeError(error)).toBe('final');
       expect(error.message).toContain('nope');
     }
@@ -301,7 +305,7 @@ describe('refusals of a real API server', () => {
     // Just above 3 MiB. If a body is much too long, the API server stops reading, and may cut the
     // connection before the client has read the response.
     const object = configMap(namespace, 'big', 'x'.repeat(3 * 1024 * 1024));
-    const error = await failureOf(client.create(configMaps, object, windlass));
+    const error = await catchKubeError(client.create(configMaps, object, windlass));
     expect(classifyKubeError(error)).toBe('final');
   });
 
@@ -309,7 +313,7 @@ describe('refusals of a real API server', () => {
     await client.apply(deployments, deployment(namespace, 'web', { A: '1' }), windlass);
     const other = { fieldManager: 'somebody' };
     const apply = client.apply(deployments, deployment(namespace, 'web', { A: '2' }), other);
-    const error = await failureOf(apply);
+    const error = await catchKubeError(apply);
     expect(classifyKubeError(error)).toBe('conflict');
     expect(error.causes[0]).toMatchObject({
       reason: 'FieldManagerConflict',
@@ -325,13 +329,13 @@ describe('refusals of a real API server', () => {
       kind: 'Thing',
       namespaced: true,
     };
-    const error = await failureOf(client.get(absent, { namespace, name: 'a' }));
+    const error = await catchKubeError(client.get(absent, { namespace, name: 'a' }));
     expect(error.status).toBe(404);
     expect(classifyKubeError(error)).toBe('passing');
   });
 
   it('final: a broken continue token', async () => {
-    const error = await failureOf(client.list(pods, { namespace, continue: 'broken' }));
+    const error = await catchKubeError(client.list(pods, { namespace, continue: 'broken' }));
     expect(classifyKubeError(error)).toBe('final');
   });
 });

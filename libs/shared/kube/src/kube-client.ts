@@ -148,7 +148,7 @@ export async function connectKube(options: KubeClientOptions): Promise<KubeClien
     ...reads(transport),
     ...writes(transport),
     followPodLogs: async (call) =>
-      decode(await transport.stream(followLogsRequest(call, call), limitsOf(call))),
+      decode(await transport.stream(followLogsRequest(call, call), toLimits(call))),
     close: credentials.connections.close,
     internals: { transport, metrics, log: options.log, clock: systemClock },
   };
@@ -161,9 +161,9 @@ function reads(
   'get' | 'list' | 'listAll' | 'listMetadata' | 'podLogs' | 'serves' | 'version'
 > {
   return {
-    get: (resource, options) => transport.call(getCall(resource, options), limitsOf(options)),
+    get: (resource, options) => transport.call(getCall(resource, options), toLimits(options)),
     list: (resource, options) =>
-      readPage(transport, resource, { ...options, metadataOnly: false }, limitsOf(options), {
+      readPage(transport, resource, { ...options, metadataOnly: false }, toLimits(options), {
         limit: options.limit ?? pageLimit,
         continue: options.continue ?? null,
       }),
@@ -174,7 +174,7 @@ function reads(
       const itemsMax = options.itemsMax ?? pageLimit * pagesMax;
       const all = { ...options, metadataOnly: false, itemsMax };
       let items: Kind[] = [];
-      const resourceVersion = await readPages(transport, resource, all, limitsOf(options), {
+      const resourceVersion = await readPages(transport, resource, all, toLimits(options), {
         begin: () => {
           items = [];
         },
@@ -187,7 +187,7 @@ function reads(
     listMetadata: async (resource, options) => {
       const all = { ...options, metadataOnly: true, itemsMax: pageLimit * pagesMax };
       let items: KubeObject[] = [];
-      await readPages(transport, resource, all, limitsOf(options), {
+      await readPages(transport, resource, all, toLimits(options), {
         begin: () => {
           items = [];
         },
@@ -197,20 +197,20 @@ function reads(
       });
       return items;
     },
-    podLogs: async (options) => transport.call(podLogsCall(options, options), limitsOf(options)),
+    podLogs: async (options) => transport.call(podLogsCall(options, options), toLimits(options)),
     serves: async (resource, options = {}) => {
       try {
-        const { resources } = await transport.call(discoveryCall(resource), limitsOf(options));
+        const { resources } = await transport.call(discoveryCall(resource), toLimits(options));
         if (!resources.some(({ name }) => name === resource.plural)) return false;
         const selection = { namespace: options.namespace ?? null, metadataOnly: true };
-        await readPage(transport, resource, selection, limitsOf(options), onePageOfOne);
+        await readPage(transport, resource, selection, toLimits(options), onePageOfOne);
         return true;
       } catch (error) {
         if (error instanceof KubeError && error.status === 404) return false;
         throw error;
       }
     },
-    version: (options = {}) => transport.call(versionCall, limitsOf(options)),
+    version: (options = {}) => transport.call(versionCall, toLimits(options)),
   };
 }
 
@@ -219,15 +219,15 @@ function writes(
 ): Pick<KubeClient, 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'> {
   return {
     create: (resource, object, options) =>
-      transport.call(createCall(resource, object, options), limitsOf(options)),
+      transport.call(createCall(resource, object, options), toLimits(options)),
     apply: (resource, object, options) =>
-      transport.call(applyCall(resource, object, options), limitsOf(options)),
+      transport.call(applyCall(resource, object, options), toLimits(options)),
     jsonPatch: (resource, key, operations, options) =>
-      transport.call(patchCall('json', resource, key, operations, options), limitsOf(options)),
+      transport.call(patchCall('json', resource, key, operations, options), toLimits(options)),
     mergePatch: (resource, key, patch, options) =>
-      transport.call(patchCall('merge', resource, key, patch, options), limitsOf(options)),
+      transport.call(patchCall('merge', resource, key, patch, options), toLimits(options)),
     delete: async (resource, key, options = {}) => {
-      const left = await transport.call(deleteCall(resource, key, options), limitsOf(options));
+      const left = await transport.call(deleteCall(resource, key, options), toLimits(options));
       // For some kinds, the response contains the deleted object.
       return left.metadata?.deletionTimestamp === undefined ? null : left;
     },
@@ -242,6 +242,6 @@ async function* decode(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   for await (const chunk of chunks) yield decoder.write(chunk);
 }
 
-function limitsOf({ deadlineMs = callDeadlineDefaultMs, signal }: CallOptions): Limits {
+function toLimits({ deadlineMs = callDeadlineDefaultMs, signal }: CallOptions): Limits {
   return { deadlineMs, signal: signal ?? null };
 }

@@ -123,7 +123,7 @@ export function errorFromStatus(
       reason: cause.reason ?? '',
       message: cause.message ?? '',
     })),
-    about: aboutOf(subject, details),
+    about: classifyDetails(subject, details),
     retryAfterMs:
       fallback.retryAfterMs ??
       (typeof retryAfterSeconds === 'number' ? retryAfterSeconds * 1_000 : null),
@@ -157,7 +157,7 @@ export function errorWithoutResponse(
       status: 0,
       reason,
       message: `${describeCall(subject)}: ${message}`,
-      code: codeOf(cause),
+      code: findSystemCode(cause),
     },
     cause === undefined ? undefined : { cause },
   );
@@ -169,7 +169,10 @@ export function codeLabel(error: KubeError): string {
 }
 
 /** This field contains the resource in some responses, and the kind in others. */
-function aboutOf(subject: CallSubject, details: KubeStatus['details']): 'object' | 'other' | null {
+function classifyDetails(
+  subject: CallSubject,
+  details: KubeStatus['details'],
+): 'object' | 'other' | null {
   if (details?.name === undefined || details.kind === undefined) return null;
   const names = [subject.resource, subject.kind];
   return names.includes(details.kind) ? 'object' : 'other';
@@ -193,7 +196,7 @@ function retryAfterMs(header: unknown): number | null {
   return Number(header) * 1_000;
 }
 
-function codeOf(cause: unknown): string | null {
+function findSystemCode(cause: unknown): string | null {
   if (!(cause instanceof Error) || !('code' in cause)) return null;
   return typeof cause.code === 'string' ? cause.code : null;
 }

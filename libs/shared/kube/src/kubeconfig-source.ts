@@ -13,7 +13,7 @@ export class KubeconfigError extends Error {
 }
 
 /** The cluster from an app's settings (`kubeSettings` of @windlass/config). */
-export function kubeconfigSourceOf(settings: {
+export function toKubeconfigSource(settings: {
   readonly kubeconfig: string | null;
   readonly kubeContext: string | null;
 }): KubeconfigSource {

@@ -1,7 +1,7 @@
 import type { LabelSelector } from '@windlass/kube-types';
 
 /** Selects the objects that have all these labels. */
-function selectorOf(labels: Readonly<Record<string, string>>): string {
+function formatLabels(labels: Readonly<Record<string, string>>): string {
   return Object.entries(labels)
     .map(([name, value]) => `${name}=${value}`)
     .join();
@@ -17,5 +17,5 @@ export function selectorText({
     if (operator === 'DoesNotExist') return `!${key}`;
     return `${key} ${operator.toLowerCase()} (${values.join()})`;
   });
-  return [selectorOf(matchLabels), ...expressions].filter((part) => part !== '').join();
+  return [formatLabels(matchLabels), ...expressions].filter((part) => part !== '').join();
 }

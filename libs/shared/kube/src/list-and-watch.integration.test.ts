@@ -71,15 +71,15 @@ function status(code: number, reason: string): string {
 
 /** Number of restarts for one reason, or for all. */
 function restarts(reason?: string): Promise<number> {
-  return counted(proxied.metrics, 'kube_watch_restarts_total', labelOf(reason));
+  return counted(proxied.metrics, 'kube_watch_restarts_total', formatLabel(reason));
 }
 
 /** Number of lists for one reason, or for all. */
 function lists(reason?: string): Promise<number> {
-  return counted(proxied.metrics, 'kube_watch_lists_total', labelOf(reason));
+  return counted(proxied.metrics, 'kube_watch_lists_total', formatLabel(reason));
 }
 
-function labelOf(reason: string | undefined): string {
+function formatLabel(reason: string | undefined): string {
   return reason === undefined ? '' : `reason="${reason}"`;
 }
 

@@ -9,7 +9,7 @@ import { getCall } from './calls.ts';
 import { openCredentials } from './credentials.ts';
 import { type Secret, secrets } from './index.ts';
 import { kubeMetrics } from './kube-metrics.ts';
-import { failureOf, openTestClient } from './testing/kube-fixture.ts';
+import { catchKubeError, openTestClient } from './testing/kube-fixture.ts';
 import { createTransport } from './transport.ts';
 
 async function openCluster() {
@@ -39,7 +39,7 @@ it('logs in with the files of a pod, as its service account', async () => {
   onTestFinished(credentials.connections.close);
   const transport = createTransport(credentials, kubeMetrics(createMetrics('test')));
   const call = getCall(secrets, { namespace, name: 'account' });
-  const denial = await failureOf(transport.call(call, { deadlineMs: 15_000, signal: null }));
+  const denial = await catchKubeError(transport.call(call, { deadlineMs: 15_000, signal: null }));
   expect(denial.message).toContain(`User "system:serviceaccount:${namespace}:default"`);
 });
 
@@ -54,7 +54,9 @@ it('checks the certificate of the API server against tls-server-name', async () 
     return client.version();
   };
   await getVersion('localhost');
-  expect((await failureOf(getVersion('other.example'))).code).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
+  expect((await catchKubeError(getVersion('other.example'))).code).toBe(
+    'ERR_TLS_CERT_ALTNAME_INVALID',
+  );
 });
 
 /** The files that a kubelet would mount. Kubernetes writes the same to a Secret of this type. */

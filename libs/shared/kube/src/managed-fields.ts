@@ -28,7 +28,7 @@ export function outsideChanges(
   return (metadata.managedFields ?? [])
     .filter(({ manager, subresource }) => manager !== ourManager && subresource !== 'status')
     .map(({ manager = '', time = null, fieldsV1 = {} }) => {
-      const fields = pathsOf(fieldsV1, '').filter((path) => !kept.test(path));
+      const fields = listPaths(fieldsV1, '').filter((path) => !kept.test(path));
       return { manager, at: time, fields: fields.slice(0, fieldsMax) };
     })
     .filter(({ fields }) => fields.length > 0)
@@ -49,15 +49,15 @@ export function ownsField(
 }
 
 /** Leaves of a set. `f:name` is a field, `k:{…}` a list item by its keys, `v:…` by its value. */
-function pathsOf(fields: FieldSet, parent: string): readonly string[] {
+function listPaths(fields: FieldSet, parent: string): readonly string[] {
   const members = Object.entries(fields).filter(([name]) => name !== '.');
   if (members.length === 0) return [parent];
   return members.flatMap(([name, member]) =>
-    pathsOf(member, `${parent}${segmentOf(name, parent)}`),
+    listPaths(member, `${parent}${formatSegment(name, parent)}`),
   );
 }
 
-function segmentOf(name: string, parent: string): string {
+function formatSegment(name: string, parent: string): string {
   const text = name.slice(2);
   if (name.startsWith('f:')) return parent === '' ? text : `.${text}`;
   if (!name.startsWith('k:')) return `[${text}]`;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
-  apiVersionOf,
   collectionPath,
   deployments,
+  getApiVersion,
   namespaces,
   objectPath,
   pods,
@@ -14,8 +14,8 @@ describe('paths of resources', () => {
     expect(collectionPath(deployments, 'default')).toBe(
       '/apis/apps/v1/namespaces/default/deployments',
     );
-    expect(apiVersionOf(pods)).toBe('v1');
-    expect(apiVersionOf(deployments)).toBe('apps/v1');
+    expect(getApiVersion(pods)).toBe('v1');
+    expect(getApiVersion(deployments)).toBe('apps/v1');
   });
 
   it('omits the namespace for all namespaces, and for resources without one', () => {

@@ -106,7 +106,7 @@ export const namespaces: Resource = {
 };
 
 /** Value of an object's apiVersion field. */
-export function apiVersionOf(resource: Resource): string {
+export function getApiVersion(resource: Resource): string {
   return resource.group === '' ? resource.version : `${resource.group}/${resource.version}`;
 }
 

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { userLabelValue } from '@windlass/base';
 
-export function userLabelOf(userId: string): string {
+export function toUserLabel(userId: string): string {
   return userLabelValue(userId, (text) => hash('sha256', text, 'hex'));
 }

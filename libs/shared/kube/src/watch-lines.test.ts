@@ -9,7 +9,7 @@ function eventLine(type: string, name: string): string {
   return JSON.stringify({ type, object: { kind: 'PartialObjectMetadata', metadata } });
 }
 
-function linesOf(chunks: readonly Buffer[], bytesMax?: number): readonly string[] {
+function splitLines(chunks: readonly Buffer[], bytesMax?: number): readonly string[] {
   const split = createLineSplitter(bytesMax);
   return chunks.flatMap((chunk) => {
     const lines = split(chunk);
@@ -26,12 +26,12 @@ describe('the line splitter', () => {
 
   it('returns the same lines wherever the bytes are split', () => {
     for (let at = 0; at <= bytes.length; at += 1) {
-      expect(linesOf([bytes.subarray(0, at), bytes.subarray(at)])).toEqual(expected);
+      expect(splitLines([bytes.subarray(0, at), bytes.subarray(at)])).toEqual(expected);
     }
   });
 
   it('returns the same lines byte by byte', () => {
-    expect(linesOf(Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual(expected);
+    expect(splitLines(Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual(expected);
   });
 
   it('refuses a line over the limit, complete or split', () => {

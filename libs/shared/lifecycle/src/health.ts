@@ -100,7 +100,7 @@ async function report(checks: Checks): Promise<HealthReport> {
   const inOrder = [...checks].toSorted(([left], [right]) => (left < right ? -1 : 1));
   const outcomes = await Promise.all(
     inOrder.map(async ([name, { run, isOptional }]) => {
-      return { name, isOptional, health: await outcomeOf(name, run) };
+      return { name, isOptional, health: await runCheck(name, run) };
     }),
   );
   return {
@@ -109,7 +109,7 @@ async function report(checks: Checks): Promise<HealthReport> {
   };
 }
 
-async function outcomeOf(name: string, run: () => Promise<unknown>): Promise<ComponentHealth> {
+async function runCheck(name: string, run: () => Promise<unknown>): Promise<ComponentHealth> {
   try {
     await withDeadline(run(), healthCheckDeadlineMs, `the health check of ${name}`);
     return { ok: true };

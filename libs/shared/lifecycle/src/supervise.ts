@@ -23,7 +23,7 @@ export async function superviseLoop(
   let failures = 0;
   while (!signal.aborted) {
     const startedMs = performance.now();
-    const failure = await endingOf(fn, signal);
+    const failure = await runOnce(fn, signal);
     if (signal.aborted) {
       if (failure !== null) log.debug('loop_stopped', { loop: name, error: failure.error });
       return;
@@ -38,7 +38,7 @@ export async function superviseLoop(
 }
 
 /** The error of the run; null if it returned. */
-async function endingOf(
+async function runOnce(
   fn: (signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
 ): Promise<{ readonly error: unknown } | null> {

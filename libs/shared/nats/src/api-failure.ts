@@ -52,7 +52,7 @@ export function apiFailure(error: unknown): ApiFailure {
   const message = error instanceof Error ? error.message : String(error);
   const fromServer = error instanceof NatsError ? error.api_error?.description : undefined;
   const reason = fromServer ?? explanations.get(message) ?? message;
-  return { kind: kindOf(error), message: reason, error };
+  return { kind: classifyError(error), message: reason, error };
 }
 
 /** For these errors, the client's message is only a code. */
@@ -61,7 +61,7 @@ const explanations: ReadonlyMap<string, string> = new Map([
   [ErrorCode.Timeout, 'JetStream did not respond in time'],
 ]);
 
-function kindOf(error: unknown): ApiFailure['kind'] {
+function classifyError(error: unknown): ApiFailure['kind'] {
   if (!(error instanceof NatsError)) return 'refused';
   const api = error.api_error;
   if (api !== undefined) {

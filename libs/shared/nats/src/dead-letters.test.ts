@@ -1,6 +1,6 @@
 import { DeploymentWakeSchema, RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import { describe, expect, it } from 'vitest';
-import { deadLetterOf } from './dead-letters.ts';
+import { toDeadLetter } from './dead-letters.ts';
 import { encodeMessage } from './message.ts';
 
 const received = {
@@ -14,14 +14,14 @@ const received = {
   storedAtMs: 0,
 };
 
-describe('deadLetterOf', () => {
+describe('toDeadLetter', () => {
   it('includes the deployment, its request and revision if the message has them', () => {
     const revision = encodeMessage(RevisionWakeSchema, {
       identifier: 'web',
       requestId: 'r',
       revision: 3n,
     });
-    expect(deadLetterOf({ ...received, ...revision }, 'no', 4)).toMatchObject({
+    expect(toDeadLetter({ ...received, ...revision }, 'no', 4)).toMatchObject({
       identifier: 'web',
       requestId: 'r',
       revision: 3n,
@@ -29,7 +29,7 @@ describe('deadLetterOf', () => {
       attempts: 4,
     });
     const sync = encodeMessage(DeploymentWakeSchema, { namespace: 'default', name: 'api' });
-    expect(deadLetterOf({ ...received, ...sync }, 'no', 4)).toMatchObject({
+    expect(toDeadLetter({ ...received, ...sync }, 'no', 4)).toMatchObject({
       identifier: 'api',
       revision: 0n,
     });
@@ -37,7 +37,7 @@ describe('deadLetterOf', () => {
 
   it('keeps the bytes of a message that can not be read', () => {
     const payload = Uint8Array.of(0xff, 0x01);
-    expect(deadLetterOf({ ...received, type: 'other', payload }, 'no', 1)).toMatchObject({
+    expect(toDeadLetter({ ...received, type: 'other', payload }, 'no', 1)).toMatchObject({
       identifier: '',
       payload,
     });
@@ -45,6 +45,6 @@ describe('deadLetterOf', () => {
 
   it('cuts a reason that would not fit', () => {
     const message = { ...received, type: '', payload: new Uint8Array() };
-    expect(deadLetterOf(message, 'x'.repeat(100_000), 1).reason).toHaveLength(8_192);
+    expect(toDeadLetter(message, 'x'.repeat(100_000), 1).reason).toHaveLength(8_192);
   });
 });

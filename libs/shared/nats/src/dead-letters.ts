@@ -25,7 +25,7 @@ const revisionSource = 'revision';
  *
  * @param attempts number of tries, at least 0
  */
-export function deadLetterOf(
+export function toDeadLetter(
   message: ReceivedMessage,
   reason: string,
   attempts: number,
@@ -38,12 +38,12 @@ export function deadLetterOf(
     payload: message.payload,
     reason: reason.slice(0, reasonLengthMax),
     attempts,
-    ...deploymentOf(message),
+    ...getDeploymentFields(message),
     givenUpAt: timestampFromMs(systemClock.nowMs()),
   });
 }
 
-function deploymentOf(message: ReceivedMessage) {
+function getDeploymentFields(message: ReceivedMessage) {
   const revision = decodeMessage(RevisionWakeSchema, message);
   if (revision.ok) {
     const { identifier, requestId, revision: number } = revision.value;

@@ -4,13 +4,13 @@
  */
 export { type ActivityPublisher, createActivityPublisher } from './activity.ts';
 export { type Bus, connectNats } from './connection/bus.ts';
-export { natsOptionsOf } from './connection/options-of.ts';
+export { toNatsOptions } from './connection/options-of.ts';
 
 export { type Consumption, consume } from './consume/consume.ts';
 
 export { typedHandler } from './consume/typed.ts';
 export type { Verdict } from './consume/verdict.ts';
-export { deadLetterOf, publishDeadLetter } from './dead-letters.ts';
+export { publishDeadLetter, toDeadLetter } from './dead-letters.ts';
 export { watchMaxDeliveries } from './max-deliveries.ts';
 export {
   type CoreMessage,

@@ -3,7 +3,7 @@ import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 import { eventually } from '@windlass/testkit';
 import { AckPolicy, nanos } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { deadLetterOf, publishDeadLetter } from './dead-letters.ts';
+import { publishDeadLetter, toDeadLetter } from './dead-letters.ts';
 import { watchMaxDeliveries } from './max-deliveries.ts';
 import { decodeMessage, type ReceivedMessage } from './message.ts';
 import { StreamKind, streamName } from './names.ts';
@@ -11,7 +11,7 @@ import { publish } from './publish/publish.ts';
 import {
   afterTest,
   consumeRevisions,
-  managerOf,
+  getManager,
   streamState,
   testStack,
   wake,
@@ -20,7 +20,7 @@ import {
 async function setUp() {
   const { bus, prefix } = await testStack();
   const stream = streamName(prefix, StreamKind.Revisions);
-  const manager = await managerOf(bus);
+  const manager = await getManager(bus);
   await manager.consumers.add(stream, {
     durable_name: 'worker',
     ack_policy: AckPolicy.Explicit,
@@ -65,7 +65,7 @@ describe('watchMaxDeliveries', () => {
     // This is why watchMaxDeliveries is needed: the work queue keeps the message forever.
     expect(await messages('REVISIONS')).toBe(1);
     watch((message, reason, attempts) =>
-      publishDeadLetter(bus, prefix, deadLetterOf(message, reason, attempts)),
+      publishDeadLetter(bus, prefix, toDeadLetter(message, reason, attempts)),
     );
     await eventually(async () => expect(await messages('REVISIONS')).toBe(0));
     await eventually(async () => expect(await messages('ADVISORIES')).toBe(0));

@@ -54,8 +54,8 @@ describe('names', () => {
       ['a', 'b.c'],
       ['A', 'b_c'],
     ];
-    for (const nameOf of [recordStreamName, patterns.records]) {
-      const names = sources.map((source) => nameOf('windlass', ...source));
+    for (const getName of [recordStreamName, patterns.records]) {
+      const names = sources.map((source) => getName('windlass', ...source));
       expect(new Set(names).size).toBe(sources.length);
     }
     expect(recordStreamName('windlass', 'to-nats', 'orders.eu')).toBe(

@@ -74,7 +74,7 @@ export const subjects = {
    * (docs/design-decisions/0018-subject-is-the-fence.md).
    */
   record: (prefix: string, application: string, kinesisStream: string, shardId: string) =>
-    `${recordsOf(prefix, application, kinesisStream)}.${awsToken(shardId)}`,
+    `${getRecordsPrefix(prefix, application, kinesisStream)}.${awsToken(shardId)}`,
   /** Wakes the lease consumers of an application. Core NATS, not stored. */
   leases: (prefix: string, application: string) =>
     `${checkedPrefix(prefix)}.streams.leases.${awsToken(application)}`,
@@ -91,7 +91,7 @@ export const patterns = {
   sync: (prefix: string) => `${checkedPrefix(prefix)}.deployments.sync.*.*`,
   databases: (prefix: string) => `${checkedPrefix(prefix)}.databases.wake.*`,
   records: (prefix: string, application: string, kinesisStream: string) =>
-    `${recordsOf(prefix, application, kinesisStream)}.*`,
+    `${getRecordsPrefix(prefix, application, kinesisStream)}.*`,
   allRecords: (prefix: string) => `${checkedPrefix(prefix)}.streams.records.>`,
   workerStatuses: (prefix: string) => `${checkedPrefix(prefix)}.streams.status.*`,
   deadLetters: (prefix: string) => `${checkedPrefix(prefix)}.deadletters.>`,
@@ -99,7 +99,7 @@ export const patterns = {
   maxDeliveries: (stream: string) => `$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.${stream}.>`,
 } as const;
 
-function recordsOf(prefix: string, application: string, kinesisStream: string): string {
+function getRecordsPrefix(prefix: string, application: string, kinesisStream: string): string {
   const source = `${awsToken(application)}.${awsToken(kinesisStream)}`;
   return `${checkedPrefix(prefix)}.streams.records.${source}`;
 }

@@ -7,7 +7,7 @@ import { assert } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Batcher, createBatcher } from '@windlass/lifecycle';
 import type { Metrics } from '@windlass/telemetry';
-import { convertError, sqlStateOf } from './errors.ts';
+import { convertError, getSqlState } from './errors.ts';
 import { retryRaces } from './query.ts';
 
 /**
@@ -98,5 +98,5 @@ async function runIsolated<In, Out>(
 
 /** PostgreSQL answered, and the error isn't temporary, so an item is invalid. */
 function isItemsFault(error: unknown): boolean {
-  return sqlStateOf(error) !== null && !isTransient(convertError(error));
+  return getSqlState(error) !== null && !isTransient(convertError(error));
 }

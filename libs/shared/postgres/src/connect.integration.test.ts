@@ -2,19 +2,19 @@ import { join } from 'node:path';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import {
   eventually,
+  getServerTls,
   type OwnServer,
   ownServer,
   type RunningPostgres,
   startPostgres,
   temporaryFolder,
-  tlsOf,
   writeCertificates,
 } from '@windlass/testkit';
 import type { PoolClient } from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connectPostgres, type Postgres } from './connect.ts';
 import type { PostgresTls } from './connection-options.ts';
-import { sqlStateOf } from './errors.ts';
+import { getSqlState } from './errors.ts';
 import { migrate } from './migrate/index.ts';
 import {
   connectForTest,
@@ -49,7 +49,7 @@ describe('connectPostgres', () => {
       other.prisma.$transaction((client) => client.$executeRawUnsafe(sql));
     await run('SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY');
     const write = () => run(`INSERT INTO users (id) VALUES ('standby') ON CONFLICT DO NOTHING`);
-    expect(await write().catch(sqlStateOf)).toBe('25006');
+    expect(await write().catch(getSqlState)).toBe('25006');
     await write();
     await other.close();
   });
@@ -106,7 +106,7 @@ describe('TLS', () => {
     });
     await writeCertificates(join(folder.path, 'other'), { servers: [], clients: {} });
     server = await ownServer(startPostgres, {
-      tls: tlsOf(directory, 'postgres', { mutual: true }),
+      tls: getServerTls(directory, 'postgres', { mutual: true }),
     });
   });
   afterEach(async () => {

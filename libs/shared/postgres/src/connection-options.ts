@@ -12,7 +12,7 @@ export type PostgresTls = {
 };
 
 /** The connection options from an app's settings (`postgresSettings` of @windlass/config). */
-export function postgresOptionsOf(settings: {
+export function toPostgresOptions(settings: {
   readonly databaseUrl: string;
   readonly databasePoolMax: number;
   readonly databaseTlsCaFile: string | null;

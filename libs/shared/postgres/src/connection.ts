@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Pool, QueryConfig, QueryResult } from 'pg';
-import { convertError, sqlStateOf } from './errors.ts';
+import { convertError, getSqlState } from './errors.ts';
 import { discardOldPlans, getBegin, isDirect } from './session.ts';
 
 export type Connection = {
@@ -44,7 +44,7 @@ const readOnlyState = '25006';
 
 /** Whether the connection must be closed without a rollback. */
 function isFatal(error: unknown): boolean {
-  const state = sqlStateOf(error);
+  const state = getSqlState(error);
   // Without a response, another statement would wait behind the one that hangs.
   return state === null ? convertError(error) !== error : state === readOnlyState;
 }

@@ -1,7 +1,7 @@
 import { isTransient, WindlassError } from '@windlass/errors';
 import { DatabaseError } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { convertError, DriverError, sqlStateOf } from './errors.ts';
+import { convertError, DriverError, getSqlState } from './errors.ts';
 
 function serverError(code: string): DatabaseError {
   const error = new DatabaseError('message', 1, 'error');
@@ -59,7 +59,7 @@ describe('convertError', () => {
 
   it('looks into what Prisma wraps', () => {
     const cause = serverError('57P01');
-    expect(sqlStateOf(new DriverError(cause))).toBe('57P01');
+    expect(getSqlState(new DriverError(cause))).toBe('57P01');
     expect(convertError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
     const timedOut = Object.assign(new Error('prisma'), { code: 'P2028' });
     expect(convertError(timedOut)).toMatchObject({ code: 'unavailable' });

@@ -60,7 +60,7 @@ function unwrap(error: unknown): unknown {
 }
 
 /** The SQLSTATE of an error from `pg` or Prisma. Null if there is none. */
-export function sqlStateOf(thrown: unknown): string | null {
+export function getSqlState(thrown: unknown): string | null {
   const error = unwrap(thrown);
   if (!(error instanceof Error)) return null;
   const code: unknown = 'code' in error ? error.code : null;
@@ -73,7 +73,7 @@ export function sqlStateOf(thrown: unknown): string | null {
 export function convertError(thrown: unknown): unknown {
   const error = unwrap(thrown);
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
-  const state = sqlStateOf(error);
+  const state = getSqlState(error);
   if (state !== null && unstorableStates.has(state)) return unstorableText(error);
   const problem = findProblem(error);
   if (problem === null && !isTransientError(error, state)) return error;

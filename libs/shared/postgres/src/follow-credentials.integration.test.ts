@@ -2,7 +2,7 @@ import { createMetrics } from '@windlass/telemetry';
 import { eventually, ownServer, startPostgres } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { connectPostgres } from './connect.ts';
-import { postgresOptionsOf } from './connection-options.ts';
+import { toPostgresOptions } from './connection-options.ts';
 import { quietLog } from './testing/test-database.ts';
 
 it('opens new connections with a rotated URL, and then closes the old ones', async () => {
@@ -15,7 +15,7 @@ it('opens new connections with a rotated URL, and then closes the old ones', asy
     databaseTlsKeyFile: null,
   };
   const deps = { log: quietLog, metrics: createMetrics('test') };
-  const { pool, close } = await connectPostgres({ ...postgresOptionsOf(settings), ...deps });
+  const { pool, close } = await connectPostgres({ ...toPostgresOptions(settings), ...deps });
   onTestFinished(() => close().then(server.drop));
   const old = await pool.connect();
   await old.query("CREATE ROLE rotated LOGIN PASSWORD 'new'");

@@ -5,7 +5,7 @@
  * Read next: connect.ts, journal/contract.ts, docs/schema.md.
  */
 export { connectPostgres, type Postgres } from './connect.ts';
-export { postgresOptionsOf } from './connection-options.ts';
+export { toPostgresOptions } from './connection-options.ts';
 export * from './contract.ts';
 export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';

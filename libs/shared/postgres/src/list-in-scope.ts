@@ -87,7 +87,7 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const keysWith = (column: string, value: string) => `(
     ${keys} AND ${alias}.${column} = ANY(ARRAY[${value}])
      ORDER BY ${alias}.${column} ${order}, ${key} ${order} LIMIT ${limit})`;
-  const places = placesOf(scope, namespaces);
+  const places = findSources(scope, namespaces);
   const inNamespaces = (names: string) => `
     SELECT found.* FROM unnest(${names}) AS place,
            LATERAL ${keysWith('namespace', 'place')} found`;
@@ -112,7 +112,7 @@ ${list.select}
 }
 
 /** Where the rows of a scope can be, if only those in the `requested` namespaces count. Null: anywhere. */
-function placesOf({ userId, teams }: Scope, requested: readonly string[] | undefined) {
+function findSources({ userId, teams }: Scope, requested: readonly string[] | undefined) {
   if (userId === null)
     return requested === undefined ? null : { ownRows: false, namespaces: requested };
   const { own = [], all = [] } = teams ?? {};

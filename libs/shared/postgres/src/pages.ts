@@ -4,7 +4,7 @@ import { WindlassError } from '@windlass/errors';
 import type { Page, PageInput, PageKey } from './contract.ts';
 
 /** A page from rows that were read with `take: limit + 1`. @param key of the last item of a page */
-export function pageOf<Row, Item>(
+export function toPage<Row, Item>(
   rows: readonly Row[],
   { limit }: PageInput,
   item: (row: Row) => Item,

@@ -1,6 +1,6 @@
 /** Helpers for raw SQL and transactions. The store converts their errors later (bind.ts). */
 import { assert } from '@windlass/base';
-import { sqlStateOf } from './errors.ts';
+import { getSqlState } from './errors.ts';
 import type { Prisma } from './generated/client.ts';
 
 /** Prisma's client, or one of its transactions. */
@@ -32,7 +32,7 @@ export async function retryRaces<Value>(work: () => Promise<Value>): Promise<Val
     try {
       return await work();
     } catch (error) {
-      if (attempts === raceAttemptsMax || !raceStates.has(sqlStateOf(error) ?? '')) throw error;
+      if (attempts === raceAttemptsMax || !raceStates.has(getSqlState(error) ?? '')) throw error;
     }
   }
 }

@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
-const memberOf = (...own: string[]): Scope => ({
+const createMemberScope = (...own: string[]): Scope => ({
   userId: 'alice',
   teams: { own, all: ['shop', 'blog', 'busy'] },
 });
@@ -29,9 +29,13 @@ describe('a scope', () => {
 
   it.each([
     ['without teams', { userId: 'alice' }, [...outsideTeams, 'alice in shop', 'alice in blog']],
-    ['of a member', memberOf('shop'), [...outsideTeams, ...inShop]],
-    ['of a member of two teams', memberOf('shop', 'blog'), [...outsideTeams, ...inShop, ...inBlog]],
-    ['of somebody who left', memberOf(), outsideTeams],
+    ['of a member', createMemberScope('shop'), [...outsideTeams, ...inShop]],
+    [
+      'of a member of two teams',
+      createMemberScope('shop', 'blog'),
+      [...outsideTeams, ...inShop, ...inBlog],
+    ],
+    ['of somebody who left', createMemberScope(), outsideTeams],
   ])('%s has the same rows in SQL and in TypeScript, on any page', async (_who, scope, targets) => {
     const all = await db.journal.listAudit({ userId: null }, {}, { limit: 100, after: null });
     const expected = all.items.filter((row) => isInScope(scope, row));
@@ -54,16 +58,22 @@ describe('a list', () => {
       INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, at)
       SELECT 'carol', 'user', 'test', 'at ' || second, 'shop', '', '2100-01-01Z'::timestamptz + second * interval '1 s'
         FROM unnest(ARRAY[3, 1, 2]) second`);
-    const targetsOf = async (filter: AuditFilter) => {
-      const page = await db.journal.listAudit(memberOf('shop'), filter, { limit: 10, after: null });
+    const listTargets = async (filter: AuditFilter) => {
+      const page = await db.journal.listAudit(createMemberScope('shop'), filter, {
+        limit: 10,
+        after: null,
+      });
       return page.items.map(({ target }) => target);
     };
-    expect(await targetsOf({ user: 'bob' })).toEqual(['bob in shop']);
-    expect(await targetsOf({ target: 'bob in shop' })).toEqual(['bob in shop']);
-    expect(await targetsOf({ target: 'bob in shop', user: 'alice' })).toEqual([]);
-    expect(await targetsOf({ target: 'bob in blog' })).toEqual([]);
-    expect(await targetsOf({ since: new Date('2100-01-01T00:00:02Z') })).toEqual(['at 2', 'at 3']);
-    expect(await targetsOf({ since: new Date('2100-01-01T00:00:04Z') })).toEqual([]);
+    expect(await listTargets({ user: 'bob' })).toEqual(['bob in shop']);
+    expect(await listTargets({ target: 'bob in shop' })).toEqual(['bob in shop']);
+    expect(await listTargets({ target: 'bob in shop', user: 'alice' })).toEqual([]);
+    expect(await listTargets({ target: 'bob in blog' })).toEqual([]);
+    expect(await listTargets({ since: new Date('2100-01-01T00:00:02Z') })).toEqual([
+      'at 2',
+      'at 3',
+    ]);
+    expect(await listTargets({ since: new Date('2100-01-01T00:00:04Z') })).toEqual([]);
   });
 
   it('reads few rows, even if nearly all are in other namespaces', async () => {
@@ -84,10 +94,10 @@ describe('a list', () => {
       // The counters of a transaction are up to date at once.
       await single.pool.query('BEGIN');
       const journal = createJournal(single);
-      const pipeline = { ...memberOf('busy'), userId: 'pipeline' };
+      const pipeline = { ...createMemberScope('busy'), userId: 'pipeline' };
       for (const mode of ['force_custom_plan', 'force_generic_plan']) {
         await single.pool.query(`SET plan_cache_mode = ${mode}`);
-        for (const scope of [memberOf('shop', 'blog'), pipeline, { userId: null }]) {
+        for (const scope of [createMemberScope('shop', 'blog'), pipeline, { userId: null }]) {
           await journal.listAudit(scope, {}, { limit: 10, after: null });
           await journal.listAudit(scope, {}, { limit: 10, after: { after: '99', id: '99' } });
           for (const filter of filters) {

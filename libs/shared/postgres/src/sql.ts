@@ -7,12 +7,12 @@ export {
   recordClusterReading,
 } from './cluster-readings.ts';
 export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
-export { sqlStateOf } from './errors.ts';
+export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
 export { listInScope, type ScopedList } from './list-in-scope.ts';
 export { lockUsers } from './lock-users.ts';
-export { afterNumber, afterUuid, pageOf } from './pages.ts';
+export { afterNumber, afterUuid, toPage } from './pages.ts';
 export { type Queryable, queryOne, retryRaces } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
 export { inScope, scopeValues } from './scope.ts';

@@ -87,7 +87,7 @@ describe('the level', () => {
   });
 });
 
-function textOf(fields: LogFields, event: 'info' | 'error' = 'info'): string {
+function logAsText(fields: LogFields, event: 'info' | 'error' = 'info'): string {
   const lines: string[] = [];
   logInto(lines, 'text')[event]('something_happened', fields);
   return lines.join('');
@@ -113,22 +113,22 @@ describe('a text line', () => {
     [['x', 1], 'a=["x",1]'],
     [{ b: { c: 1 } }, 'a={"b":{"c":1}}'],
   ])('writes %j as %s', (value, expected) => {
-    expect(textOf({ a: value })).toBe(`something_happened ${expected}\n`);
+    expect(logAsText({ a: value })).toBe(`something_happened ${expected}\n`);
   });
 
   it('shows an error with its causes on one line, and its stack below', () => {
     const error = new Error('no connection', { cause: new TypeError('bad address') });
-    const [line, frame] = textOf({ error }, 'error').split('\n');
+    const [line, frame] = logAsText({ error }, 'error').split('\n');
     expect(line).toBe(
       'something_happened error="Error: no connection <- TypeError: bad address" level=error',
     );
     expect(frame).toMatch(/^ {4}at /);
-    expect(textOf({ error }).split('\n')).toHaveLength(2);
+    expect(logAsText({ error }).split('\n')).toHaveLength(2);
   });
 });
 
 /** The standard output of a process that runs this script. */
-function outputOf(script: string): Promise<string> {
+function runScript(script: string): Promise<string> {
   const source = `
     import { createLog } from ${JSON.stringify(new URL('index.ts', import.meta.url).href)};
     const log = createLog({ app: 'demo', level: 'info', format: 'json' });
@@ -150,9 +150,11 @@ function numbersIn(lines: string): readonly unknown[] {
 describe('at the exit of the process', () => {
   it('every line is written, in order', { timeout: 100_000 }, async () => {
     const [atExit, afterThrow, large] = await Promise.all([
-      outputOf(`for (let n = 0; n < 500; n += 1) log.info('line', { n }); process.exit(3);`),
-      outputOf(`log.info('before', { n: 1 }); throw new Error('crash');`),
-      outputOf(`for (let n = 0; n < 200; n += 1) log.info('line', { n, text: 'x'.repeat(8000) });`),
+      runScript(`for (let n = 0; n < 500; n += 1) log.info('line', { n }); process.exit(3);`),
+      runScript(`log.info('before', { n: 1 }); throw new Error('crash');`),
+      runScript(
+        `for (let n = 0; n < 200; n += 1) log.info('line', { n, text: 'x'.repeat(8000) });`,
+      ),
     ]);
     expect(numbersIn(atExit)).toEqual(Array.from({ length: 500 }, (_, n) => n));
     expect(numbersIn(afterThrow)).toEqual([1]);

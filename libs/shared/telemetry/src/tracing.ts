@@ -83,8 +83,8 @@ export function startSpan(
 ): Span {
   const parent = validTraceparent(traceparent);
   if (activeTracer === null) return parent === null ? untraced : untracedUnder(parent);
-  const span = activeTracer.startSpan(name, { kind: kinds[role], attributes }, contextOf(parent));
-  const own = traceparentOf(span);
+  const span = activeTracer.startSpan(name, { kind: kinds[role], attributes }, toContext(parent));
+  const own = formatTraceparent(span);
   return {
     traceparent: own,
     setAttribute: (key, value) => span.setAttribute(key, value),
@@ -138,7 +138,7 @@ function untracedUnder(traceparent: string): Span {
   return { ...untraced, traceparent, run: (fn) => runWithTraceparent(traceparent, fn) };
 }
 
-function contextOf(traceparent: string | null): Context {
+function toContext(traceparent: string | null): Context {
   if (traceparent === null) return ROOT_CONTEXT;
   return trace.setSpanContext(ROOT_CONTEXT, {
     traceId: traceparent.slice(3, 35),
@@ -148,7 +148,7 @@ function contextOf(traceparent: string | null): Context {
   });
 }
 
-function traceparentOf(span: OtelSpan): string {
+function formatTraceparent(span: OtelSpan): string {
   const { traceId, spanId, traceFlags } = span.spanContext();
   return `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, '0')}`;
 }

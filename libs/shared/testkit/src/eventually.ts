@@ -30,7 +30,7 @@ export async function eventually<Value>(
   const deadline = startMs + deadlineMs;
   let last: unknown;
   for (;;) {
-    const outcome = await outcomeOf(attempt, deadline, deadlineMs);
+    const outcome = await runAttempt(attempt, deadline, deadlineMs);
     if (outcome.ok) return outcome.value;
     if (!outcome.isLate) last = outcome.error;
     if (performance.now() >= deadline) throw last ?? outcome.error;
@@ -47,7 +47,7 @@ function failed(error: unknown, isLate = false): Outcome<never> {
   return { ok: false, error, isLate };
 }
 
-async function outcomeOf<Value>(
+async function runAttempt<Value>(
   attempt: () => Value | Promise<Value>,
   deadline: number,
   deadlineMs: number,

@@ -34,7 +34,7 @@ export {
   locateServers,
   ServersMissingError,
 } from './servers/binaries.ts';
-export { tlsOf, writeCertificates } from './servers/certificates.ts';
+export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
 export { signalProcess, stopProcess } from './servers/end-process.ts';

@@ -5,7 +5,7 @@ import { aggregate, isShardEnd } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import type { ConsumedRecord, ShardProcessor } from './ports/index.ts';
 import type { ConsumerSettings } from './settings.ts';
-import { FleetModel, textOf } from './testing/fleet.ts';
+import { decodeUtf8, FleetModel } from './testing/fleet.ts';
 
 const never = () => new Promise<never>(() => undefined);
 const firstShardId = 'shardId-000000000000';
@@ -23,7 +23,7 @@ describe('the buffer', () => {
             if (fault === 'throws') throw new Error('broken');
             await (fault === 'hangs' ? repaired.promise : sleep(fleet, 20_000));
           }
-          const texts = records.map((record) => textOf(record).trim());
+          const texts = records.map((record) => decodeUtf8(record).trim());
           seen.set(shardId, [...(seen.get(shardId) ?? []), ...texts]);
         },
       }),
@@ -76,7 +76,7 @@ describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (ren
             await sleep(fleet, 30);
             // As if the process had ended.
             if (context.signal.aborted) await never();
-            seen.push(`${record.shardId} ${textOf(record)}`);
+            seen.push(`${record.shardId} ${decodeUtf8(record)}`);
             if (checkpoints) context.checkpoint(record);
           }
         },
@@ -131,7 +131,7 @@ describe('a retry', () => {
     const calls: string[][] = [];
     const fleet = fleetWith({
       process: (records, context) => {
-        calls.push(records.map(textOf));
+        calls.push(records.map(decodeUtf8));
         if (calls.length > 1) return Promise.resolve();
         context.checkpoint(required(records[6], 'a record'));
         for (const record of (records as ConsumedRecord[]).splice(0)) {
@@ -148,7 +148,7 @@ describe('a retry', () => {
 
 describe('a record that always fails', () => {
   const rejecting = (stored: string[]) => (records: readonly ConsumedRecord[]) => {
-    const texts = records.map(textOf);
+    const texts = records.map(decodeUtf8);
     if (texts.includes('3') || texts.includes('9')) return Promise.reject(new Error('poison'));
     stored.push(...texts);
     return Promise.resolve();
@@ -183,7 +183,7 @@ describe('a record that always fails', () => {
       },
       park: (record, error) => {
         if (isParkingBroken) throw new Error('no place to park');
-        parked.push([textOf(record), error]);
+        parked.push([decodeUtf8(record), error]);
         return Promise.resolve();
       },
       ...(keeps ? { flush } : {}),

@@ -6,13 +6,13 @@ import { isShardEnd } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import type { ConsumedRecord, ShardProcessor } from './ports/index.ts';
 import type { ConsumerSettings } from './settings.ts';
-import { FleetModel, textOf } from './testing/fleet.ts';
+import { decodeUtf8, FleetModel } from './testing/fleet.ts';
 
 const fileRecords = 10;
 
 describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)', (renewal) => {
   it('gets exactly those records again that were not in a file when its worker was killed', async () => {
-    const { files, fleet, put } = fleetOf({ renewal });
+    const { files, fleet, put } = startFleet({ renewal });
     const former = fleet.start('worker-0');
     await fleet.time.pass(3_000);
     await put(25);
@@ -27,7 +27,7 @@ describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)'
   });
 
   it('writes the records that it keeps before its lease goes to another worker', async () => {
-    const { files, fleet, put } = fleetOf({ renewal });
+    const { files, fleet, put } = startFleet({ renewal });
     const former = fleet.start('worker-0');
     await fleet.time.pass(3_000);
     await put(5);
@@ -43,7 +43,7 @@ describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)'
   });
 
   it('finishes a shard only after all its records are in files', async () => {
-    const { files, fleet, put } = fleetOf({ renewal });
+    const { files, fleet, put } = startFleet({ renewal });
     fleet.start('worker-0');
     await fleet.time.pass(3_000);
     await put(5);
@@ -98,7 +98,7 @@ class Files {
     const flush: ShardProcessor['flush'] = (context) => {
       const last = kept.at(-1);
       if (last !== undefined && !this.isFull) {
-        this.texts.push(...kept.map(textOf));
+        this.texts.push(...kept.map(decodeUtf8));
         context.checkpoint(last);
         kept = [];
       }
@@ -117,7 +117,7 @@ class Files {
   }
 }
 
-function fleetOf(settings: Partial<ConsumerSettings>) {
+function startFleet(settings: Partial<ConsumerSettings>) {
   const files = new Files();
   const fleet = new FleetModel(1, 1, { settings, bend: () => files.processor() });
   let number = 0;

@@ -4,14 +4,14 @@ import { FleetModel } from './testing/fleet.ts';
 
 describe('a fleet', () => {
   it('shares the shards of a new application equally at once', async () => {
-    const fleet = fleetOf(30, 3);
+    const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     expect(fleet.tables.coordinator).toMatchObject({ maxLeasesPerWorker: 10, shardCount: 30 });
     expect(fleet.failures).toEqual([]);
   });
 
   it('gives a new worker its share within 5 s, and moves no other leases', async () => {
-    const fleet = fleetOf(30, 3);
+    const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     fleet.scale(5);
     fleet.start('worker-3');
@@ -24,7 +24,7 @@ describe('a fleet', () => {
   });
 
   it('gives a new worker its share even if the output needs seconds for each batch', async () => {
-    const fleet = fleetOf(8, 1);
+    const fleet = startFleet(8, 1);
     await fleet.time.until(() => isBalanced(fleet, 8), 5_000);
     fleet.scale(2);
     fleet.start('worker-1');
@@ -40,7 +40,7 @@ describe('a fleet', () => {
   });
 
   it('keeps the agreed number of workers when one restarts that cannot read it', async () => {
-    const fleet = fleetOf(30, 3);
+    const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     fleet.isClusterAway = true;
     const stopped = fleet.workers.get('worker-1')?.stop();
@@ -85,7 +85,7 @@ describe('a fleet', () => {
   });
 
   it('hands over all leases within 2 s when a worker stops', async () => {
-    const fleet = fleetOf(30, 3);
+    const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     const leaving = fleet.workers.get('worker-2');
     const stopped = leaving?.stop();
@@ -97,7 +97,7 @@ describe('a fleet', () => {
   });
 
   it('takes over the leases of a dead worker within the failover time plus 3 s', async () => {
-    const fleet = fleetOf(30, 3);
+    const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     fleet.workers.get('worker-0')?.kill();
     const tookMs = await fleet.time.until(() => isBalanced(fleet, 15), 13_000);
@@ -105,7 +105,7 @@ describe('a fleet', () => {
   });
 
   it('stores every record once and in order while shards split and merge and workers are added', async () => {
-    const fleet = fleetOf(4, 2);
+    const fleet = startFleet(4, 2);
     await fleet.time.until(() => isBalanced(fleet, 2), 5_000);
     let number = 0;
     const put = async (count: number) => {
@@ -135,7 +135,7 @@ describe('a fleet', () => {
   });
 });
 
-function fleetOf(shards: number, workers: number): FleetModel {
+function startFleet(shards: number, workers: number): FleetModel {
   const fleet = new FleetModel(shards, workers);
   for (let at = 0; at < workers; at += 1) fleet.start(`worker-${at}`);
   return fleet;

@@ -19,7 +19,7 @@ import { KclPresence } from './kcl/presence.ts';
 import { leave } from './leave.ts';
 import type { ConsumerPorts } from './ports/index.ts';
 import { type LeaseSurvey, Rebalancer } from './rebalance.ts';
-import { type ConsumerSettings, shutdownStepMsOf } from './settings.ts';
+import { type ConsumerSettings, computeShutdownStepMs } from './settings.ts';
 
 /** How often to check for leases that are due for renewal, or have expired. */
 const renewalCheckMs = 100;
@@ -178,7 +178,7 @@ export class StreamConsumer {
 
   async #stop(): Promise<void> {
     const { heartbeat, heldLeases, ports, settings } = this.#deps;
-    const stepMs = shutdownStepMsOf(settings);
+    const stepMs = computeShutdownStepMs(settings);
     this.#leaving.abort();
     heldLeases.close();
     // The caller of start() gets its error.

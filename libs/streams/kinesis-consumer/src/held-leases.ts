@@ -19,7 +19,7 @@ import type { Coordinator } from './fleet/coordinator.ts';
 import type { FleetView } from './fleet/fleet-view.ts';
 import type { KclPresence } from './kcl/presence.ts';
 import type { ConsumerPorts, LeaseWrite } from './ports/index.ts';
-import { type ConsumerSettings, renewalMsOf, safetyMsOf } from './settings.ts';
+import { type ConsumerSettings, computeRenewalMs, computeSafetyMs } from './settings.ts';
 import { BytesBudget } from './shard/bytes-budget.ts';
 import { HeldLease, type HeldWrite, nothingNew } from './shard/held-lease.ts';
 import { ShardWork, type WorkEnd } from './shard/shard-work.ts';
@@ -164,7 +164,7 @@ export class HeldLeases {
       await ports.leases.release(outcome.lease, outcome.lease.checkpoint);
       return false;
     }
-    const validMs = settings.failoverMs - safetyMsOf(settings);
+    const validMs = settings.failoverMs - computeSafetyMs(settings);
     // The process may have been paused. Another worker may have the lease by now.
     if (time.monotonicMs() >= sentMs + validMs) return false;
     const deps = { worker: settings.worker, time, random, table: ports.leases, validMs };
@@ -241,7 +241,7 @@ export class HeldLeases {
       const showsLoad = (held.row.throughputKBps ?? 0) > 0;
       const idleMs = (work.readUntil?.ms ?? 0) - (held.row.readUntil?.ms ?? 0);
       const isDue = renewsEach
-        ? sinceMs >= renewalMsOf(settings)
+        ? sinceMs >= computeRenewalMs(settings)
         : (hasProgress || showsLoad || idleMs >= idleSaveMs) && sinceMs >= settings.checkpointMs;
       if (isDue) void this.#renew(holding, hasProgress);
     }

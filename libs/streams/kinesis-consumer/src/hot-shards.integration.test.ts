@@ -18,11 +18,11 @@ describe('an uneven load', () => {
     'is balanced with few swaps, and then nothing moves (renewal by %s)',
     async (renewal) => {
       const fleet = await balanced({ renewal });
-      const hot = new Set(holdingsOf(fleet, 'worker-0').slice(0, 3));
+      const hot = new Set(listHeldShards(fleet, 'worker-0').slice(0, 3));
       const load: Load = (shard) => (hot.has(shard) ? 600 : 20);
       await feed(fleet, load, 3 * minuteMs);
       // Three hot shards for three workers.
-      expect(loadsOf(fleet, load)).toEqual([660, 660, 660]);
+      expect(computeLoads(fleet, load)).toEqual([660, 660, 660]);
       expect(handOvers(fleet)).toHaveLength(4);
       expect(new Set(handOvers(fleet))).toEqual(new Set(['hot']));
       await feed(fleet, load, 2 * minuteMs);
@@ -38,18 +38,18 @@ describe('an uneven load', () => {
       (hot: readonly number[]): Load =>
       (shard) =>
         hot.includes(shard) ? 600 : 20;
-    const first = holdingsOf(fleet, 'worker-0').slice(0, 2);
+    const first = listHeldShards(fleet, 'worker-0').slice(0, 2);
     await feed(fleet, load(first), 3 * minuteMs);
-    const others = holdingsOf(fleet, 'worker-2').slice(0, 2);
+    const others = listHeldShards(fleet, 'worker-2').slice(0, 2);
     const before = handOvers(fleet).length;
     await feed(fleet, load(others), 3 * minuteMs);
-    expect(loadsOf(fleet, load(others))).not.toContain(1_240);
+    expect(computeLoads(fleet, load(others))).not.toContain(1_240);
     expect(handOvers(fleet).length - before).toBeLessThanOrEqual(6);
   });
 
   it('is not balanced if this is turned off', async () => {
     const fleet = await balanced({ swapHotShards: false });
-    const hot = new Set(holdingsOf(fleet, 'worker-0').slice(0, 3));
+    const hot = new Set(listHeldShards(fleet, 'worker-0').slice(0, 3));
     await feed(fleet, (shard) => (hot.has(shard) ? 600 : 20), 2 * minuteMs);
     expect(handOvers(fleet)).toEqual([]);
   });
@@ -65,7 +65,7 @@ describe('an even load', () => {
   it('with changing bursts moves each shard at most once in ten minutes', async () => {
     const fleet = await balanced({});
     for (let burst = 0; burst < 4; burst += 1) {
-      const hot = holdingsOf(fleet, `worker-${burst % 2}`).slice(0, 2);
+      const hot = listHeldShards(fleet, `worker-${burst % 2}`).slice(0, 2);
       await feed(fleet, (shard) => (hot.includes(shard) ? 900 : 100), 1.5 * minuteMs);
     }
     const moved = new Map<string, number>();
@@ -83,13 +83,13 @@ describe('an even load', () => {
 describe('a worker that does not complete its half of a swap', () => {
   it('gives back another lease, so that the number of leases and the load are even again', async () => {
     const fleet = await balanced({}, { 'worker-2': { swapHotShards: false } });
-    const hot = new Set(holdingsOf(fleet, 'worker-0').slice(0, 2));
+    const hot = new Set(listHeldShards(fleet, 'worker-0').slice(0, 2));
     const load: Load = (shard) => (hot.has(shard) ? 600 : shard);
     await feed(fleet, load, 2 * minuteMs);
     expect(Object.values(fleet.counts())).toEqual([4, 4, 4]);
     expect(new Set(handOvers(fleet))).toEqual(new Set(['hot']));
     expect(handOvers(fleet)).toHaveLength(2);
-    expect(Math.max(...loadsOf(fleet, load))).toBeLessThan(700);
+    expect(Math.max(...computeLoads(fleet, load))).toBeLessThan(700);
   });
 });
 
@@ -133,16 +133,16 @@ async function feed(fleet: FleetModel, load: Load, forMs: number): Promise<void>
 }
 
 /** Positions of the shards that a worker reads. */
-function holdingsOf(fleet: FleetModel, name: string): readonly number[] {
+function listHeldShards(fleet: FleetModel, name: string): readonly number[] {
   const held = required(fleet.workers.get(name), name).consumer.holdings;
   const keys = held.map(({ held: { leaseKey } }) => leaseKey);
   return fleet.stream.open.flatMap(({ shardId }, at) => (keys.includes(shardId) ? [at] : []));
 }
 
-function loadsOf(fleet: FleetModel, load: Load): readonly number[] {
+function computeLoads(fleet: FleetModel, load: Load): readonly number[] {
   const random = seededRandom('load');
   return [...fleet.workers.keys()].map((name) =>
-    holdingsOf(fleet, name).reduce((sum, shard) => sum + load(shard, random), 0),
+    listHeldShards(fleet, name).reduce((sum, shard) => sum + load(shard, random), 0),
   );
 }
 

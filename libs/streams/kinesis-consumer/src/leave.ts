@@ -11,7 +11,7 @@ import type { KclDuties } from './kcl/duties.ts';
 import type { KclPresence } from './kcl/presence.ts';
 import type { ConsumerPorts } from './ports/index.ts';
 import type { Rebalancer } from './rebalance.ts';
-import { type ConsumerSettings, shutdownStepMsOf } from './settings.ts';
+import { type ConsumerSettings, computeShutdownStepMs } from './settings.ts';
 
 type LeaveDeps = {
   readonly ports: ConsumerPorts;
@@ -33,7 +33,7 @@ export async function leave(deps: LeaveDeps): Promise<void> {
   const { heldLeases, ports, settings } = deps;
   const { drainMs, handoverMs } = settings;
   const { time } = ports;
-  const stepMs = shutdownStepMsOf(settings);
+  const stepMs = computeShutdownStepMs(settings);
   const deadlineMs = time.monotonicMs() + stepMs + handoverMs;
   const left = leaveFleet(deps, stepMs);
   await within(time, stepMs + drainMs, Promise.race([left, heldLeases.drained()]));
@@ -76,7 +76,7 @@ async function handOverAll(deps: LeaveDeps): Promise<void> {
   const nextOwners = rebalancer.planNextOwners();
   await Promise.all(
     heldLeases.all().map(async ({ held: { leaseKey }, over }, index) => {
-      const to = nextOwners.get(leaseKey) ?? presence.receiverOf(index);
+      const to = nextOwners.get(leaseKey) ?? presence.pickReceiver(index);
       // A handover that started earlier may have more time than a worker that is stopping.
       const msMax = settings.drainMs + settings.handoverMs;
       await within(ports.time, msMax, heldLeases.handOver(leaseKey, to, 'leaving'));

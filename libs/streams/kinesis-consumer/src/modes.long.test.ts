@@ -11,7 +11,7 @@ describe('writes to the lease table', () => {
   ] as const)(
     'renewed by %s are at most %i per lease and minute under load',
     async (renewal, max) => {
-      const fleet = fleetOf(6, 2, { renewal });
+      const fleet = startFleet(6, 2, { renewal });
       await fleet.time.pass(10_000);
       fleet.tables.leaseWrites.clear();
       for (let second = 0; second < 240; second += 1) {
@@ -31,7 +31,7 @@ describe('writes to the lease table', () => {
 
 describe('renewal by heartbeats', () => {
   it('takes the leases of a dead worker within the failover time plus 3 s, but not too early', async () => {
-    const fleet = fleetOf(6, 2, { renewal: 'worker' });
+    const fleet = startFleet(6, 2, { renewal: 'worker' });
     await fleet.time.until(() => isBalanced(fleet, 3), 5_000);
     await fleet.time.pass(20_000);
     expect(isBalanced(fleet, 3)).toBe(true);
@@ -41,7 +41,7 @@ describe('renewal by heartbeats', () => {
   });
 
   it('ends for a disconnected worker before others can take its leases', async () => {
-    const fleet = fleetOf(6, 2, { renewal: 'worker' });
+    const fleet = startFleet(6, 2, { renewal: 'worker' });
     await fleet.time.until(() => isBalanced(fleet, 3), 5_000);
     const cut = fleet.workers.get('worker-1');
     if (cut !== undefined) cut.links.tables.trouble.isCut = true;
@@ -51,7 +51,7 @@ describe('renewal by heartbeats', () => {
   });
 
   it('hands over a lease that a KCL leader requested before a restart', async () => {
-    const fleet = fleetOf(2, 1, { renewal: 'worker' });
+    const fleet = startFleet(2, 1, { renewal: 'worker' });
     await fleet.time.until(() => isBalanced(fleet, 2), 5_000);
     fleet.workers.get('worker-0')?.kill();
     const [lease] = fleet.tables.leases.values();
@@ -72,7 +72,7 @@ describe('renewal by heartbeats', () => {
 
   it('survives an outage of the tables for half of the failover time', async () => {
     for (let afterMs = 10_000; afterMs < 12_500; afterMs += 250) {
-      const fleet = fleetOf(2, 1, { renewal: 'worker' });
+      const fleet = startFleet(2, 1, { renewal: 'worker' });
       await fleet.time.pass(afterMs);
       const worker = fleet.workers.get('worker-0');
       if (worker !== undefined) worker.links.tables.trouble.isCut = true;
@@ -139,13 +139,13 @@ describe('LATEST', () => {
 
 describe('more shards than the maximum', () => {
   it('are all read with `coverage`, in equal shares', async () => {
-    const fleet = fleetOf(30, 2, { maxLeases: 5 });
+    const fleet = startFleet(30, 2, { maxLeases: 5 });
     await fleet.time.until(() => isBalanced(fleet, 15), 5_000);
     expect(fleet.tables.coordinator).toMatchObject({ maxLeasesPerWorker: 5 });
   });
 
   it('are left unread with `strict`, until there are more workers', async () => {
-    const fleet = fleetOf(30, 2, { maxLeases: 5, policy: 'strict' });
+    const fleet = startFleet(30, 2, { maxLeases: 5, policy: 'strict' });
     await fleet.time.pass(10_000);
     expect(isBalanced(fleet, 5)).toBe(true);
     expect(unowned(fleet)).toBe(20);
@@ -156,14 +156,18 @@ describe('more shards than the maximum', () => {
   });
 
   it('are those above 80 per worker with the default maximum', async () => {
-    const fleet = fleetOf(170, 2, { policy: 'strict' });
+    const fleet = startFleet(170, 2, { policy: 'strict' });
     await fleet.time.pass(10_000);
     expect(isBalanced(fleet, 80)).toBe(true);
     expect(unowned(fleet)).toBe(10);
   });
 });
 
-function fleetOf(shards: number, workers: number, settings: Partial<ConsumerSettings>): FleetModel {
+function startFleet(
+  shards: number,
+  workers: number,
+  settings: Partial<ConsumerSettings>,
+): FleetModel {
   const fleet = new FleetModel(shards, workers, { settings });
   for (let at = 0; at < workers; at += 1) fleet.start(`worker-${at}`);
   return fleet;

@@ -46,7 +46,11 @@ afterAll(() => stop());
 describe('a program with its own processor', () => {
   it('is told which setting is invalid', async () => {
     const processorOf = () => ({ process: () => Promise.resolve() });
-    const options = { ...optionsOf('none', 'worker-0'), processorOf, settings: { attemptsMax: 0 } };
+    const options = {
+      ...buildOptions('none', 'worker-0'),
+      processorOf,
+      settings: { attemptsMax: 0 },
+    };
     await expect(openKinesisConsumer(options)).rejects.toThrow('settings.attemptsMax must be');
   });
 
@@ -89,7 +93,7 @@ describe('a program with its own processor', () => {
     const [name, other] = [await newStream(), await newStream()];
     const first = await opened(name, 'worker-0');
     const rejected = await openKinesisConsumer({
-      ...optionsOf(name, 'worker-1'),
+      ...buildOptions(name, 'worker-1'),
       streamName: other,
       processorOf: () => unused(),
       signal: new AbortController().signal,
@@ -109,7 +113,7 @@ describe('a program with its own processor', () => {
     await ensureTable(dynamodb, { tableName, keyName: 'somethingElse', index: null });
     dynamodb.close();
     const rejected = await openKinesisConsumer({
-      ...optionsOf(name, 'worker-0'),
+      ...buildOptions(name, 'worker-0'),
       processorOf: () => unused(),
       signal: new AbortController().signal,
     });
@@ -168,7 +172,7 @@ async function opened(
 ): Promise<KinesisConsumer & { readonly seen: Seen }> {
   const seen: Seen = { records: new Set(), ended: [], finished: [], stopped: [], twice: 0 };
   const result = await openKinesisConsumer({
-    ...optionsOf(name, worker),
+    ...buildOptions(name, worker),
     processorOf: (shardId) => ({
       start: () => Promise.resolve(null),
       process: (records) => {
@@ -195,7 +199,7 @@ async function opened(
   return { ...result.value, seen };
 }
 
-function optionsOf(name: string, worker: string) {
+function buildOptions(name: string, worker: string) {
   return {
     application: `${name}-app`,
     streamName: name,
@@ -221,15 +225,15 @@ function unused(): never {
 
 async function newStream(): Promise<string> {
   const streamName = `library-${randomBytes(4).toString('hex')}`;
-  must(await createStream(streamOf(streamName), 1, wait));
+  must(await createStream(openStream(streamName), 1, wait));
   return streamName;
 }
 
 async function split(streamName: string): Promise<void> {
-  must(await splitShard(streamOf(streamName), 'shardId-000000000000', wait));
+  must(await splitShard(openStream(streamName), 'shardId-000000000000', wait));
 }
 
-function streamOf(streamName: string): Stream {
+function openStream(streamName: string): Stream {
   return { connection: kinesis, directory: streamDirectory(kinesis, { streamName }) };
 }
 

@@ -8,9 +8,9 @@ import { fail, newUuid, ok, type Result, systemClock, systemRandom } from '@wind
 import { WindlassError } from '@windlass/errors';
 import {
   connectKinesis,
+  findStreamRegion,
   type KinesisConnectionOptions,
   streamDirectory,
-  streamRegionOf,
   systemTiming,
 } from '@windlass/kinesis';
 import {
@@ -24,7 +24,7 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
-import { problemOf } from './adapters/answers.ts';
+import { describeDynamodbFailure } from './adapters/answers.ts';
 import { tableClaim } from './adapters/claim.ts';
 import { fleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
@@ -115,7 +115,7 @@ export async function openKinesisConsumer(
     const state =
       made.kind === 'other-keys'
         ? `another program uses this table (its key is ${made.keyNames.join(', ')}): use another application name`
-        : problemOf(made);
+        : describeDynamodbFailure(made);
     return fail({ kind: 'table-not-ready', tableName: form.tableName, state });
   }
   return ok(await consumerOn(dynamodb, options, since.get(application) ?? null));
@@ -130,7 +130,7 @@ async function consumerOn(
   const { application, aws, failed, onRetention, processorOf, replicas, settings, worker } =
     options;
   const observe = guard(options.observe ?? (() => undefined));
-  const region = streamRegionOf(options.streamName);
+  const region = findStreamRegion(options.streamName);
   const kinesis = connectKinesis({ ...aws, ...(region === null ? {} : { region }) });
   const directory = streamDirectory(kinesis, { streamName: options.streamName });
   const retrieval = options.retrieval ?? { mode: 'polling' };

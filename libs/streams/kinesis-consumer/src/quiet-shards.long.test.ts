@@ -2,7 +2,7 @@
 import { seededRandom } from '@windlass/base';
 import { hashKeyMax } from '@windlass/stream-model';
 import { expect, it } from 'vitest';
-import { FleetModel, textOf } from './testing/fleet.ts';
+import { decodeUtf8, FleetModel } from './testing/fleet.ts';
 
 const seeds = 3;
 const steps = 20;
@@ -41,7 +41,7 @@ it.each(Array.from({ length: seeds }, (_, seed) => seed))(
     }
     await fleet.time.pass(60_000);
     for (const [shardId, texts] of put) {
-      const stored = fleet.output.entriesOf(shardId).map(({ record }) => textOf(record));
+      const stored = fleet.output.entriesOf(shardId).map(({ record }) => decodeUtf8(record));
       expect(stored).toEqual(texts);
     }
     expect(fleet.failures).toEqual([]);

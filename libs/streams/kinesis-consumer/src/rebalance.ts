@@ -14,9 +14,9 @@ import {
   leasesPerWorkerMax,
   type MoveReason,
   nextOwner,
-  ordinalOf,
   type PlanPolicy,
   type PlanView,
+  parseOrdinal,
   planLeases,
 } from '@windlass/stream-model';
 import { forEachConcurrently, Wake } from './concurrency.ts';
@@ -226,7 +226,7 @@ export class Rebalancer {
     if (!canAnyRead && reachability.mustHandOver && presence.isLive) {
       // None of our workers can read the shards, but KCL workers may be able to.
       for (const [index, { held }] of heldLeases.all().entries()) {
-        void heldLeases.handOver(held.leaseKey, presence.receiverOf(index), 'unable');
+        void heldLeases.handOver(held.leaseKey, presence.pickReceiver(index), 'unable');
       }
       return;
     }
@@ -314,7 +314,7 @@ export class Rebalancer {
       owner: currentOwner(lease),
       expired: view.isExpired(lease, this.#readMs),
       nextOwner: nextOwner(lease),
-      ...this.#loads.viewOf(lease.leaseKey),
+      ...this.#loads.getLoad(lease.leaseKey),
     }));
     return {
       // Leave out the leases that KCL workers have.
@@ -324,7 +324,7 @@ export class Rebalancer {
       workers: view.liveWorkers(this.#readMs).map(({ state, workerId }) => ({
         workerId,
         isAble: state === 'live',
-        ordinal: ports.replicas.hasOrdinals ? ordinalOf(workerId) : null,
+        ordinal: ports.replicas.hasOrdinals ? parseOrdinal(workerId) : null,
       })),
       replicas,
     };

@@ -57,7 +57,7 @@ export const defaultSettings = {
 } as const satisfies Partial<ConsumerSettings>;
 
 /** Three renewals per failover time, so two can fail. The same ratio as in KCL. */
-export function renewalMsOf({ failoverMs }: Pick<ConsumerSettings, 'failoverMs'>): number {
+export function computeRenewalMs({ failoverMs }: Pick<ConsumerSettings, 'failoverMs'>): number {
   return Math.floor(failoverMs / 3);
 }
 
@@ -65,11 +65,13 @@ export function renewalMsOf({ failoverMs }: Pick<ConsumerSettings, 'failoverMs'>
  * How long before the end of the failover time a worker stops using a lease. Allows for clocks that
  * run at different rates, and for writes in flight.
  */
-export function safetyMsOf({ failoverMs }: Pick<ConsumerSettings, 'failoverMs'>): number {
+export function computeSafetyMs({ failoverMs }: Pick<ConsumerSettings, 'failoverMs'>): number {
   return Math.ceil(failoverMs / 10);
 }
 
 /** Maximum time for each message to the other workers at shutdown. Handovers are more important. */
-export function shutdownStepMsOf({ handoverMs }: Pick<ConsumerSettings, 'handoverMs'>): number {
+export function computeShutdownStepMs({
+  handoverMs,
+}: Pick<ConsumerSettings, 'handoverMs'>): number {
   return Math.ceil((handoverMs * 2) / 3);
 }

@@ -11,9 +11,9 @@ describe.each(['stream', 'output'] as const)('a worker that cannot reach the %s'
       const { fleet, workers } = await balanced(renewal);
       workers[0].links[what].trouble.isCut = true;
       await fleet.time.until(() => fleet.counts()['worker-0'] === 0, 2 * failoverMs + 5_000);
-      await fleet.time.until(() => sizesOf(fleet).join() === '0,3,3', failoverMs + 5_000);
+      await fleet.time.until(() => countLeases(fleet).join() === '0,3,3', failoverMs + 5_000);
       workers[0].links[what].heal();
-      await fleet.time.until(() => sizesOf(fleet).join() === '2,2,2', 15_000);
+      await fleet.time.until(() => countLeases(fleet).join() === '2,2,2', 15_000);
       expect(fleet.failures).toEqual([]);
     },
   );
@@ -24,14 +24,14 @@ describe.each(['stream', 'output'] as const)('a worker that cannot reach the %s'
     await fleet.time.pass(failoverMs - 3_000);
     workers[0].links[what].heal();
     await fleet.time.pass(2 * failoverMs);
-    expect(movesOf(workers)).toEqual([]);
+    expect(listMoves(workers)).toEqual([]);
   });
 
   it('keeps its shards if no other worker can reach it either', async () => {
     const { fleet, workers } = await balanced('lease');
     for (const { links } of workers) links[what].trouble.isCut = true;
     await fleet.time.pass(4 * failoverMs);
-    expect(movesOf(workers)).toEqual([]);
+    expect(listMoves(workers)).toEqual([]);
   });
 });
 
@@ -50,12 +50,12 @@ it('a worker that cannot reach the tables keeps its last survey, and others take
   );
 });
 
-function movesOf(workers: readonly FleetWorker[]): readonly unknown[] {
+function listMoves(workers: readonly FleetWorker[]): readonly unknown[] {
   const events = workers.flatMap((worker) => worker.events);
   return events.filter(({ kind }) => kind === 'lease-handed-over' || kind === 'lease-lost');
 }
 
-function sizesOf(fleet: FleetModel): readonly number[] {
+function countLeases(fleet: FleetModel): readonly number[] {
   const counts = fleet.counts();
   return ['worker-0', 'worker-1', 'worker-2'].map((name) => counts[name] ?? 0);
 }
@@ -72,7 +72,7 @@ async function balanced(renewal: 'lease' | 'worker') {
     await start('worker-1'),
     await start('worker-2'),
   ] as const;
-  await fleet.time.until(() => sizesOf(fleet).join() === '2,2,2', 20_000);
+  await fleet.time.until(() => countLeases(fleet).join() === '2,2,2', 20_000);
   // All moves after the start are done.
   await fleet.time.pass(5_000);
   for (const { events } of workers) events.length = 0;

@@ -13,8 +13,8 @@ export {
   type KinesisConnectionOptions,
 } from './connection.ts';
 export {
-  streamNameOf,
-  streamRegionOf,
+  findStreamRegion,
+  getStreamName,
 } from './directory/stream-address.ts';
 export { streamDirectory } from './directory/stream-directory.ts';
 export type {

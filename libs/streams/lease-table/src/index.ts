@@ -10,9 +10,9 @@ export { connectDynamodb, type Dynamodb } from './client/dynamodb.ts';
 export type { DynamodbFailure } from './client/failures.ts';
 export { scanCoordinatorState } from './kcl/coordinator-state.ts';
 export {
+  buildKclLayout,
   detectKclLayout,
   type KclLayout,
-  layoutOf,
 } from './kcl/layout.ts';
 export {
   type LeaderWritten,

@@ -8,7 +8,7 @@ import { unreachable } from '@windlass/base';
 import {
   type DatabaseOptions,
   type DatabasePart,
-  databaseOptionsOf,
+  parseDatabaseOptions,
 } from '../databases/database-options.ts';
 import { measureDeployments, measureIdleMemory } from '../databases/deployment-modes.ts';
 import { measureDrift } from '../databases/drift.ts';
@@ -16,9 +16,9 @@ import { measureLatency } from '../databases/latency.ts';
 import { measureTakeover } from '../databases/takeover.ts';
 import { type Platform, startPlatform } from '../parts/platform.ts';
 
-/** @param argv see databaseOptionsOf() */
+/** @param argv see parseDatabaseOptions() */
 export async function benchDatabases(argv: readonly string[]): Promise<void> {
-  const options = databaseOptionsOf(argv);
+  const options = parseDatabaseOptions(argv);
   if (!options.ok) {
     console.error(options.error.join('\n'));
     process.exitCode = 2;

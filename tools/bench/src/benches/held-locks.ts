@@ -6,7 +6,7 @@
 import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { type LockHolder, takeLocks } from '../parts/lock-holder.ts';
-import { metricOf } from '../parts/metrics.ts';
+import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
 import { processMemory } from '../parts/process-memory.ts';
 import { printResult, printTable } from '../parts/report.ts';
@@ -31,10 +31,10 @@ export async function benchHeldLocks(): Promise<void> {
     const turns = watchTurns(cluster.nodes.map((node) => node.httpUrl()));
     holder = await takeLocks(cluster.addresses, count, { ttlMs });
     const whileTaking = await turns.longestMs();
-    const latencies = await pairsOf(user, pairs);
+    const latencies = await timePairs(user, pairs);
     const whileHeld = await turns.longestMs();
     const leader = await cluster.leader();
-    const held = await locksOf(cluster);
+    const held = await countLocks(cluster);
     if (held < count) throw new Error(`${held} locks are held, not ${count}`);
     const memory = cluster.nodes.map((node) => processMemory(node.process().pid));
     const freeing = await killed(holder, cluster, user);
@@ -53,10 +53,10 @@ export async function benchHeldLocks(): Promise<void> {
       })),
     );
     printTable('Pairs of another client, one after the other, ms', [
-      { when: 'held', ...summaryOf(latencies) },
+      { when: 'held', ...summarize(latencies) },
       {
         when: `until all are free, ${(freeing.tookMs / 1_000).toFixed(1)} s after the kill`,
-        ...summaryOf(freeing.latencies),
+        ...summarize(freeing.latencies),
       },
     ]);
     const highest = Math.max(...memory.map(({ highestMebibytes }) => highestMebibytes));
@@ -80,14 +80,14 @@ async function killed(
   const beganMs = performance.now();
   const latencies: number[] = [];
   do {
-    latencies.push(...(await pairsOf(user, 20)));
+    latencies.push(...(await timePairs(user, 20)));
     if (performance.now() - beganMs > freedDeadlineMs)
       throw new Error(`locks are still held after ${freedDeadlineMs} ms`);
-  } while ((await locksOf(cluster)) > 0);
+  } while ((await countLocks(cluster)) > 0);
   return { tookMs: performance.now() - beganMs, latencies };
 }
 
-async function pairsOf(user: LockClient, count: number): Promise<readonly number[]> {
+async function timePairs(user: LockClient, count: number): Promise<readonly number[]> {
   const found: number[] = [];
   for (let round = 0; round < count; round += 1) {
     const beganMs = performance.now();
@@ -98,12 +98,12 @@ async function pairsOf(user: LockClient, count: number): Promise<readonly number
   return found;
 }
 
-function summaryOf(latencies: readonly number[]) {
+function summarize(latencies: readonly number[]) {
   const p50 = percentile(latencies, 0.5);
   return { p50, p99: percentile(latencies, 0.99), longest: Math.max(...latencies) };
 }
 
 /** The number that the leader reports. */
-async function locksOf(cluster: LockmgrCluster): Promise<number> {
-  return metricOf((await cluster.leader()).httpUrl(), 'windlass_lockmgr_locks');
+async function countLocks(cluster: LockmgrCluster): Promise<number> {
+  return readMetric((await cluster.leader()).httpUrl(), 'windlass_lockmgr_locks');
 }

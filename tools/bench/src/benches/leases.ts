@@ -7,7 +7,7 @@
 import { unreachable } from '@windlass/base';
 import { type Drained, measureDrain } from '../leases/drain.ts';
 import { kclFigures } from '../leases/kcl-figures.ts';
-import { type LeaseOptions, type LeasePart, leaseOptionsOf } from '../leases/lease-options.ts';
+import { type LeaseOptions, type LeasePart, parseLeaseOptions } from '../leases/lease-options.ts';
 import { measureBalance, measureKill, measureTerm } from '../leases/moves.ts';
 import { type LeaseStack, startLeaseStack } from '../leases/stack.ts';
 import { measureSteady } from '../leases/steady.ts';
@@ -20,9 +20,9 @@ type Measured = {
   readonly moves: Row[];
 };
 
-/** @param argv see leaseOptionsOf() */
+/** @param argv see parseLeaseOptions() */
 export async function benchLeases(argv: readonly string[]): Promise<void> {
-  const options = leaseOptionsOf(argv);
+  const options = parseLeaseOptions(argv);
   if (!options.ok) {
     console.error(options.error.join('\n'));
     process.exitCode = 2;

@@ -61,17 +61,22 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
       ADMIN_USERS: 'admin',
     });
     await fill(api.url, database);
-    const measure = async (list: string, caller: string, url: string, callOf: CallOf) => {
-      await checkPage(url, callOf(0));
-      return { list, caller, ...(await warmFigures(url, calls, clients, callOf)) };
+    const measure = async (
+      list: string,
+      caller: string,
+      url: string,
+      createRequest: RequestFactory,
+    ) => {
+      await checkPage(url, createRequest(0));
+      return { list, caller, ...(await warmFigures(url, calls, clients, createRequest)) };
     };
     const peer = await measure('deployments', 'peer', bare.url, (index) =>
-      get('admin', `/list?namespace=${teamOf(index)}`),
+      get('admin', `/list?namespace=${getTeam(index)}`),
     );
     const rows = [];
     for (const list of read.value.parts.filter((part) => part !== 'filters')) {
-      for (const [caller, callOf] of Object.entries(callersOf(list))) {
-        rows.push(await measure(list, caller, api.url, callOf));
+      for (const [caller, createRequest] of Object.entries(getCallers(list))) {
+        rows.push(await measure(list, caller, api.url, createRequest));
       }
     }
     printTable(`Pages of 50 with ${clients} in flight, ${calls} calls each`, [peer, ...rows]);
@@ -88,36 +93,44 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   }
 }
 
-type CallOf = (index: number) => HttpRequest;
+type RequestFactory = (index: number) => HttpRequest;
 
 async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
   const rows = [];
   for (const filter of filters) {
-    for (const [caller, userOf] of Object.entries({ member: developerOf, admin: () => 'admin' })) {
-      const callOf: CallOf = (index) => get(userOf(index), `/api/v1/${filter}`);
-      rows.push({ filter, caller, ...(await warmFigures(url, calls, clients, callOf)) });
+    for (const [caller, getUser] of Object.entries({
+      member: getDeveloper,
+      admin: () => 'admin',
+    })) {
+      const createRequest: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
+      rows.push({ filter, caller, ...(await warmFigures(url, calls, clients, createRequest)) });
     }
   }
   printTable(`Filters with ${clients} in flight, ${calls} calls each`, rows);
 }
 
-async function warmFigures(url: string, calls: number, clients: number, callOf: CallOf) {
-  await httpLoad(url, Math.ceil(calls / 2), clients, callOf);
-  return figuresOf(await httpLoad(url, calls, clients, callOf), 200);
+async function warmFigures(
+  url: string,
+  calls: number,
+  clients: number,
+  createRequest: RequestFactory,
+) {
+  await httpLoad(url, Math.ceil(calls / 2), clients, createRequest);
+  return computeFigures(await httpLoad(url, calls, clients, createRequest), 200);
 }
 
-const teamOf = (index: number) => `team-${index % teams}`;
-const developerOf = (index: number) => `developer-${index % teams}`;
+const getTeam = (index: number) => `team-${index % teams}`;
+const getDeveloper = (index: number) => `developer-${index % teams}`;
 
 function get(user: string, path: string): HttpRequest {
   return { method: 'GET', path, headers: { 'x-user-id': user }, body: '' };
 }
 
-function callersOf(list: keyof typeof lists): Readonly<Record<string, CallOf>> {
+function getCallers(list: keyof typeof lists): Readonly<Record<string, RequestFactory>> {
   const path = lists[list];
-  const ofTeam: CallOf = (index) => get('admin', `${path}?team=${teamOf(index)}`);
+  const ofTeam: RequestFactory = (index) => get('admin', `${path}?team=${getTeam(index)}`);
   return {
-    member: (index) => get(developerOf(index), path),
+    member: (index) => get(getDeveloper(index), path),
     admin: () => get('admin', path),
     ...(list === 'audit' ? {} : { 'admin, ?team=': ofTeam }),
   };
@@ -170,11 +183,11 @@ async function fill(url: string, database: Pool): Promise<void> {
     const create = buildCreateRequest(`app-${index}`);
     return {
       ...create,
-      headers: { ...create.headers, 'x-user-id': developerOf(index) },
-      body: JSON.stringify({ ...JSON.parse(create.body), namespace: teamOf(index) }),
+      headers: { ...create.headers, 'x-user-id': getDeveloper(index) },
+      body: JSON.stringify({ ...JSON.parse(create.body), namespace: getTeam(index) }),
     };
   });
-  figuresOf(outcome, 202);
+  computeFigures(outcome, 202);
   await database.query(deploymentRows);
   await database.query(databaseRows);
   for (const statement of problemStatements) await database.query(statement);
@@ -194,7 +207,7 @@ async function checkPage(url: string, { path, headers }: HttpRequest): Promise<v
 }
 
 /** @throws Error if an answer has another status */
-function figuresOf({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
+function computeFigures({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
   if (statuses[status] !== latenciesMs.length) {
     throw new Error(`calls have failed; answers by status: ${JSON.stringify(statuses)}`);
   }

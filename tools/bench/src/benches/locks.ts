@@ -7,11 +7,11 @@ import { unreachable } from '@windlass/base';
 import { startBareLocks } from '../parts/bare-locks.ts';
 import { startEtcdLocks } from '../parts/etcd-locks.ts';
 import {
+  countSessions,
+  formatLoadName,
   type LockLoad,
   type LockSideName,
-  nameOf,
   selectLocks,
-  sessionsOf,
 } from '../parts/lock-loads.ts';
 import type { LockFigures, LockSide } from '../parts/lock-side.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
@@ -36,7 +36,7 @@ export async function benchLocks(argv: readonly string[]): Promise<void> {
   }
   const measured = new Map<LockSideName, Measured>();
   for (const { loads, side } of selected.value) measured.set(side, await measure(side, loads));
-  const rows = [...measured].flatMap(([side, figures]) => rowsOf(side, figures));
+  const rows = [...measured].flatMap(([side, figures]) => toRows(side, figures));
   printTable('Locks: pairs of lock and unlock per second (handovers of one lock)', rows);
   const peer = measured.get('etcd') ?? new Map();
   for (const [side, ours] of measured) {
@@ -56,12 +56,12 @@ async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<
     for (const load of loads) {
       const found = await side.run(load);
       if (found === null) {
-        console.error(`${name} ${nameOf(load)}: left out, because the machine is too busy`);
+        console.error(`${name} ${formatLoadName(load)}: left out, because the machine is too busy`);
         process.exitCode = 1;
         continue;
       }
       figures.set(load, found);
-      console.log(`${name} ${nameOf(load)}: ${Math.round(found.pairsPerSecond)}/s`);
+      console.log(`${name} ${formatLoadName(load)}: ${Math.round(found.pairsPerSecond)}/s`);
     }
   } finally {
     await side.stop();
@@ -87,25 +87,25 @@ function startSide(name: LockSideName): Promise<LockSide> {
 function printResults(name: string, ours: Measured, peer: Measured): void {
   for (const [load, { pairsPerSecond, serversCpuUsPerPair }] of ours) {
     printResult({
-      name: `${name}.${nameOf(load)}.cpu`,
+      name: `${name}.${formatLoadName(load)}.cpu`,
       ours: serversCpuUsPerPair,
       peer: peer.get(load)?.serversCpuUsPerPair ?? null,
     });
     printResult({
-      name: `${name}.${nameOf(load)}`,
+      name: `${name}.${formatLoadName(load)}`,
       ours: pairsPerSecond,
       peer: peer.get(load)?.pairsPerSecond ?? null,
     });
   }
 }
 
-function rowsOf(side: LockSideName, measured: Measured): readonly Row[] {
+function toRows(side: LockSideName, measured: Measured): readonly Row[] {
   return [...measured].map(([load, figures]) => ({
     side,
     locks: load.mode,
     clients: load.clients,
     connections: load.connections,
-    sessions: sessionsOf(side, load),
+    sessions: countSessions(side, load),
     perSecond: figures.pairsPerSecond,
     p50Us: figures.p50Us,
     p99Us: figures.p99Us,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { databaseOptionsOf, databaseParts } from './database-options.ts';
+import { databaseParts, parseDatabaseOptions } from './database-options.ts';
 
 describe('the options of databases', () => {
   it('include all parts by default, with 1,000 and 10,000 databases', () => {
-    expect(databaseOptionsOf([])).toEqual({
+    expect(parseDatabaseOptions([])).toEqual({
       ok: true,
       value: {
         parts: databaseParts,
@@ -16,12 +16,12 @@ describe('the options of databases', () => {
   });
 
   it('give the sizes in ascending order', () => {
-    const read = databaseOptionsOf(['--parts=drift', '--databases=500,100']);
+    const read = parseDatabaseOptions(['--parts=drift', '--databases=500,100']);
     expect(read).toMatchObject({ value: { parts: ['drift'], databaseCounts: [100, 500] } });
   });
 
   it('report all problems', () => {
-    const result = databaseOptionsOf(['--parts=drift,dance', '--samples=0']);
+    const result = parseDatabaseOptions(['--parts=drift,dance', '--samples=0']);
     expect(result.ok).toBe(false);
     const text = result.ok ? '' : result.error.join('\n');
     for (const part of ['dance is not one of', '--samples']) expect(text).toContain(part);

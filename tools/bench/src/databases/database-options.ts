@@ -31,7 +31,7 @@ const numberOptions = {
  * @returns the options, or all problems
  * @throws TypeError for an unknown option
  */
-export function databaseOptionsOf(
+export function parseDatabaseOptions(
   argv: readonly string[],
 ): Result<DatabaseOptions, readonly string[]> {
   const read = readBenchOptions(argv, databaseParts, numberOptions);

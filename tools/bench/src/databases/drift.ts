@@ -13,7 +13,7 @@ import { findObject, type KubeClient } from '@windlass/kube';
 import { eventually, plainEnv } from '@windlass/testkit';
 import { Pool } from 'pg';
 import { imageProgram } from '../parts/image.ts';
-import { metricOf } from '../parts/metrics.ts';
+import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
 import type { Platform, RunningApp } from '../parts/platform.ts';
 import { cpuSeconds } from '../parts/process-cost.ts';
@@ -144,15 +144,15 @@ async function measureLeader(platform: Platform) {
 /** Waits for the end of a comparison, counted from 1. @returns the total cost so far */
 async function costAfter({ url, pid }: RunningApp, number: number): Promise<Cost> {
   const givenUpMs = performance.now() + deadlineMs;
-  while ((await metricOf(url, 'windlass_reconcile_seconds_count')) < number) {
+  while ((await readMetric(url, 'windlass_reconcile_seconds_count')) < number) {
     if (performance.now() > givenUpMs)
       throw new Error(`no comparison ${number} within ${deadlineMs} ms`);
     await sleep(pollMs);
   }
   return {
-    seconds: await metricOf(url, 'windlass_reconcile_seconds_sum'),
-    calls: await metricOf(url, 'windlass_kube_request_duration_seconds_count'),
-    callSeconds: await metricOf(url, 'windlass_kube_request_duration_seconds_sum'),
+    seconds: await readMetric(url, 'windlass_reconcile_seconds_sum'),
+    calls: await readMetric(url, 'windlass_kube_request_duration_seconds_count'),
+    callSeconds: await readMetric(url, 'windlass_kube_request_duration_seconds_sum'),
     cpuSeconds: cpuSeconds([pid]),
   };
 }

@@ -21,8 +21,8 @@ export async function measureLatency(platform: Platform, samples: number): Promi
     const { databases, timesMs: created } = await timeCreations(kube, url, samples);
     const shown = await timeChanges(kube, url, databases);
     printTable(`One database at a time, ${samples} of each (milliseconds)`, [
-      rowOf('from POST to the resource in the cluster', created),
-      rowOf('from a new status of the resource to GET', shown),
+      toRow('from POST to the resource in the cluster', created),
+      toRow('from a new status of the resource to GET', shown),
     ]);
     printResult({ name: 'databases.create-p99-ms', ours: percentile(created, 0.99), peer: null });
     printResult({ name: 'databases.sync-p99-ms', ours: percentile(shown, 0.99), peer: null });
@@ -89,7 +89,7 @@ async function untilHealth(url: string, id: string, health: string): Promise<voi
   }
 }
 
-function rowOf(what: string, values: readonly number[]) {
+function toRow(what: string, values: readonly number[]) {
   const [p50, p99] = [percentile(values, 0.5), percentile(values, 0.99)];
   return { what, p50, p99, max: Math.max(...values) };
 }

@@ -5,11 +5,11 @@
 import type { KubeClient, KubeInput } from '@windlass/kube';
 import type { Pool } from 'pg';
 import { type DatabaseResource, fieldManager, namespace, postgreses, setPhase } from './cluster.ts';
-import { podTemplateOf } from './pod-template.ts';
+import { buildPodTemplate } from './pod-template.ts';
 
 const creationsInFlight = 32;
 const editedEach = 20;
-const nameOf = (index: number) => `drift-${index}-bench`;
+const getName = (index: number) => `drift-${index}-bench`;
 
 /** How many of the first `count` databases differ from their resources. */
 export function editedAmong(count: number): number {
@@ -29,19 +29,23 @@ export async function addDatabases(
   const create = async () => {
     for (let index = next++; index <= to; index = next++) {
       const isEdited = index % editedEach === 0;
-      await kube.create(postgreses, copyOf(original, index, isEdited), { fieldManager });
-      await setPhase(kube, nameOf(index), 'Ready');
+      await kube.create(postgreses, copyResource(original, index, isEdited), { fieldManager });
+      await setPhase(kube, getName(index), 'Ready');
     }
   };
   await Promise.all(Array.from({ length: creationsInFlight }, create));
 }
 
-function copyOf({ metadata, spec }: DatabaseResource, index: number, isEdited: boolean): KubeInput {
+function copyResource(
+  { metadata, spec }: DatabaseResource,
+  index: number,
+  isEdited: boolean,
+): KubeInput {
   return {
-    metadata: { name: nameOf(index), namespace, labels: metadata.labels ?? {} },
+    metadata: { name: getName(index), namespace, labels: metadata.labels ?? {} },
     spec: {
       ...spec,
-      podTemplate: podTemplateOf(spec.podTemplate.spec.containers),
+      podTemplate: buildPodTemplate(spec.podTemplate.spec.containers),
       ...(isEdited ? { replicas: 3 } : {}),
     },
   };

@@ -8,7 +8,7 @@ const variablesPerContainer = 16;
 const mountsPerContainer = 6;
 
 /** @param containers of the resource that Windlass created, the engine's first */
-export function podTemplateOf(containers: readonly object[]): object {
+export function buildPodTemplate(containers: readonly object[]): object {
   return {
     spec: {
       containers: [...containers, ...sidecars.map((name) => ({ name }))].map(completed),

@@ -26,11 +26,11 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
     await sleep(calmMs);
   };
   const timeOne = async (how: 'kill' | 'stop'): Promise<number> => {
-    const { term, instance_id: name } = await leaderOf(database);
+    const { term, instance_id: name } = await readLeader(database);
     const pod = required(pods.get(name ?? ''), 'the pod that leads');
     const sentMs = performance.now();
     const ended = pod[how]();
-    while ((await leaderOf(database)).term === term) {
+    while ((await readLeader(database)).term === term) {
       if (performance.now() - sentMs > deadlineMs)
         throw new Error(`no pod took over within ${deadlineMs} ms`);
       await sleep(pollMs);
@@ -49,8 +49,8 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
       ended.push(await timeOne('stop'));
     }
     printTable('Takeover of the reconciliation by the other pod (milliseconds)', [
-      rowOf('leader killed (SIGKILL)', killed),
-      rowOf('leader ended (SIGTERM)', ended),
+      toRow('leader killed (SIGKILL)', killed),
+      toRow('leader ended (SIGTERM)', ended),
     ]);
     printResult({ name: 'databases.killed-max-ms', ours: Math.max(...killed), peer: null });
     printResult({ name: 'databases.ended-max-ms', ours: Math.max(...ended), peer: null });
@@ -60,13 +60,13 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
 }
 
 /** The row that fences all writes of a leader. A new leader increases its term. */
-async function leaderOf(database: Pool): Promise<Leader> {
+async function readLeader(database: Pool): Promise<Leader> {
   const { rows } = await database.query<Leader>(
     'SELECT term, instance_id FROM reconciler_leadership',
   );
   return required(rows[0], 'the row of the leadership');
 }
 
-function rowOf(what: string, values: readonly number[]) {
+function toRow(what: string, values: readonly number[]) {
   return { what, rounds: values.length, p50: percentile(values, 0.5), max: Math.max(...values) };
 }

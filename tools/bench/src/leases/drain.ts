@@ -72,7 +72,7 @@ async function byWorker(fleet: BenchFleet, records: number): Promise<DrainRow> {
   };
   const count = await fleet.log.count();
   if (count !== records) throw new Error(`${count} of ${records} records are stored`);
-  const row = rowOf('one worker into JetStream', records, await elapsedOf(fleet.log), used);
+  const row = toRow('one worker into JetStream', records, await readElapsedMs(fleet.log), used);
   await worker.stop();
   return row;
 }
@@ -86,7 +86,7 @@ async function byLoop(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
     const printed = await runProgram(stack, 'plain-loop.ts', backlog, args);
     const count = await log.count();
     if (count !== records) throw new Error(`the loop has stored ${count} of ${records} records`);
-    return rowOf('plain loop into JetStream', records, await elapsedOf(log), printed);
+    return toRow('plain loop into JetStream', records, await readElapsedMs(log), printed);
   } finally {
     await log.close();
   }
@@ -96,7 +96,7 @@ async function byLibrary(stack: LeaseStack, backlog: Backlog): Promise<DrainRow>
   const { records } = backlog;
   const printed = await runProgram(stack, 'count-records.ts', backlog, ['--application=counter']);
   if (printed.records !== records) throw new Error(`${printed.records} of ${records} counted`);
-  return rowOf('the library into a counter', records, printed.elapsedMs, printed);
+  return toRow('the library into a counter', records, printed.elapsedMs, printed);
 }
 
 /** With the settings of the consumer's stream (apps/lease-consumer/src/output/record-stream.ts). */
@@ -110,14 +110,14 @@ async function makeLoopStream(url: string): Promise<void> {
 }
 
 /** By the server's clock, so the start of the process doesn't count. */
-async function elapsedOf(log: RecordLog): Promise<number> {
+async function readElapsedMs(log: RecordLog): Promise<number> {
   const { firstMs, lastMs } = await log.span();
   return lastMs - firstMs;
 }
 
 type Usage = { readonly cpuSeconds: number; readonly highestMebibytes: number };
 
-function rowOf(what: string, records: number, elapsedMs: number, used: Usage): DrainRow {
+function toRow(what: string, records: number, elapsedMs: number, used: Usage): DrainRow {
   return {
     what,
     'records/s': records / (elapsedMs / 1_000),

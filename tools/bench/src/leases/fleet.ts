@@ -25,7 +25,7 @@ import {
 import { imageProgram, imageRuntime } from '../parts/image.ts';
 import type { Backlog } from './backlog.ts';
 import { type Producer, type ProducerOptions, startProducer } from './producer.ts';
-import { countsOf } from './silence.ts';
+import { countRecords } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** The benchmark stops one of three workers. */
@@ -69,7 +69,7 @@ export type BenchFleet = {
   readonly stop: () => Promise<void>;
 };
 
-export function readsPerSecondOf(shards: number): number {
+export function computeReadsPerSecond(shards: number): number {
   return Math.max(1, Math.min(5, Math.floor(standInReadsPerSecond / shards)));
 }
 
@@ -98,7 +98,7 @@ export async function startFleet(
     STREAM_NAME: streamName,
     NATS_SUBJECT_PREFIX: 'windlass',
     WORKER_COUNT: String(workersCount),
-    ...(backlog === null ? { READS_PER_SECOND_MAX: String(readsPerSecondOf(shards)) } : {}),
+    ...(backlog === null ? { READS_PER_SECOND_MAX: String(computeReadsPerSecond(shards)) } : {}),
     OUTPUT_BYTES_MAX: String(outputBytesMax),
   };
   const running: LeaseConsumer[] = [];
@@ -161,7 +161,7 @@ export async function startFleet(
       await untilCount(records);
       await untilStill();
       const stored = producedRecords(await log.all());
-      const counts = countsOf(stored);
+      const counts = countRecords(stored);
       if (isDeepStrictEqual(counts, { records, doubled: 0, outOfOrder: 0 })) return stored;
       throw new Error(
         `expected ${records} records, each one once, but found ${JSON.stringify(counts)}`,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { leaseOptionsOf, leaseParts } from './lease-options.ts';
+import { leaseParts, parseLeaseOptions } from './lease-options.ts';
 
 describe('the options of leases', () => {
   it('include all parts by default, with 30 and 160 shards', () => {
-    expect(leaseOptionsOf([])).toEqual({
+    expect(parseLeaseOptions([])).toEqual({
       ok: true,
       value: {
         parts: leaseParts,
@@ -17,7 +17,7 @@ describe('the options of leases', () => {
 
   it('select parts, in the defined order, and numbers', () => {
     const argv = ['--parts=term,drain', '--shards=8', '--rate=100', '--records=5000'];
-    expect(leaseOptionsOf([...argv, '--seconds=6'])).toEqual({
+    expect(parseLeaseOptions([...argv, '--seconds=6'])).toEqual({
       ok: true,
       value: {
         parts: ['drain', 'term'],
@@ -30,7 +30,7 @@ describe('the options of leases', () => {
   });
 
   it('report all problems', () => {
-    const result = leaseOptionsOf(['--parts=drain,dance', '--shards=30,many', '--rate=0']);
+    const result = parseLeaseOptions(['--parts=drain,dance', '--shards=30,many', '--rate=0']);
     expect(result.ok).toBe(false);
     const text = result.ok ? '' : result.error.join('\n');
     for (const part of ['dance is not one of', '--shards', '30,many', '--rate'])

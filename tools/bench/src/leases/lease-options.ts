@@ -31,7 +31,9 @@ const numberOptions = {
  * @returns the options, or all problems
  * @throws TypeError for an unknown option
  */
-export function leaseOptionsOf(argv: readonly string[]): Result<LeaseOptions, readonly string[]> {
+export function parseLeaseOptions(
+  argv: readonly string[],
+): Result<LeaseOptions, readonly string[]> {
   const read = readBenchOptions(argv, leaseParts, numberOptions);
   if (!read.ok) return read;
   const { parts, numbers } = read.value;

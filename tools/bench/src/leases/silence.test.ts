@@ -1,6 +1,6 @@
 import type { ProducedRecord } from '@windlass/tool-streams';
 import { describe, expect, it } from 'vitest';
-import { countsOf, longestSilences, putToStored } from './silence.ts';
+import { countRecords, longestSilences, putToStored } from './silence.ts';
 
 const stored = (shardId: string, storedMs: number, madeMs = 0): ProducedRecord => ({
   shardId,
@@ -44,11 +44,11 @@ describe('stored records', () => {
   it('show duplicates, missing records and a wrong order', () => {
     const [first, second, third] = [stored('a', 10), stored('a', 20), stored('a', 30)];
     const sound = { records: 3, doubled: 0, outOfOrder: 0 };
-    expect(countsOf([first, second, third])).toEqual(sound);
-    expect(countsOf([first, third])).toEqual({ ...sound, records: 2 });
-    expect(countsOf([first, second, second, third])).toEqual({ ...sound, doubled: 1 });
-    expect(countsOf([second, first, third])).toEqual({ ...sound, outOfOrder: 1 });
+    expect(countRecords([first, second, third])).toEqual(sound);
+    expect(countRecords([first, third])).toEqual({ ...sound, records: 2 });
+    expect(countRecords([first, second, second, third])).toEqual({ ...sound, doubled: 1 });
+    expect(countRecords([second, first, third])).toEqual({ ...sound, outOfOrder: 1 });
     const putTwice = { ...first, sequenceNumber: '40' };
-    expect(countsOf([first, second, third, putTwice])).toEqual(sound);
+    expect(countRecords([first, second, third, putTwice])).toEqual(sound);
   });
 });

@@ -42,6 +42,6 @@ export function putToStored(stored: readonly ProducedRecord[]): Latencies {
 }
 
 /** The number of different records, and what is wrong with their places. */
-export function countsOf(stored: readonly ProducedRecord[]) {
+export function countRecords(stored: readonly ProducedRecord[]) {
   return { records: new Set(stored.map(({ name }) => name)).size, ...checkPlaces(stored) };
 }

@@ -4,7 +4,7 @@ import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { cpuSeconds } from '../parts/process-cost.ts';
 import { processMemory } from '../parts/process-memory.ts';
 import type { Row } from '../parts/report.ts';
-import { isBalanced, readsPerSecondOf, startFleet, workersCount } from './fleet.ts';
+import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
 import type { LeaseOptions } from './lease-options.ts';
 import { putToStored } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
@@ -46,7 +46,7 @@ export async function measureSteady(
     const { p50Ms, p99Ms } = putToStored(stored);
     return {
       shards,
-      'reads/s and shard': readsPerSecondOf(shards),
+      'reads/s and shard': computeReadsPerSecond(shards),
       'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
       'worker CPU %': busy.workersCpuPercent / workersCount,
       'idle CPU %': idle.workersCpuPercent / workersCount,
@@ -75,12 +75,12 @@ async function costDuring(
   const own = workers.map(({ pid }) => pid);
   const servers = [stack.kinesis, stack.dynamodb, stack.nats].map(({ process: { pid } }) => pid);
   const all = [...own, ...servers, ...others];
-  const before = await writesOf(workers);
+  const before = await countWrites(workers);
   const [ownBefore, allBefore, startedMs] = [cpuSeconds(own), cpuSeconds(all), performance.now()];
   await time();
   const seconds = (performance.now() - startedMs) / 1_000;
   const [ownAfter, allAfter] = [cpuSeconds(own), cpuSeconds(all)];
-  const after = await writesOf(workers);
+  const after = await countWrites(workers);
   const beats = after.beats - before.beats;
   const leaseWrites = after.all - before.all - beats;
   return {
@@ -92,7 +92,7 @@ async function costDuring(
 }
 
 /** Writes to both tables, including retries, and how many of them are heartbeats. */
-async function writesOf(
+async function countWrites(
   workers: readonly LeaseConsumer[],
 ): Promise<{ all: number; beats: number }> {
   const sum = async (labels: Readonly<Record<string, string>>) => {

@@ -40,14 +40,14 @@ function recordJson(index: number): string {
   const key = `key-${index % 2_000}`;
   const payload = { runId: 'backlog', key, number: index, madeMs };
   return JSON.stringify({
-    SequenceNumber: sequenceNumberOf(index),
+    SequenceNumber: toSequenceNumber(index),
     ApproximateArrivalTimestamp: madeMs / 1_000,
     Data: Buffer.from(encodePayload(payload, Number(values.bytes))).toString('base64'),
     PartitionKey: key,
   });
 }
 
-function sequenceNumberOf(index: number): string {
+function toSequenceNumber(index: number): string {
   return String(firstSequenceNumber + BigInt(index));
 }
 
@@ -70,7 +70,7 @@ server.listen(0, '127.0.0.1', () => {
 
 async function respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const action = String(request.headers['x-amz-target']).split('.').at(-1) ?? '';
-  const parts = buildResponse(action, await bodyOf(request));
+  const parts = buildResponse(action, await readBody(request));
   response.writeHead(parts === null ? 400 : 200, {
     'content-type': 'application/x-amz-json-1.1',
     'content-length': (parts ?? []).reduce((sum, part) => sum + part.length, 0),
@@ -79,7 +79,7 @@ async function respond(request: IncomingMessage, response: ServerResponse): Prom
   response.end();
 }
 
-async function bodyOf(request: IncomingMessage): Promise<Request> {
+async function readBody(request: IncomingMessage): Promise<Request> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk);
   return JSON.parse(Buffer.concat(chunks).toString() || '{}');
@@ -91,7 +91,7 @@ function buildResponse(action: string, body: Request): readonly Buffer[] | null 
     case 'GetRecords':
       return records(Number(body.ShardIterator), body.Limit ?? 10_000);
     case 'GetShardIterator':
-      return [json({ ShardIterator: String(indexOf(body)) })];
+      return [json({ ShardIterator: String(getStartIndex(body)) })];
     case 'ListShards':
       return [json({ Shards: shards() })];
     case 'DescribeStreamSummary':
@@ -110,7 +110,7 @@ function records(from: number, limit: number): readonly Buffer[] {
   return [Buffer.from('{"Records":['), all, Buffer.from('],'), rest.subarray(1)];
 }
 
-function indexOf({ ShardIteratorType, StartingSequenceNumber = '0' }: Request): number {
+function getStartIndex({ ShardIteratorType, StartingSequenceNumber = '0' }: Request): number {
   if (ShardIteratorType === 'TRIM_HORIZON') return 0;
   const at = Number(BigInt(StartingSequenceNumber) - firstSequenceNumber);
   return ShardIteratorType === 'AFTER_SEQUENCE_NUMBER' ? at + 1 : at;

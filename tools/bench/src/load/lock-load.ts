@@ -52,8 +52,8 @@ const { system, user } = process.cpuUsage(cpuBefore);
 await opened.close();
 const figures: PrintedFigures = {
   pairsPerSecond: pairsUs.length / (durationMs / 1_000),
-  pair: latenciesOf(pairsUs),
-  handover: shared ? latenciesOf(handoversUs) : null,
+  pair: computeLatencies(pairsUs),
+  handover: shared ? computeLatencies(handoversUs) : null,
   pairsTotal,
   cpuSeconds: (user + system) / 1e6,
 };
@@ -87,7 +87,7 @@ async function loop(pair: PairOfCalls, at: number): Promise<void> {
   }
 }
 
-function latenciesOf(us: readonly number[]): Latencies {
+function computeLatencies(us: readonly number[]): Latencies {
   return {
     p50Us: percentile(us, 0.5),
     p99Us: percentile(us, 0.99),

@@ -69,7 +69,7 @@ async function publish(shardId: string, records: readonly KinesisRecordRead[]): 
   const subject = `${values.subject}.${shardId}`;
   const batchId = newUuid();
   for (const [index, record] of records.entries()) {
-    const { payload, headers } = messageOf(shardId, record);
+    const { payload, headers } = toMessage(shardId, record);
     headers.set('Nats-Batch-Id', batchId);
     headers.set('Nats-Batch-Sequence', String(index + 1));
     if (index + 1 < records.length) {
@@ -82,7 +82,7 @@ async function publish(shardId: string, records: readonly KinesisRecordRead[]): 
   }
 }
 
-function messageOf(shardId: string, record: KinesisRecordRead) {
+function toMessage(shardId: string, record: KinesisRecordRead) {
   const { ApproximateArrivalTimestamp, Data, PartitionKey, SequenceNumber = '' } = record;
   const message = create(KinesisRecordSchema, {
     stream: values.stream,

@@ -5,13 +5,16 @@ export function buildCreateRequest(identifier: string): HttpRequest {
   return {
     method: 'POST',
     path: '/api/v1/deployments/requests/create',
-    headers: { 'content-type': 'application/json', 'x-user-id': `bench-${userOf(identifier)}` },
+    headers: {
+      'content-type': 'application/json',
+      'x-user-id': `bench-${getUserNumber(identifier)}`,
+    },
     body: JSON.stringify({ identifier, image: 'nginx:1.27' }),
   };
 }
 
 const users = 16;
 
-function userOf(identifier: string): number {
+function getUserNumber(identifier: string): number {
   return Number(/(\d+)$/.exec(identifier)?.[1] ?? 0) % users;
 }

@@ -19,12 +19,12 @@ export type LoadOutcome = {
 /** If an answer takes longer, the benchmark fails. */
 const responseDeadlineMs = 30_000;
 
-/** @param callOf returns the call with this number, from 0 to count - 1 */
+/** @param createRequest returns the call with this number, from 0 to count - 1 */
 export async function httpLoad(
   baseUrl: string,
   count: number,
   inFlight: number,
-  callOf: (index: number) => HttpRequest,
+  createRequest: (index: number) => HttpRequest,
 ): Promise<LoadOutcome> {
   const { hostname, port } = new URL(baseUrl);
   const agent = new Agent({ keepAlive: true, maxSockets: inFlight });
@@ -35,7 +35,7 @@ export async function httpLoad(
   const worker = async (): Promise<void> => {
     for (let index = next++; index < count; index = next++) {
       const beganMs = performance.now();
-      const status = await send(agent, hostname, port, callOf(index));
+      const status = await send(agent, hostname, port, createRequest(index));
       latenciesMs.push(performance.now() - beganMs);
       statuses[status] = (statuses[status] ?? 0) + 1;
     }

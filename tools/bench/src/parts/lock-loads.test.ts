@@ -1,18 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import {
+  countSessions,
+  formatLoadName,
   type LockSideName,
   lockLoads,
   lockSides,
-  nameOf,
   selectLocks,
-  sessionsOf,
   takes,
 } from './lock-loads.ts';
 
 function selected(...argv: string[]): Record<string, readonly string[]> {
   const result = selectLocks(argv);
   if (!result.ok) throw new Error(result.error.join('\n'));
-  return Object.fromEntries(result.value.map(({ side, loads }) => [side, loads.map(nameOf)]));
+  return Object.fromEntries(
+    result.value.map(({ side, loads }) => [side, loads.map(formatLoadName)]),
+  );
 }
 
 function problems(...argv: string[]): readonly string[] {
@@ -22,7 +24,7 @@ function problems(...argv: string[]): readonly string[] {
 
 describe('the loads', () => {
   it('have unique names, which identify the results', () => {
-    expect(new Set(lockLoads.map(nameOf)).size).toBe(lockLoads.length);
+    expect(new Set(lockLoads.map(formatLoadName)).size).toBe(lockLoads.length);
   });
 
   it('have one connection for all sessions, or one for each, like the library', () => {
@@ -32,14 +34,14 @@ describe('the loads', () => {
   });
 });
 
-describe('sessionsOf', () => {
+describe('countSessions', () => {
   it.each<[LockSideName, number]>([
     ['etcd', 64],
     ['streams', 8],
     ['unary', 64],
   ])('%s: %i where the library shares sessions', (side, sessions) => {
-    const load = lockLoads.find((each) => nameOf(each) === 'own-64-on-8');
-    expect(load === undefined ? null : sessionsOf(side, load)).toBe(sessions);
+    const load = lockLoads.find((each) => formatLoadName(each) === 'own-64-on-8');
+    expect(load === undefined ? null : countSessions(side, load)).toBe(sessions);
   });
 });
 
@@ -54,9 +56,9 @@ describe('selectLocks', () => {
       'own-256-on-1',
     ];
     expect(selected()).toEqual({
-      etcd: lockLoads.map(nameOf),
+      etcd: lockLoads.map(formatLoadName),
       bare: ownSessions,
-      streams: lockLoads.map(nameOf),
+      streams: lockLoads.map(formatLoadName),
       unary: ['own-16-on-16', 'own-64-on-64', 'own-256-on-256'],
     });
   });

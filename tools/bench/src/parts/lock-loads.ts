@@ -39,11 +39,11 @@ export const lockLoads: readonly LockLoad[] = [
 ];
 
 /** For example own-64-on-1: 64 clients on one connection, with one lock each. */
-export function nameOf({ clients, connections, mode }: LockLoad): string {
+export function formatLoadName({ clients, connections, mode }: LockLoad): string {
   return `${mode}-${clients}-on-${connections}`;
 }
 
-export function sessionsOf(side: LockSideName, load: LockLoad): number {
+export function countSessions(side: LockSideName, load: LockLoad): number {
   return side === 'streams' ? load.librarySessions : load.clients;
 }
 
@@ -71,13 +71,14 @@ export function takes(side: LockSideName, load: LockLoad): boolean {
 export function selectLocks(argv: readonly string[]): Result<LockSelection, readonly string[]> {
   const options = { loads: { type: 'string' }, sides: { type: 'string' } } as const;
   const { values } = parseArgs({ args: [...argv], options });
-  const requestedLoads = values.loads?.split(',') ?? lockLoads.map(nameOf);
+  const requestedLoads = values.loads?.split(',') ?? lockLoads.map(formatLoadName);
   const requestedSides = values.sides?.split(',') ?? [...lockSides];
   const problems = [
     ...requestedLoads
       .filter((requested) => !lockLoads.some((load) => isCalled(load, requested)))
       .map(
-        (requested) => `--loads: ${requested} is not one of ${lockLoads.map(nameOf).join(', ')}`,
+        (requested) =>
+          `--loads: ${requested} is not one of ${lockLoads.map(formatLoadName).join(', ')}`,
       ),
     ...requestedSides
       .filter((requested) => !lockSides.some((side) => side === requested))
@@ -98,5 +99,8 @@ export function selectLocks(argv: readonly string[]): Result<LockSelection, read
 }
 
 function isCalled(load: LockLoad, requested: string): boolean {
-  return requested === nameOf(load) || requested === nameOf(load).slice(load.mode.length + 1);
+  return (
+    requested === formatLoadName(load) ||
+    requested === formatLoadName(load).slice(load.mode.length + 1)
+  );
 }

@@ -8,7 +8,7 @@
 import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LockLoad, nameOf } from './lock-loads.ts';
+import { formatLoadName, type LockLoad } from './lock-loads.ts';
 
 /**
  * With one client, the code runs only a hundred times per second, and V8 compiles it after half a
@@ -114,7 +114,7 @@ export function createLockSide(servers: LockServers, program: LockProgram): Lock
     ]);
     if (exitStatus === unavailableStatus) return null;
     if (exitStatus !== 0) {
-      throw new Error(`${nameOf(load)}: ${exitStatus} ${stderr.slice(0, stderrShownMax)}`);
+      throw new Error(`${formatLoadName(load)}: ${exitStatus} ${stderr.slice(0, stderrShownMax)}`);
     }
     const printed = JSON.parse(stdout) as PrintedFigures;
     const perPair = (amount: number) => amount / Math.max(1, printed.pairsTotal);
@@ -130,7 +130,9 @@ export function createLockSide(servers: LockServers, program: LockProgram): Lock
     for (let attempts = 1; attempts <= attemptsMax; attempts += 1) {
       const figures = await runOnce(load);
       if (figures !== null) return figures;
-      console.log(`${nameOf(load)}: run ${attempts} doesn't count, because the leader changed`);
+      console.log(
+        `${formatLoadName(load)}: run ${attempts} doesn't count, because the leader changed`,
+      );
       await sleep(settledMs);
     }
     return null;

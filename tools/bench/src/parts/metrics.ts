@@ -2,12 +2,12 @@
 
 /** The sum of a metric of all servers. */
 export async function sumOfMetric(urls: readonly string[], name: string): Promise<number> {
-  const values = await Promise.all(urls.map((url) => metricOf(url, name)));
+  const values = await Promise.all(urls.map((url) => readMetric(url, name)));
   return values.reduce((sum, value) => sum + value, 0);
 }
 
 /** The value of a metric. If it has labels, the sum of all its values. */
-export async function metricOf(url: string, name: string): Promise<number> {
+export async function readMetric(url: string, name: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text();
   const lines = text.split('\n').filter((line) => /^[^{ ]+/.exec(line)?.[0] === name);
   if (lines.length === 0) throw new Error(`${url} has no metric ${name}`);

@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 const ticksPerSecond = 100;
 
 export function cpuSeconds(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + cpuSecondsOf(pid), 0);
+  return pids.reduce((sum, pid) => sum + readCpuSeconds(pid), 0);
 }
 
-function cpuSecondsOf(pid: number): number {
+function readCpuSeconds(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The name, in brackets, can contain spaces. User and system time are fields 14 and 15.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

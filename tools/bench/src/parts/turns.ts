@@ -1,6 +1,6 @@
 /** The longest turns of event loops, from the metrics of the processes. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { metricOf } from './metrics.ts';
+import { readMetric } from './metrics.ts';
 
 /** After each reading, the process starts a new measurement. */
 const readEveryMs = 1_000;
@@ -24,7 +24,7 @@ export function watchTurns(urls: readonly string[]): Turns {
   let longest = urls.map(() => 0);
   const stopped = new AbortController();
   const read = async () => {
-    const seconds = await Promise.all(urls.map((url) => metricOf(url, metric)));
+    const seconds = await Promise.all(urls.map((url) => readMetric(url, metric)));
     longest = longest.map((most, at) => Math.max(most, (seconds[at] ?? 0) * 1_000 - timerMs));
   };
   const watch = async () => {

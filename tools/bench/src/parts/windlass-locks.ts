@@ -23,17 +23,17 @@ export const libraryProgram: LockProgram = {
 
 /** With the TypeScript library. */
 export async function startLibraryLocks(): Promise<LockSide> {
-  return createLockSide(serversOf(await startLockmgr({ nodes: 3 })), libraryProgram);
+  return createLockSide(toLockServers(await startLockmgr({ nodes: 3 })), libraryProgram);
 }
 
 /** With generated Go code: one call per operation. */
 export async function startUnaryLocks(): Promise<LockSide> {
   const command = await buildPeer('windlasslock');
   const program: LockProgram = { command, args: () => [] };
-  return createLockSide(serversOf(await startLockmgr({ nodes: 3 })), program);
+  return createLockSide(toLockServers(await startLockmgr({ nodes: 3 })), program);
 }
 
-export function serversOf({ addresses, nodes, stop }: LockmgrCluster): LockServers {
+export function toLockServers({ addresses, nodes, stop }: LockmgrCluster): LockServers {
   const urls = () => nodes.map((node) => node.httpUrl());
   return {
     endpoints: addresses,

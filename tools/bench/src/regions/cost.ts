@@ -7,7 +7,7 @@ import { takeLocks } from '../parts/lock-holder.ts';
 import { createLockSide } from '../parts/lock-side.ts';
 import { processMemory } from '../parts/process-memory.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
-import { libraryProgram, serversOf, startLibraryLocks } from '../parts/windlass-locks.ts';
+import { libraryProgram, startLibraryLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
 /** One after the other, because this machine is faster in some minutes than in others. */
@@ -47,7 +47,7 @@ async function rateAlone(): Promise<number> {
 
 async function rateBesideIdleRegions(): Promise<number> {
   await using regions = await startRegions({ sizes });
-  const side = createLockSide(serversOf(regions.clusters.east), libraryProgram);
+  const side = createLockSide(toLockServers(regions.clusters.east), libraryProgram);
   return (await side.run(load))?.pairsPerSecond ?? Number.NaN;
 }
 

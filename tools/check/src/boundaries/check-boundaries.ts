@@ -8,16 +8,16 @@ import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, readSourceTree, type SourceTree } from '../source-tree.ts';
 import {
   developmentPaths,
+  getLine,
   isModulePath,
-  lineOf,
-  nodesOf,
   type ParsedModule,
   parseModule,
+  walkNodes,
 } from '../syntax.ts';
 import { type Project, readWorkspace } from '../workspace.ts';
 import { declarationFindings } from './declarations.ts';
 import { environmentFindings } from './environment.ts';
-import { getImportRules, Kind, kindOf } from './import-rules.ts';
+import { getImportRules, getKind, Kind } from './import-rules.ts';
 import { purityFindings } from './purity.ts';
 
 export async function checkBoundaries(root: string): Promise<readonly Finding[]> {
@@ -71,7 +71,7 @@ async function importFindings(
 
 /** These rules apply to handwritten code that runs in production. */
 function codeFindings(project: Project, tree: SourceTree): readonly Finding[] {
-  const kind = kindOf(project);
+  const kind = getKind(project);
   if (kind === Kind.Tool || kind === Kind.Testkit) return [];
   return findModules(project, tree)
     .filter((path) => !developmentPaths.test(path) && !isGenerated(path))
@@ -86,9 +86,9 @@ function codeFindings(project: Project, tree: SourceTree): readonly Finding[] {
 /** Such an import would bypass the import rules, and be missing from the bundle. */
 function computedImportFindings(module: ParsedModule): readonly Finding[] {
   const message = 'has an import that is only known at run time';
-  return [...nodesOf(module)]
+  return [...walkNodes(module)]
     .filter(ts.isCallExpression)
     .filter(({ expression }) => expression.kind === ts.SyntaxKind.ImportKeyword)
     .filter((call) => !call.arguments.some(ts.isStringLiteralLike))
-    .map((call) => ({ path: module.path, line: lineOf(module, call), message }));
+    .map((call) => ({ path: module.path, line: getLine(module, call), message }));
 }

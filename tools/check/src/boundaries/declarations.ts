@@ -1,7 +1,7 @@
 /** Checks the package.json files: tags, folders, versions, and no circular dependencies. */
 import type { Finding } from '../finding.ts';
 import type { Project } from '../workspace.ts';
-import { Kind, kindOf, libraryFolders } from './import-rules.ts';
+import { getKind, Kind, libraryFolders } from './import-rules.ts';
 
 export function declarationFindings(projects: readonly Project[]): readonly Finding[] {
   const byName = new Map(projects.map((project) => [project.name, project]));
@@ -14,8 +14,8 @@ export function declarationFindings(projects: readonly Project[]): readonly Find
 
 /** The import rules depend on a project's tag and folder. */
 function placeFindings(project: Project): readonly Finding[] {
-  const report = (message: string) => [{ path: manifestOf(project), line: null, message }];
-  if (kindOf(project) === null) {
+  const report = (message: string) => [{ path: getManifestPath(project), line: null, message }];
+  if (getKind(project) === null) {
     return report(`needs exactly one of these tags: ${Object.values(Kind).join(', ')}`);
   }
   const [top, job = ''] = project.folder.split('/');
@@ -32,7 +32,7 @@ function versionFindings(projects: readonly Project[]): readonly Finding[] {
   const first = new Map<string, { readonly version: string; readonly project: Project }>();
   return projects.flatMap((project) =>
     [...project.dependencies, ...project.devDependencies].flatMap(([name, version]) => {
-      const path = manifestOf(project);
+      const path = getManifestPath(project);
       if (!/^(?:npm:(?:@[^@/]+\/)?[^@/]+@)?[0-9]+\.[0-9]+\.[0-9]+(?:[-+].+)?$/.test(version)) {
         return [{ path, line: null, message: `must name an exact version of ${name}` }];
       }
@@ -52,7 +52,7 @@ function circleFindings(
   return projects.flatMap((project) => {
     const reached = reachableFrom(project, byName);
     if (!reached.has(project.name)) return [];
-    return [{ path: manifestOf(project), line: null, message: 'has a circular dependency' }];
+    return [{ path: getManifestPath(project), line: null, message: 'has a circular dependency' }];
   });
 }
 
@@ -72,6 +72,6 @@ export function reachableFrom(
   return reached;
 }
 
-function manifestOf(project: Project): string {
+function getManifestPath(project: Project): string {
   return `${project.folder}/package.json`;
 }

@@ -4,9 +4,9 @@
  */
 import ts from 'typescript';
 import type { Finding } from '../finding.ts';
-import { lineOf, nodesOf, type ParsedModule } from '../syntax.ts';
+import { getLine, type ParsedModule, walkNodes } from '../syntax.ts';
 import type { Project } from '../workspace.ts';
-import { Kind, kindOf } from './import-rules.ts';
+import { getKind, Kind } from './import-rules.ts';
 
 /** Files that can read variables. */
 const readerPaths = /(?:^|\/)src\/(?:[a-z-]+\/)*config\.ts$/;
@@ -14,12 +14,12 @@ const readerPaths = /(?:^|\/)src\/(?:[a-z-]+\/)*config\.ts$/;
 const starterPaths = /(?:^|\/)src\/(?:[a-z-]+\/)*main\.ts$/;
 
 export function environmentFindings(project: Project, module: ParsedModule): readonly Finding[] {
-  const kind = kindOf(project);
+  const kind = getKind(project);
   const findings: Finding[] = [];
-  for (const node of nodesOf(module)) {
+  for (const node of walkNodes(module)) {
     if (!readsEnvironment(node) || mayRead(node, module.path, kind)) continue;
     const message = 'only config.ts may read the environment (main.ts may pass it on)';
-    findings.push({ path: module.path, line: lineOf(module, node), message });
+    findings.push({ path: module.path, line: getLine(module, node), message });
   }
   return findings;
 }

@@ -37,7 +37,7 @@ const allowedKinds: Readonly<Record<Kind, readonly Kind[]>> = {
 const allowedInTests: readonly Kind[] = [Kind.Testkit, Kind.Proto];
 
 /** Null unless the project has exactly one tag, and it is known. */
-export function kindOf({ tags }: Project): Kind | null {
+export function getKind({ tags }: Project): Kind | null {
   return Object.values(Kind).find((kind) => tags.length === 1 && tags[0] === kind) ?? null;
 }
 
@@ -45,7 +45,7 @@ const tests = developmentPaths.source;
 
 export function getImportRules(projects: readonly Project[]): Rule[] {
   const inside = (...kinds: readonly Kind[]) =>
-    toPattern(projects.filter((project) => kinds.some((kind) => kind === kindOf(project))));
+    toPattern(projects.filter((project) => kinds.some((kind) => kind === getKind(project))));
   const kinds = Object.values(Kind);
   const ours = toPattern(projects);
   const kindRules = kinds.flatMap((kind) =>

@@ -1,7 +1,7 @@
 /** A pure package has no I/O, clock, randomness or waiting. Its results depend only on its inputs. */
 import ts from 'typescript';
 import type { Finding } from '../finding.ts';
-import { lineOf, nodesOf, type ParsedModule } from '../syntax.ts';
+import { getLine, type ParsedModule, walkNodes } from '../syntax.ts';
 import { isReference } from './references.ts';
 
 /** Names that give access to the outside world. */
@@ -25,17 +25,17 @@ const impureGlobals: ReadonlySet<string> = new Set([
 
 export function purityFindings(module: ParsedModule): readonly Finding[] {
   const findings: Finding[] = [];
-  for (const node of nodesOf(module)) {
-    const what = impurityOf(node);
+  for (const node of walkNodes(module)) {
+    const what = findImpurity(node);
     if (what !== null) {
       const message = `a pure package may not use ${what}`;
-      findings.push({ path: module.path, line: lineOf(module, node), message });
+      findings.push({ path: module.path, line: getLine(module, node), message });
     }
   }
   return findings;
 }
 
-function impurityOf(node: ts.Node): string | null {
+function findImpurity(node: ts.Node): string | null {
   if (ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier)) {
     return 'await';
   }

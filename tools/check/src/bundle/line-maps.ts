@@ -18,12 +18,12 @@ export function keepLinesOnly(file: string): void {
 /** For one generated line. */
 function firstOfEachLine(segments: readonly SourceMapSegment[]): SourceMapSegment[] {
   return segments
-    .filter((segment, at) => lineOf(segment) !== lineOf(segments[at - 1]))
+    .filter((segment, at) => getSourceLine(segment) !== getSourceLine(segments[at - 1]))
     .map((segment) =>
       segment.length === 5 ? [segment[0], segment[1], segment[2], segment[3]] : segment,
     );
 }
 
-function lineOf(segment: SourceMapSegment | undefined): string {
+function getSourceLine(segment: SourceMapSegment | undefined): string {
   return segment === undefined ? '' : `${segment[1] ?? 'none'}:${segment[2] ?? ''}`;
 }

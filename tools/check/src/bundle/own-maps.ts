@@ -14,7 +14,7 @@ export const ownMaps: Plugin = {
     build.onLoad({ filter: /[\\/]node_modules[\\/].*\.[cm]?js$/ }, async ({ path }) => {
       const contents = await readFile(path, 'utf8');
       const loader = extname(path) === '.js' ? 'default' : 'js';
-      return { contents: `${contents}\n${mapOf(path)}\n`, loader };
+      return { contents: `${contents}\n${buildMapComment(path)}\n`, loader };
     });
   },
 };
@@ -22,7 +22,7 @@ export const ownMaps: Plugin = {
 /**
  * Maps the whole file to its own first line. esbuild uses this as the original source of the file.
  */
-function mapOf(path: string): string {
+function buildMapComment(path: string): string {
   const sources = [basename(path)];
   const map = { version: 3, sources, sourcesContent: [''], names: [], mappings: 'AAAA' };
   const base64 = Buffer.from(JSON.stringify(map)).toString('base64');

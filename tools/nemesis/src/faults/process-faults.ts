@@ -40,7 +40,7 @@ const target = {
 const app = { ...target, kill: 2, freeze: 1, isOutage: false };
 
 /** A fault is an outage if it affects a server, or if it freezes the only worker for long. */
-function targetsOf(own: readonly string[], outageMs: Span): readonly Target[] {
+function listTargets(own: readonly string[], outageMs: Span): readonly Target[] {
   const server = { ...target, kill: 1, freeze: 1, down: 1, freezeMs: outageMs, isOutage: true };
   // The single pod, `app`, contains a worker.
   const isWorker = (name: string) => ['worker', 'app'].includes(appOfComponent(name) ?? '');
@@ -82,7 +82,7 @@ const amidWorkMs = { min: 20, max: 200 };
  * @param outageMs how long a server is frozen or kept down
  */
 export function processFaults(own: readonly string[], outageMs: Span): readonly Fault[] {
-  return targetsOf(own, outageMs)
+  return listTargets(own, outageMs)
     .filter(({ component }) => own.includes(component))
     .flatMap((each) => [
       ...(each.kill > 0 ? [killFault(each)] : []),

@@ -16,7 +16,7 @@ import type { Observed, Version } from './check-versions.ts';
 import { type Member, members } from './plan.ts';
 import { recordsSource } from './records.ts';
 import type { Servers } from './servers.ts';
-import { nodeOf } from './versions.ts';
+import { getNodePath } from './versions.ts';
 
 export type Fleet = {
   readonly apiUrls: readonly string[];
@@ -39,7 +39,7 @@ const stopDeadlineMs = 60_000;
 const probeDeadlineMs = 2_000;
 const listModules = new URL('list-modules.ts', import.meta.url).href;
 
-const membersOf = (...apps: readonly Member['app'][]) =>
+const listMembers = (...apps: readonly Member['app'][]) =>
   members.filter(({ app }) => apps.includes(app));
 
 export async function createFleet(servers: Servers, data: string, logs: string): Promise<Fleet> {
@@ -63,9 +63,9 @@ export async function createFleet(servers: Servers, data: string, logs: string):
     const logOffset = logSize(logFile);
     const started = await startProcess({
       name,
-      command: nodeOf(version),
+      command: getNodePath(version),
       args: ['--import', listModules, join(version.folder, 'apps', app, 'src/main.ts')],
-      env: { ...plainEnv(), ...settingsOf(member, servers, ports, data), MODULES_FOLDER: data },
+      env: { ...plainEnv(), ...buildSettings(member, servers, ports, data), MODULES_FOLDER: data },
       workDir: data,
       logFile,
       pidFile: join(data, `${name}.pid`),
@@ -77,15 +77,15 @@ export async function createFleet(servers: Servers, data: string, logs: string):
     const check = () => isReady(ports.http(member));
     await whenReady({ process: started, logOffset, deadlineMs: readyDeadlineMs, check });
   };
-  const modulesOf = ({ pid }: ServerProcess) =>
+  const readModules = ({ pid }: ServerProcess) =>
     readFileSync(join(data, `${pid}.modules`), 'utf8')
       .split('\n')
       .slice(0, -1);
   return {
-    apiUrls: membersOf('api', 'single-pod').map((each) => `http://127.0.0.1:${ports.http(each)}`),
-    lockAddresses: membersOf('lockmgr-node').map((each) => `127.0.0.1:${ports.grpc(each)}`),
+    apiUrls: listMembers('api', 'single-pod').map((each) => `http://127.0.0.1:${ports.http(each)}`),
+    lockAddresses: listMembers('lockmgr-node').map((each) => `127.0.0.1:${ports.grpc(each)}`),
     replace,
-    modules: () => new Map([...running].map(([name, each]) => [name, modulesOf(each)])),
+    modules: () => new Map([...running].map(([name, each]) => [name, readModules(each)])),
     crashes: () => crashes,
   };
 }
@@ -100,11 +100,11 @@ async function choosePorts(): Promise<Ports> {
 }
 
 /** The same for both versions, as after `helm upgrade --reuse-values`. */
-function settingsOf(member: Member, servers: Servers, ports: Ports, data: string) {
+function buildSettings(member: Member, servers: Servers, ports: Ports, data: string) {
   const { app, name } = member;
   const common = { LOG_FORMAT: 'json', HOSTNAME: name, HTTP_PORT: String(ports.http(member)) };
   if (app === 'lockmgr-node') {
-    const peers = membersOf(app).map((each) => `${each.name}=127.0.0.1:${ports.grpc(each)}`);
+    const peers = listMembers(app).map((each) => `${each.name}=127.0.0.1:${ports.grpc(each)}`);
     return {
       ...common,
       NODE_NAME: name,
@@ -118,7 +118,7 @@ function settingsOf(member: Member, servers: Servers, ports: Ports, data: string
       ...common,
       ...standInEnv(servers),
       WORKER_ID: name,
-      WORKER_COUNT: String(membersOf(app).length),
+      WORKER_COUNT: String(listMembers(app).length),
       APPLICATION_NAME: recordsSource.application,
       STREAM_NAME: recordsSource.stream,
       INITIAL_SHARD_COUNT: String(recordsSource.shardsCount),

@@ -30,7 +30,7 @@ export function versionIn(folder: string): Version {
   return { folder: realpathSync(folder), migrations };
 }
 
-export function nodeOf({ folder }: Version): string {
+export function getNodePath({ folder }: Version): string {
   return join(folder, 'node_modules/.bin/node');
 }
 
@@ -40,7 +40,7 @@ export async function migrate(version: Version, databaseUrl: string): Promise<vo
   const [file] = globSync(`${postgresPackage}/src/migrate/main.ts`, { cwd });
   const env = { ...plainEnv(), DATABASE_URL: databaseUrl };
   const program = required(file, `the migration command in ${cwd}`);
-  await execute(nodeOf(version), [program], { cwd, env }).catch((error: unknown) => {
+  await execute(getNodePath(version), [program], { cwd, env }).catch((error: unknown) => {
     const log = error instanceof Error && 'stdout' in error ? String(error.stdout) : '';
     throw new Error(`the migrations have failed:\n${log}`, { cause: error });
   });

@@ -12,7 +12,7 @@ export type Violation = {
 };
 
 /** For the progress line: the number of violations, and the newest one. */
-export function countOf(violations: readonly Violation[]): string {
+export function describeViolations(violations: readonly Violation[]): string {
   const last = violations.at(-1);
   if (last === undefined) return '0 violations';
   return `${violations.length} violations, the newest: ${last.rule} ${last.subject}: ${last.detail}`;

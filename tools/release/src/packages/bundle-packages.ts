@@ -5,7 +5,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runTool } from '../run-tool.ts';
-import { entryNameOf, nodeMajorMin, type Published } from './packages.ts';
+import { nodeMajorMin, type Published, toEntryName } from './packages.ts';
 import type { Sources } from './sources.ts';
 
 export type Build = Published &
@@ -22,13 +22,16 @@ export async function bundlePackages(
 ): Promise<void> {
   const tsconfig = join(workDir, 'tsconfig.pack.json');
   const config = join(workDir, 'tsdown.config.json');
-  await writeFile(tsconfig, JSON.stringify(tsconfigOf(root, builds)));
-  await writeFile(config, JSON.stringify(builds.map((build) => configOf(root, build, tsconfig))));
+  await writeFile(tsconfig, JSON.stringify(buildTsconfig(root, builds)));
+  await writeFile(
+    config,
+    JSON.stringify(builds.map((build) => buildTsdownConfig(root, build, tsconfig))),
+  );
   await runTool(root, 'tsdown', ['--config', config]);
 }
 
 /** TypeScript only writes declarations for the files that it includes. */
-function tsconfigOf(root: string, builds: readonly Build[]) {
+function buildTsconfig(root: string, builds: readonly Build[]) {
   const folders = builds.filter(hasTypes).flatMap(({ bundledFolders }) => bundledFolders);
   return {
     extends: join(root, 'tsconfig.json'),
@@ -46,9 +49,9 @@ function hasTypes({ exports }: Build): boolean {
   return Object.keys(exports).length > 0;
 }
 
-function configOf(root: string, build: Build, tsconfig: string) {
+function buildTsdownConfig(root: string, build: Build, tsconfig: string) {
   const entries = Object.entries(build.exports).map(([subpath, file]) => [
-    entryNameOf(subpath),
+    toEntryName(subpath),
     join(build.folder, file),
   ]);
   const commands = Object.entries(build.bin ?? {});

@@ -26,10 +26,10 @@ const libraries = names.filter((name) => name !== 'cli');
 const programDeadlineMs = 90_000;
 
 const project = temporaryFolder();
-const fileOf = (name: string) => join(project.path, `windlass-${name}-${version}.tgz`);
-const folderOf = (name: string) => join(project.path, 'node_modules', '@windlass', name);
-const read = (name: string, file: string) => readFileSync(join(folderOf(name), file), 'utf8');
-const dependenciesOf = (name: string) =>
+const getFile = (name: string) => join(project.path, `windlass-${name}-${version}.tgz`);
+const getFolder = (name: string) => join(project.path, 'node_modules', '@windlass', name);
+const read = (name: string, file: string) => readFileSync(join(getFolder(name), file), 'utf8');
+const readDependencies = (name: string) =>
   Object.keys(JSON.parse(read(name, 'package.json')).dependencies);
 
 let packed: readonly string[] = [];
@@ -44,11 +44,11 @@ beforeAll(async () => {
 beforeAll(async () => {
   packed = await packPackages({ root, version, outDir: project.path });
   for (const name of names) {
-    mkdirSync(folderOf(name), { recursive: true });
-    const unpack = ['-xzf', fileOf(name), '--strip-components=1', '-C', folderOf(name)];
+    mkdirSync(getFolder(name), { recursive: true });
+    const unpack = ['-xzf', getFile(name), '--strip-components=1', '-C', getFolder(name)];
     await runTool(root, 'tar', unpack);
   }
-  for (const needed of new Set([...names.flatMap(dependenciesOf), '@types/node'])) {
+  for (const needed of new Set([...names.flatMap(readDependencies), '@types/node'])) {
     const link = join(project.path, 'node_modules', needed);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(root, 'node_modules', needed), link);
@@ -58,12 +58,12 @@ beforeAll(async () => {
 afterAll(() => project.remove());
 
 it('returns the paths of the files', () => {
-  expect(packed).toEqual(names.map(fileOf));
+  expect(packed).toEqual(names.map(getFile));
 });
 
 describe.each(names)('@windlass/%s', (name) => {
   it('passes publint, and attw for ES modules', async () => {
-    const tarball = new Uint8Array(readFileSync(fileOf(name)));
+    const tarball = new Uint8Array(readFileSync(getFile(name)));
     expect((await publint({ pack: { tarball: tarball.buffer } })).messages).toEqual([]);
     const checked = await checkPackage(createPackageFromTarballData(tarball));
     // The same as `attw --profile esm-only`.
@@ -74,7 +74,7 @@ describe.each(names)('@windlass/%s', (name) => {
   });
 
   it('contains no logger, and no path of this machine', () => {
-    const files = readdirSync(join(folderOf(name), 'dist')).map((file) => `dist/${file}`);
+    const files = readdirSync(join(getFolder(name), 'dist')).map((file) => `dist/${file}`);
     const isForbidden = (text: string) => /\bpino\b/.test(text) || text.includes(`${root}/`);
     expect(['package.json', ...files].filter((file) => isForbidden(read(name, file)))).toEqual([]);
   });
@@ -87,7 +87,7 @@ describe.each(names)('@windlass/%s', (name) => {
     const readme = read(name, 'README.md');
     const install = libraries.includes(name) ? 'npm install' : 'npm install --global';
     expect(readme.replace(' -g ', ' --global ')).toContain(
-      `${install} ./${basename(fileOf(name))}\n`,
+      `${install} ./${basename(getFile(name))}\n`,
     );
     expect(readme.match(/\]\((?!#|https:).*|`(?:src|libs|apps|tools)\/.*|`make .*/g)).toBeNull();
   });
@@ -111,7 +111,7 @@ it('has types that pass with skipLibCheck off, and error classes that users can 
     await locks.close();
     // @ts-expect-error Types of bundled packages must not become any.
     export const checkpoint: Checkpoint = 1;`;
-  const programs = [errors, ...libraries.map((name) => examplesOf(name)[0] ?? ''), withoutAws()];
+  const programs = [errors, ...libraries.map((name) => readExamples(name)[0] ?? ''), withoutAws()];
   const files = programs.map((program, index) => save(`program-${index}.mts`, program));
   const compilerOptions = {
     module: 'nodenext',
@@ -128,7 +128,7 @@ it('has types that pass with skipLibCheck off, and error classes that users can 
 
 describe('the command windlass', () => {
   function windlass(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
-    const file = join(folderOf('cli'), JSON.parse(read('cli', 'package.json')).bin.windlass);
+    const file = join(getFolder('cli'), JSON.parse(read('cli', 'package.json')).bin.windlass);
     const PATH = [dirname(process.execPath), process.env['PATH']].join(delimiter);
     const options = { env: { ...plainEnv(), PATH, ...env }, timeout: programDeadlineMs };
     return promisify(execFile)(file, args, options);
@@ -157,7 +157,7 @@ describe('the command windlass', () => {
 // The program of api-client needs a whole platform, so the tests of the single pod run it.
 describe('the programs of the READMEs', () => {
   it('take a lock', async () => {
-    const [program = ''] = examplesOf('lock-client');
+    const [program = ''] = readExamples('lock-client');
     const [address = ''] = lockmgr.addresses;
     const { stdout } = await node('lock.mjs', program.replace('127.0.0.1:9090', address));
     expect(stdout).toMatch(/^locked with token [1-9]\d*n?\n$/);
@@ -165,7 +165,7 @@ describe('the programs of the READMEs', () => {
 
   it('print the records of a stream until Ctrl+C', async () => {
     const env = await streamWithRecord();
-    const reading = node('read.mjs', examplesOf('kinesis-consumer')[0] ?? '', env);
+    const reading = node('read.mjs', readExamples('kinesis-consumer')[0] ?? '', env);
     onTestFinished(() => void reading.child.kill('SIGKILL'));
     const interrupt = async () => {
       let output = '';
@@ -182,13 +182,13 @@ describe('the programs of the READMEs', () => {
   });
 });
 
-function examplesOf(name: string): readonly string[] {
+function readExamples(name: string): readonly string[] {
   const examples = read(name, 'README.md').matchAll(/^```ts\n(.*?)^```$/gms);
   return [...examples].map(([, code = '']) => code);
 }
 
 function withoutAws(): string {
-  return examplesOf('kinesis-consumer').find((code) => code.includes('FleetModel')) ?? '';
+  return readExamples('kinesis-consumer').find((code) => code.includes('FleetModel')) ?? '';
 }
 
 function save(file: string, text: string): string {

@@ -10,8 +10,8 @@ import { join, resolve } from 'node:path';
 import { packedReadme } from '../packed-readme.ts';
 import { runTool } from '../run-tool.ts';
 import { type Build, bundlePackages } from './bundle-packages.ts';
-import { entryNameOf, nodeMajorMin, publishedPackages } from './packages.ts';
-import { sourcesOf } from './sources.ts';
+import { nodeMajorMin, publishedPackages, toEntryName } from './packages.ts';
+import { collectSources } from './sources.ts';
 
 export type PackOptions = {
   /** The absolute path of the checkout. Nothing in it is changed. */
@@ -30,7 +30,7 @@ export async function packPackages(options: PackOptions): Promise<readonly strin
   try {
     const builds = publishedPackages.map((published) => ({
       ...published,
-      ...sourcesOf(root, published.name),
+      ...collectSources(root, published.name),
       target: join(workDir, published.name),
     }));
     await bundlePackages(root, builds, workDir);
@@ -38,7 +38,7 @@ export async function packPackages(options: PackOptions): Promise<readonly strin
     await mkdir(outDir, { recursive: true });
     const targets = builds.map(({ target }) => target);
     await runTool(root, 'npm', ['pack', '--pack-destination', outDir, ...targets]);
-    return builds.map(({ name }) => join(outDir, fileNameOf(name, version)));
+    return builds.map(({ name }) => join(outDir, toTarballName(name, version)));
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }
@@ -46,7 +46,7 @@ export async function packPackages(options: PackOptions): Promise<readonly strin
 
 async function addFiles(root: string, build: Build, version: string): Promise<void> {
   const { folder, target } = build;
-  const manifest = `${JSON.stringify(manifestOf(build, version), null, 2)}\n`;
+  const manifest = `${JSON.stringify(buildManifest(build, version), null, 2)}\n`;
   await writeFile(join(target, 'package.json'), manifest);
   const readme = await readFile(join(folder, 'README.md'), 'utf8');
   await writeFile(join(target, 'README.md'), packedReadme(readme, version));
@@ -62,9 +62,9 @@ async function makeExecutable(file: string): Promise<void> {
   await chmod(file, 0o755);
 }
 
-function manifestOf({ bin, dependencies, description, exports, name }: Build, version: string) {
+function buildManifest({ bin, dependencies, description, exports, name }: Build, version: string) {
   const entries = Object.keys(exports).map((subpath) => {
-    const file = `./dist/${entryNameOf(subpath)}`;
+    const file = `./dist/${toEntryName(subpath)}`;
     // Unlike `import`, `default` also lets CommonJS programs require the package.
     return [subpath, { types: `${file}.d.ts`, default: `${file}.js` }];
   });
@@ -87,6 +87,6 @@ function manifestOf({ bin, dependencies, description, exports, name }: Build, ve
 }
 
 /** The name that `npm pack` gives the file. */
-function fileNameOf(name: string, version: string): string {
+function toTarballName(name: string, version: string): string {
   return `${name.replace('@', '').replace('/', '-')}-${version}.tgz`;
 }

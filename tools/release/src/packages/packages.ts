@@ -38,6 +38,6 @@ export const publishedPackages: readonly Published[] = [
 export const nodeMajorMin = 22;
 
 /** The name of an export's files in `dist`, without their ending. */
-export function entryNameOf(subpath: string): string {
+export function toEntryName(subpath: string): string {
   return subpath === '.' ? 'index' : subpath.slice('./'.length);
 }

@@ -12,21 +12,21 @@ export type Sources = {
   readonly dependencies: ReadonlyMap<string, string>;
 };
 
-export function sourcesOf(root: string, name: string): Sources {
-  const folderOf = (own: string) => realpathSync(join(root, 'node_modules', own));
+export function collectSources(root: string, name: string): Sources {
+  const getFolder = (own: string) => realpathSync(join(root, 'node_modules', own));
   const bundled = new Set([name]);
   const dependencies = new Map<string, string>();
   // A loop over a set also visits what is added meanwhile.
   for (const own of bundled) {
-    for (const [needed, version] of dependenciesOf(folderOf(own))) {
+    for (const [needed, version] of readDependencies(getFolder(own))) {
       if (needed.startsWith('@windlass/')) bundled.add(needed);
       else dependencies.set(needed, version);
     }
   }
-  return { folder: folderOf(name), bundledFolders: [...bundled].map(folderOf), dependencies };
+  return { folder: getFolder(name), bundledFolders: [...bundled].map(getFolder), dependencies };
 }
 
-function dependenciesOf(folder: string): readonly (readonly [string, string])[] {
+function readDependencies(folder: string): readonly (readonly [string, string])[] {
   const manifest: unknown = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const dependencies = isObject(manifest) ? manifest['dependencies'] : null;
   if (!isObject(dependencies)) return [];

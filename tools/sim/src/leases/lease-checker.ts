@@ -131,7 +131,7 @@ export class LeaseChecker {
 
   /** Only the owner writes checkpoints (2). They never go back, and never pass what is stored. */
   #checkpointed(writer: string, before: Lease, { checkpoint, leaseKey }: Lease): void {
-    const text = `${leaseKey} from ${textOf(before.checkpoint)} to ${textOf(checkpoint)} by ${writer}`;
+    const text = `${leaseKey} from ${formatCheckpoint(before.checkpoint)} to ${formatCheckpoint(checkpoint)} by ${writer}`;
     const isForward = compareCheckpoints(before.checkpoint, checkpoint) < 0;
     this.#mustHold(isForward, '2 checkpoint never goes back', () => text);
     const isOwner = writer.startsWith(`${currentOwner(before) ?? ''} `);
@@ -192,6 +192,6 @@ export class LeaseChecker {
   }
 }
 
-function textOf({ sequenceNumber, subSequenceNumber }: Checkpoint): string {
+function formatCheckpoint({ sequenceNumber, subSequenceNumber }: Checkpoint): string {
   return `${sequenceNumber}/${subSequenceNumber}`;
 }

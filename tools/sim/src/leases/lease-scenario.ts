@@ -51,7 +51,7 @@ class LeaseRun {
   readonly #ticks: number;
   readonly #isCalm: boolean;
   readonly #isSlow: boolean;
-  readonly #settings: ReturnType<typeof settingsOf>;
+  readonly #settings: ReturnType<typeof drawSettings>;
   readonly #fleet: FleetModel;
   readonly #checker: LeaseChecker;
   readonly #pods: StatefulSet;
@@ -67,7 +67,7 @@ class LeaseRun {
     this.#world = world;
     this.#isCalm = isSteady === true || shape.chance(calmShare);
     this.#isSlow = this.#isCalm && random.child('slow output').chance(slowShare);
-    this.#settings = settingsOf(shape);
+    this.#settings = drawSettings(shape);
     this.#fleet = new FleetModel(shape.integer(1, 14), shape.integer(1, 5), {
       random: random.child('fleet'),
       settings: this.#settings,
@@ -92,7 +92,7 @@ class LeaseRun {
       ended: (worker) => note('has ended', worker.name),
     });
     const parts = { fleet: this.#fleet, pods: this.#pods, note, count };
-    this.#kclVersion = this.#kclVersionOf(random.child('kcl shape'), bugs);
+    this.#kclVersion = this.#pickKclVersion(random.child('kcl shape'), bugs);
     this.#operators = new Operators({
       ...parts,
       random: random.child('operators'),
@@ -115,7 +115,7 @@ class LeaseRun {
    * Null if leases are renewed by heartbeats, which KCL doesn't support. Calm runs don't use 2.x,
    * because it steals leases.
    */
-  #kclVersionOf(random: Random, bugs: Bugs): KclVersion | null {
+  #pickKclVersion(random: Random, bugs: Bugs): KclVersion | null {
     const isRequested = bugs.kclAsOurs === true || bugs.ignoreHandovers === true;
     if (this.#settings.renewal === 'worker') return null;
     if (!isRequested && !random.chance(kclShare)) return null;
@@ -206,7 +206,7 @@ class LeaseRun {
   }
 }
 
-function settingsOf(shape: Random) {
+function drawSettings(shape: Random) {
   return {
     failoverMs: shape.pick([4_000, 10_000]),
     renewal: shape.chance(0.3) ? 'worker' : 'lease',

@@ -35,10 +35,10 @@ export async function mustSettle(deps: SettlementDeps): Promise<number> {
   const { fleet, step } = deps;
   const startedMs = fleet.time.nowMs;
   const msMax = settleMsMax + (deps.hadKcl ? kclGoneMs : 0);
-  let problem = problemOf(deps);
+  let problem = findProblem(deps);
   while (problem !== null && fleet.time.nowMs - startedMs < msMax) {
     await step();
-    problem = problemOf(deps);
+    problem = findProblem(deps);
   }
   mustHold(problem === null, `6, 7 settled within ${msMax} ms`, () => problem ?? '');
   const tookMs = fleet.time.nowMs - startedMs;
@@ -47,7 +47,7 @@ export async function mustSettle(deps: SettlementDeps): Promise<number> {
   mustHold(ownersText(fleet) === before, '7 no moves at rest', () => {
     return `${before}\nthen ${ownersText(fleet)}`;
   });
-  problem = problemOf(deps);
+  problem = findProblem(deps);
   mustHold(problem === null, '6, 7 stays settled', () => problem ?? '');
   if (deps.isCalm) {
     const twice = [...fleet.handed].find(([, count]) => count > 1);
@@ -56,17 +56,17 @@ export async function mustSettle(deps: SettlementDeps): Promise<number> {
   return tookMs;
 }
 
-function problemOf(deps: SettlementDeps): string | null {
+function findProblem(deps: SettlementDeps): string | null {
   const { fleet, pods } = deps;
   const names = pods.running.map(({ name }) => name).toSorted();
   if (names.length !== fleet.replicas || fleet.workers.size !== fleet.replicas) {
     return `${names.join(' ')} of ${fleet.replicas} pods run`;
   }
   const leases = runnable([...fleet.tables.leases.values()]);
-  return shareProblemOf(deps, names, leases) ?? readingProblemOf(fleet, names, leases);
+  return findBalanceProblem(deps, names, leases) ?? findReadingProblem(fleet, names, leases);
 }
 
-function shareProblemOf(
+function findBalanceProblem(
   { fleet, settings }: SettlementDeps,
   names: readonly string[],
   leases: readonly Lease[],
@@ -92,7 +92,7 @@ function shareProblemOf(
  * All shards must be read completely, and only open shards may still have a lease. Shards without a
  * running owner are skipped, and so are their children.
  */
-function readingProblemOf(
+function findReadingProblem(
   { output, stream }: FleetModel,
   names: readonly string[],
   leases: readonly Lease[],

@@ -5,10 +5,10 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import type { Random } from '@windlass/base';
 import {
-  errorCodeOf,
   type SessionStream,
   type StreamListener,
   type Transport,
+  toErrorCode,
 } from '@windlass/lock-client/testing';
 import type { CallRequest, CallResponse, StreamEnd } from '@windlass/lock-replica';
 import { close, LockCode, type SessionRequestFrame } from '@windlass/lock-wire';
@@ -17,7 +17,7 @@ import type { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import type { Connections } from './connections.ts';
 import type { History } from './history.ts';
-import { placeOf } from './joining.ts';
+import { parseOrdinal } from './joining.ts';
 import { SessionLog } from './session-log.ts';
 
 const { closeSession, get, validate } = LockService.method;
@@ -70,11 +70,11 @@ export class ClientTransport implements Transport {
   /** Nodes forward a call to the leader, once. This is simulated by a second call. */
   call(address: string, path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { connections, endpoint } = this.#deps;
-    const decoded = requestOf(path, request);
+    const decoded = decodeRequest(path, request);
     return new Promise((resolve, reject) => {
       const settle = (response: CallResponse | null) => {
         this.#host.run(() => {
-          const bytes = response === null ? null : bytesOf(response);
+          const bytes = response === null ? null : encodeResponse(response);
           if (this.#isOver) return;
           if (bytes === null) reject(Object.assign(new Error('no answer'), unavailable));
           else resolve(bytes);
@@ -82,7 +82,7 @@ export class ClientTransport implements Transport {
       };
       const broken = () => settle(null);
       const forward = (response: CallResponse) => {
-        const leader = response.kind === 'refused' ? placeOf(response.leaderAddress) : 0;
+        const leader = response.kind === 'refused' ? parseOrdinal(response.leaderAddress) : 0;
         if (leader === 0) settle(response);
         else id = connections.call(endpoint, leader, decoded, settle, broken);
       };
@@ -119,7 +119,7 @@ export class ClientTransport implements Transport {
 
   /** The name of the service leads to any node. */
   #resolve(address: string): number {
-    return placeOf(address) || this.#random.pick(this.#deps.places());
+    return parseOrdinal(address) || this.#random.pick(this.#deps.places());
   }
 
   #close(id: number, isLost = false): void {
@@ -139,7 +139,7 @@ export class ClientTransport implements Transport {
 function notifyEnd(listener: StreamListener, end: StreamEnd | null): void {
   const { code, leaderAddress = '', message = 'the connection broke' } = end ?? {};
   listener.ended({
-    code: code === undefined ? null : errorCodeOf(code),
+    code: code === undefined ? null : toErrorCode(code),
     message,
     leaderAddress,
     isRegular: code === LockCode.Ok,
@@ -147,7 +147,7 @@ function notifyEnd(listener: StreamListener, end: StreamEnd | null): void {
   });
 }
 
-function requestOf(path: string, bytes: Uint8Array): CallRequest {
+function decodeRequest(path: string, bytes: Uint8Array): CallRequest {
   if (path.endsWith('/Get')) return { kind: 'get', key: fromBinary(get.input, bytes).key };
   if (path.endsWith('/CloseSession')) {
     const sessionId = Number(fromBinary(closeSession.input, bytes).sessionId);
@@ -158,7 +158,7 @@ function requestOf(path: string, bytes: Uint8Array): CallRequest {
 }
 
 /** Null if the node refuses the call. */
-function bytesOf(response: CallResponse): Uint8Array | null {
+function encodeResponse(response: CallResponse): Uint8Array | null {
   if (response.kind === 'validity') {
     return toBinary(validate.output, create(validate.output, { valid: response.valid }));
   }

@@ -58,7 +58,7 @@ export class LockCluster {
   }
 
   /** 0 for an unknown ID. */
-  programOf(id: NodeId): number {
+  getVersionMax(id: NodeId): number {
     return this.#programs.get(id) ?? 0;
   }
 

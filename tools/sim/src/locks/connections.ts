@@ -35,14 +35,14 @@ type Call = {
 
 export class Connections {
   readonly #world: World;
-  readonly #nodeOf: (place: number) => SimulatedNode | undefined;
+  readonly #findNode: (place: number) => SimulatedNode | undefined;
   readonly #streams = new Map<number, Stream>();
   readonly #calls = new Map<number, Call>();
   #ids = 0;
 
-  constructor(world: World, nodeOf: (place: number) => SimulatedNode | undefined) {
+  constructor(world: World, findNode: (place: number) => SimulatedNode | undefined) {
     this.#world = world;
-    this.#nodeOf = nodeOf;
+    this.#findNode = findNode;
   }
 
   /** Opens a stream to a node. For the client, it is open at once. */
@@ -216,6 +216,6 @@ export class Connections {
   }
 
   #node(id: number): SimulatedNode {
-    return required(this.#nodeOf(id), 'a node');
+    return required(this.#findNode(id), 'a node');
   }
 }

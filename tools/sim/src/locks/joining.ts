@@ -14,12 +14,12 @@ const joinRoundMs = 200;
 /** Timeout of a request to join. It is answered when a quorum has the new learner in its log. */
 const joinDeadlineMs = 5_000;
 
-export function addressOf(place: number): string {
+export function toAddress(place: number): string {
   return `node-${place}:9090`;
 }
 
 /** 0 if it isn't an address. */
-export function placeOf(address: string): number {
+export function parseOrdinal(address: string): number {
   return Number.parseInt(address.split('-')[1] ?? '0', 10);
 }
 
@@ -81,12 +81,12 @@ export class Joining {
       return;
     }
     // A removed node that is still running doesn't know a leader any more.
-    const target = placeOf(leaderAddress);
+    const target = parseOrdinal(leaderAddress);
     const { nowMs } = this.#world.scheduler;
     if (target === 0 || nowMs < this.#pendingUntilMs) return;
     this.#pendingUntilMs = nowMs + joinDeadlineMs;
     const { name, place: own, program } = this.#node;
-    const member = { id: this.#id, name, address: addressOf(own) };
+    const member = { id: this.#id, name, address: toAddress(own) };
     this.#connections.join(own, target, member, program, (response) => {
       this.#node.host.run(() => this.#onResponse(response));
     });

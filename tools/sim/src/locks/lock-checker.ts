@@ -104,7 +104,7 @@ export class LockChecker {
       const { appliedIndex } = machine;
       this.#surveyed.set(machine, appliedIndex);
       checkMachine(node, machine);
-      const view = viewOf(machine, keys);
+      const view = toView(machine, keys);
       const known = this.#views.get(appliedIndex);
       mustHold(
         known === undefined || isDeepStrictEqual(view, known),
@@ -196,7 +196,7 @@ export class LockChecker {
     this.#version = version;
     for (const { id } of replica.configuration.members) {
       mustHold(
-        this.#cluster.programOf(id) >= version,
+        this.#cluster.getVersionMax(id) >= version,
         '11: a version is enabled when all members support it',
         () => `node ${node.id} is at version ${version}, which member ${id} does not support`,
       );
@@ -230,7 +230,7 @@ function checkMachine(node: SimulatedNode, machine: LockMachine): void {
   );
 }
 
-function viewOf(machine: LockMachine, keys: readonly string[]): object {
+function toView(machine: LockMachine, keys: readonly string[]): object {
   const sessions = [...machine.sessions()].sort((left, right) => left.sessionId - right.sessionId);
   const locks = keys.map((key) => machine.get(key));
   return [machine.counts(), sessions, locks];

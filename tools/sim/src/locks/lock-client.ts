@@ -8,7 +8,7 @@ import { assembleClient } from '@windlass/lock-client/testing';
 import { LockMode } from '@windlass/lock-wire';
 import { Host } from '../world/host.ts';
 import { type ClientDeps, ClientTransport } from './client-transport.ts';
-import { addressOf } from './joining.ts';
+import { toAddress } from './joining.ts';
 import type { Belief } from './lock-checker.ts';
 import { driftMax } from './lock-node.ts';
 
@@ -126,7 +126,7 @@ export class LockClient {
   #newProcess(): Process {
     const transport = new ClientTransport(this, this.#deps, this.#random);
     const options = {
-      addresses: [serviceAddress, ...this.#deps.places().map(addressOf)],
+      addresses: [serviceAddress, ...this.#deps.places().map(toAddress)],
       clientName: this.name,
       ttlMs: this.#random.pick([1_000, 2_000, 4_000]),
       retryAcquires: this.#random.chance(0.7),

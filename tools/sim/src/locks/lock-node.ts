@@ -22,7 +22,7 @@ import type { Connections } from './connections.ts';
 import { Joining } from './joining.ts';
 import type { LockChecker } from './lock-checker.ts';
 import type { ProbeResponse, SimulatedNode } from './node.ts';
-import { emptyMachine, type Image, imageOf, restored } from './programs.ts';
+import { emptyMachine, type Image, readImage, restored } from './programs.ts';
 import { probeVersions } from './version-probes.ts';
 
 const tickMs = 10;
@@ -95,7 +95,7 @@ export class LockNode implements SimulatedNode {
     const machine = emptyMachine(program, bugs);
     machine.apply({ index: 1, term: 1 }, []);
     const description = { index: 1, term: 1, configuration };
-    const image = imageOf(machine.snapshot());
+    const image = readImage(machine.snapshot());
     this.#disk.format({ description, image }, { term: 1, votedFor: 0, commit: 1 });
   }
 
@@ -264,7 +264,7 @@ export class LockNode implements SimulatedNode {
       snapshot === null
         ? emptyMachine(this.program, bugs)
         : restored(snapshot.image, this.program, bugs);
-    const settings = settingsOf(this.id, this.program, random);
+    const settings = drawSettings(this.id, this.program, random);
     this.#replica = new LockReplica(settings, start, machine, this.host.clockMs, bugs);
     this.#snapshotAt = start.applied;
     this.#isTurnDue = false;
@@ -342,7 +342,7 @@ export class LockNode implements SimulatedNode {
   #maySnapshot(replica: LockReplica): void {
     if (replica.machine.appliedIndex < this.#snapshotAt + snapshotEveryEntries) return;
     const { description, image } = replica.beginSnapshot();
-    const pieces = imageOf(image);
+    const pieces = readImage(image);
     this.#snapshotAt = description.index;
     const keepFrom = description.index - keptEntries;
     this.disk.saveSnapshot({ description, image: pieces }, keepFrom, () => {
@@ -398,7 +398,7 @@ export class LockNode implements SimulatedNode {
   }
 }
 
-function settingsOf(
+function drawSettings(
   id: NodeId,
   program: number,
   random: Random,

@@ -14,7 +14,7 @@ import { mustKeepLeader } from './busy-machines.ts';
 import { LockCluster } from './cluster.ts';
 import { Connections } from './connections.ts';
 import { History } from './history.ts';
-import { addressOf } from './joining.ts';
+import { toAddress } from './joining.ts';
 import { LockChecker } from './lock-checker.ts';
 import { keys, LockClient } from './lock-client.ts';
 import { LockNode, type LockNodeDeps } from './lock-node.ts';
@@ -91,7 +91,7 @@ export class LockRun {
     });
     const count = this.#random.pick([3, 3, 5]);
     const voters = [1, 2, 3, 4, 5, 6].slice(0, layout?.count ?? count);
-    const members = voters.map((id) => ({ id, name: this.#nameAt(id), address: addressOf(id) }));
+    const members = voters.map((id) => ({ id, name: this.#nameAt(id), address: toAddress(id) }));
     const configuration = { voters, outgoing: [], learners: [], members };
     for (const { id, name } of members) {
       this.#addNode({ bugs, program: oldProgram, name, id, configuration });
@@ -155,7 +155,7 @@ export class LockRun {
   }
 
   #nameAt(place: number): string {
-    return this.#layout?.nameAt(place) ?? addressOf(place);
+    return this.#layout?.nameAt(place) ?? toAddress(place);
   }
 
   /** Adds a node at a new place. By default, it is named after the place. */

@@ -10,7 +10,7 @@ import { newMajoritysSide } from '../raft/rival-majorities.ts';
 import type { World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
-import { addressOf } from './joining.ts';
+import { toAddress } from './joining.ts';
 import type { SimulatedNode } from './node.ts';
 
 /** With fewer voters, the cluster would stop if one of them stays down. */
@@ -146,7 +146,7 @@ export class MembershipOperator {
   #begin(task: Task): void {
     this.#task = task;
     if (task.kind !== 'add') this.#leaving.add(task.kind === 'remove' ? task.node : task.leaving);
-    this.#world.trace.add('operator', task.kind, addressOf(task.node.place));
+    this.#world.trace.add('operator', task.kind, toAddress(task.node.place));
     if (this.#random.chance(0.3)) {
       const delayMs = this.#random.integer(0, cutAfterMsMax);
       this.#world.scheduler.after(delayMs, () => this.#cutOff(task.node));
@@ -164,7 +164,7 @@ export class MembershipOperator {
   #partition(side: readonly SimulatedNode[]): void {
     const { network, scheduler, trace } = this.#world;
     const rest = this.#cluster.nodes.filter((each) => !side.includes(each));
-    const heal = network.partition(side.map(placeOf), rest.map(placeOf));
+    const heal = network.partition(side.map(getOrdinal), rest.map(getOrdinal));
     trace.add('nodes', side.map(({ id }) => id).join(' '), 'are cut off from the rest');
     const lastsMs = this.#random.integer(cutMsMin, cutMsMax);
     this.#partedUntilMs = scheduler.nowMs + lastsMs;
@@ -211,7 +211,7 @@ export class MembershipOperator {
         const { id, name, place, program } = node;
         const isEmpty = node.host.isUp && !node.isMember;
         if (member !== undefined || !isEmpty) return null;
-        const added = { id, name, address: addressOf(place) };
+        const added = { id, name, address: toAddress(place) };
         return { kind: 'add-member', member: added, machineVersionMax: program };
       }
       case 'replace':
@@ -223,7 +223,7 @@ export class MembershipOperator {
 
   #finish(task: Task): void {
     this.#task = null;
-    this.#world.trace.add('operator completed', task.kind, addressOf(task.node.place));
+    this.#world.trace.add('operator completed', task.kind, toAddress(task.node.place));
     if (task.kind === 'add') {
       this.#added += 1;
       return;
@@ -240,6 +240,6 @@ export class MembershipOperator {
   }
 }
 
-function placeOf({ place }: SimulatedNode): number {
+function getOrdinal({ place }: SimulatedNode): number {
   return place;
 }

@@ -4,7 +4,7 @@
  * change at a time, and never so many lost disks that no quorum is left.
  */
 import type { Random } from '@windlass/base';
-import { regionOf } from '../regions/region-layout.ts';
+import { parseRegion } from '../regions/region-layout.ts';
 import { mustHold, type World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
@@ -187,9 +187,9 @@ export class Operations {
 
   /** This node. With several regions, sometimes all nodes of its region. */
   #someOfRegion(node: SimulatedNode): readonly SimulatedNode[] {
-    const region = regionOf(node.name);
+    const region = parseRegion(node.name);
     if (region === '' || this.#random.chance(0.5)) return [node];
-    return this.#cluster.present.filter(({ name }) => regionOf(name) === region);
+    return this.#cluster.present.filter(({ name }) => parseRegion(name) === region);
   }
 
   #upgrade(): void {

@@ -9,11 +9,11 @@ import {
 } from '@windlass/lock-wire';
 import { InvariantBroken } from '../world/world.ts';
 
-export function inputOf(session: number, operation: Operation): LockInput {
+export function toInput(session: number, operation: Operation): LockInput {
   const { kind, limit, mode, permits, sequence, token } = operation;
   switch (kind) {
     case OperationKind.Acquire:
-      return { kind: 'acquire', session, sequence, mode: holdModeOf(mode), permits, limit };
+      return { kind: 'acquire', session, sequence, mode: toHoldMode(mode), permits, limit };
     case OperationKind.Release:
       return { kind: 'release', session, token };
     case OperationKind.Cancel:
@@ -26,14 +26,14 @@ export function inputOf(session: number, operation: Operation): LockInput {
 }
 
 /** Null if the result doesn't show whether the operation took effect. */
-export function outputOf(
+export function toOutput(
   operation: Operation,
   result: OperationResult,
   sends: number,
 ): LockOutput | null {
   switch (result.code) {
     case LockCode.Ok:
-      return doneOf(operation, result);
+      return toSuccessOutput(operation, result);
     case LockCode.Held:
       return { kind: 'held' };
     case LockCode.NotHeld:
@@ -60,13 +60,13 @@ export function outputOf(
   }
 }
 
-function doneOf(operation: Operation, { holdCount, token }: OperationResult): LockOutput {
+function toSuccessOutput(operation: Operation, { holdCount, token }: OperationResult): LockOutput {
   if (operation.kind === OperationKind.Acquire) return { kind: 'granted', token, holdCount };
   if (operation.kind === OperationKind.Release) return { kind: 'released', holdCount };
   return { kind: 'done' };
 }
 
-function holdModeOf(mode: LockMode): HoldMode {
+function toHoldMode(mode: LockMode): HoldMode {
   if (mode === LockMode.Shared) return HoldMode.Shared;
   return mode === LockMode.Semaphore ? HoldMode.Semaphore : HoldMode.Exclusive;
 }

@@ -19,11 +19,11 @@ import { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import type { Connections } from './connections.ts';
 import type { History, OpenRecord } from './history.ts';
-import { placeOf } from './joining.ts';
+import { parseOrdinal } from './joining.ts';
 import type { Belief } from './lock-checker.ts';
 import { driftMax } from './lock-node.ts';
-import { inputOf, outputOf } from './outputs.ts';
-import { deadlineOf } from './session-log.ts';
+import { toInput, toOutput } from './outputs.ts';
+import { computeDeadline } from './session-log.ts';
 
 const tickMs = 40;
 const ttlMs = 2_000;
@@ -169,7 +169,7 @@ export class PlainClient {
 
   #renewed(sentMs: number): void {
     this.#renewedMs = sentMs;
-    this.#deadlineMs = Math.max(this.#deadlineMs, deadlineOf(sentMs, ttlMs));
+    this.#deadlineMs = Math.max(this.#deadlineMs, computeDeadline(sentMs, ttlMs));
     const leftMs = this.host.trueMs(this.#deadlineMs - this.host.clockMs);
     this.#history.deadline(this.#sessionId, this.#world.scheduler.nowMs + leftMs);
   }
@@ -198,7 +198,7 @@ export class PlainClient {
   }
 
   #begin(task: Task, operation: Operation): void {
-    const input = inputOf(this.#sessionId, operation);
+    const input = toInput(this.#sessionId, operation);
     const record = this.#history.begin(this.name, task.key, input);
     task.pending = { operation, record, sends: 0 };
     this.#send(task, task.pending);
@@ -217,7 +217,7 @@ export class PlainClient {
 
   #complete(task: Task, { operation, record, sends }: Pending, result: OperationResult): void {
     task.pending = null;
-    const output = outputOf(operation, result, sends);
+    const output = toOutput(operation, result, sends);
     if (output === null) this.#history.unknown(record);
     else this.#history.returned(record, output);
     this.completed += 1;
@@ -237,7 +237,7 @@ export class PlainClient {
       this.host.run(() => {
         const isWaited = [this.#upkeep, ...this.#tasks.map((task) => task.call)].includes(call);
         if (!isWaited) return;
-        const leader = response?.kind === 'refused' ? placeOf(response.leaderAddress) : 0;
+        const leader = response?.kind === 'refused' ? parseOrdinal(response.leaderAddress) : 0;
         const isLost = response === null || response.kind === 'refused';
         if (this.#places().includes(leader)) this.#target = leader;
         else if (isLost) this.#target = this.#random.pick(this.#places());

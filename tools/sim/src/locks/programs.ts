@@ -36,7 +36,7 @@ export function emptyMachine(program: number, bugs: Bugs): LockMachine {
   return new LockMachine(machineBugs(bugs), tables.get(program));
 }
 
-export function imageOf(image: ReturnType<LockMachine['snapshot']>): Image {
+export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
   const pieces: Uint8Array[] = [];
   for (let piece = image.next(imagePieceBytes); piece !== null; ) {
     pieces.push(piece);

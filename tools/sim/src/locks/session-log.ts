@@ -15,7 +15,7 @@ import {
 import type { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import type { History, OpenRecord } from './history.ts';
-import { inputOf, outputOf } from './outputs.ts';
+import { toInput, toOutput } from './outputs.ts';
 
 type Call = {
   readonly operation: Operation;
@@ -66,7 +66,7 @@ export class SessionLog {
       const known = this.#calls.get(sequence);
       if (known === undefined) {
         const about = kind === OperationKind.Cancel ? this.#calls.get(token)?.operation : operation;
-        const input = inputOf(this.sessionId, operation);
+        const input = toInput(this.sessionId, operation);
         const record = this.#history.begin(this.#client.name, about?.key ?? '', input);
         this.#calls.set(sequence, { operation, record, sends: 1, isCompleted: false });
       } else known.sends += 1;
@@ -84,7 +84,7 @@ export class SessionLog {
     // The last frame before the welcome is the hello. The session was opened after it was sent.
     const renewedMs = this.#sentMs.get(isNew ? this.#lastFrame : renewedFrame);
     if (renewedMs !== undefined) {
-      const sureMs = this.#client.host.trueMs(deadlineOf(0, this.#ttlMs));
+      const sureMs = this.#client.host.trueMs(computeDeadline(0, this.#ttlMs));
       this.#history.deadline(this.sessionId, renewedMs + sureMs);
     }
     const repeated = results.filter((result) => this.#onResponse(result) && result.token !== 0);
@@ -110,7 +110,7 @@ export class SessionLog {
   #onResponse(result: OperationResult): boolean {
     const call = this.#calls.get(result.sequence);
     if (call === undefined || result.code === LockCode.Queued) return false;
-    const output = outputOf(call.operation, result, call.sends);
+    const output = toOutput(call.operation, result, call.sends);
     // Without an output, the client asks again, or the session is over.
     if (output !== null && !call.isCompleted) {
       call.isCompleted = true;
@@ -121,6 +121,6 @@ export class SessionLog {
 }
 
 /** As in docs/locks.md: sent + TTL − (1 % + 50 ms), by the client's clock. */
-export function deadlineOf(sentMs: number, ttlMs: number): number {
+export function computeDeadline(sentMs: number, ttlMs: number): number {
   return sentMs + ttlMs - (ttlMs * 0.01 + 50);
 }

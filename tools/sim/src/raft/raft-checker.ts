@@ -146,13 +146,13 @@ export class RaftChecker {
   checkDurable(
     leader: CheckedNode,
     raft: Raft,
-    nodeOf: (id: number) => CheckedNode | undefined,
+    findNode: (id: number) => CheckedNode | undefined,
   ): void {
     const { configuration, role } = raft.status();
     const { outgoing, voters } = configuration;
     if (role !== RaftRole.Leader || outgoing.length > 0) return;
     const { applied, appliedTerm } = leader;
-    const holds = (id: number) => nodeOf(id)?.disk.holds(applied, appliedTerm) === true;
+    const holds = (id: number) => findNode(id)?.disk.holds(applied, appliedTerm) === true;
     const count = voters.filter(holds).length;
     mustHold(
       isQuorum(configuration, holds),

@@ -35,7 +35,7 @@ export type RaftNodeDeps = {
   /** Null: the node joins later, with an empty log. */
   readonly configuration: Configuration | null;
   readonly settings: Omit<RaftSettings, 'id' | 'random'>;
-  readonly nodeOf: (id: number) => RaftNode | undefined;
+  readonly findNode: (id: number) => RaftNode | undefined;
   /** Called after each event in the node, before any output leaves it. */
   readonly watch: (node: RaftNode) => void;
 };
@@ -142,7 +142,7 @@ export class RaftNode {
         this.appliedTerm = entry.term;
         checker.applied(this, entry);
       }
-      if (committed.length > 0) checker.checkDurable(this, raft, this.#deps.nodeOf);
+      if (committed.length > 0) checker.checkDurable(this, raft, this.#deps.findNode);
       for (const { index, readId } of reads) checker.readCompleted(this, readId, index);
       for (const readId of readsLost) checker.readLost(this, readId);
       checker.observe(this, raft);
@@ -178,8 +178,8 @@ export class RaftNode {
   }
 
   #send(message: Message): void {
-    const { nodeOf, world } = this.#deps;
-    const target = nodeOf(message.to);
+    const { findNode, world } = this.#deps;
+    const target = findNode(message.to);
     if (target === undefined) return;
     if (message.kind === MessageKind.Snapshot) {
       this.#sendSnapshot(target, message);

@@ -71,7 +71,7 @@ export class RaftRun {
         bugs,
         configuration: voters.includes(id) ? configuration : null,
         settings,
-        nodeOf: (other) => this.#nodes[other - 1],
+        findNode: (other) => this.#nodes[other - 1],
         watch: (node) => this.#shortReigns.watch(node),
       });
     });

@@ -20,13 +20,13 @@ export function newMajoritysSide(
     others.filter((id) => before.includes(id)),
     random,
   );
-  const needed = Math.max(majorityOf(after), 1 + newcomers.length);
+  const needed = Math.max(getMajoritySize(after), 1 + newcomers.length);
   const side = [leader, ...newcomers, ...kept].slice(0, needed);
   const rest = before.filter((id) => !side.includes(id));
-  return rest.length >= majorityOf(before) ? side : null;
+  return rest.length >= getMajoritySize(before) ? side : null;
 }
 
-export function majorityOf(ids: readonly NodeId[]): number {
+export function getMajoritySize(ids: readonly NodeId[]): number {
   return Math.floor(ids.length / 2) + 1;
 }
 

@@ -13,7 +13,7 @@ import type { Random } from '@windlass/base';
 import { type NodeId, RaftRole, type RaftStatus } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { RaftNode } from './raft-node.ts';
-import { inAnyOrder, majorityOf } from './rival-majorities.ts';
+import { getMajoritySize, inAnyOrder } from './rival-majorities.ts';
 
 /** More than fits into a message, and more than may be in flight to one follower. */
 const largeBytes = 12_000;
@@ -107,8 +107,8 @@ export class ShortReigns {
       this.#random,
     );
     return others
-      .toSorted((left, right) => lastTermOf(left) - lastTermOf(right))
-      .slice(0, majorityOf(voters) - 1)
+      .toSorted((left, right) => getLastTerm(left) - getLastTerm(right))
+      .slice(0, getMajoritySize(voters) - 1)
       .map(({ id }) => id);
   }
 
@@ -151,10 +151,10 @@ function isRecounted(
   { configuration: { voters }, progress }: RaftStatus,
 ): boolean {
   const matches = progress.filter(({ id }) => voters.includes(id)).map(({ match }) => match);
-  const reached = matches.toSorted((left, right) => right - left)[majorityOf(voters) - 1] ?? 0;
+  const reached = matches.toSorted((left, right) => right - left)[getMajoritySize(voters) - 1] ?? 0;
   return reached > commit && reached <= inherited;
 }
 
-function lastTermOf({ disk }: RaftNode): number {
+function getLastTerm({ disk }: RaftNode): number {
   return disk.entries.at(-1)?.term ?? disk.snapshot?.description.term ?? 0;
 }

@@ -2,7 +2,7 @@
 import type { Random } from '@windlass/base';
 import type { Endpoint } from '../world/network.ts';
 import type { World } from '../world/world.ts';
-import { regionOf } from './region-layout.ts';
+import { parseRegion } from './region-layout.ts';
 
 export type NodeInRegion = {
   readonly name: string;
@@ -20,7 +20,7 @@ export function loseRegion(
   region: string,
   nodes: readonly NodeInRegion[],
 ): void {
-  const lost = nodes.filter(({ name }) => regionOf(name) === region);
+  const lost = nodes.filter(({ name }) => parseRegion(name) === region);
   const endpoints = (some: readonly NodeInRegion[]) => some.map(({ endpoint }) => endpoint);
   const [inside, outside] = [
     endpoints(lost),

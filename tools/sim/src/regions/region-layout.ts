@@ -31,7 +31,7 @@ export function drawLayout(random: Random): RegionLayout {
 }
 
 /** The region in a node's name; '' if all nodes are in one region. */
-export function regionOf(name: string): string {
+export function parseRegion(name: string): string {
   return /^(r\d+)\//.exec(name)?.[1] ?? '';
 }
 
@@ -43,7 +43,8 @@ export function isQuorum(
   { members, voters }: Pick<Configuration, 'members' | 'voters'>,
   holds: (id: NodeId) => boolean,
 ): boolean {
-  const regionWith = (id: NodeId) => regionOf(members.find((each) => each.id === id)?.name ?? '');
+  const regionWith = (id: NodeId) =>
+    parseRegion(members.find((each) => each.id === id)?.name ?? '');
   const regions = [...Map.groupBy(voters, regionWith).values()];
   const won = regions.filter((ids) => 2 * ids.filter(holds).length > ids.length);
   return 2 * won.length > regions.length;

@@ -85,7 +85,7 @@ export class Disk<Image> {
   /** One write at a time. `done` runs in the process when the write is durable. */
   write(batch: PersistBatch, image: Image | null, done: () => void): void {
     assert(this.#writing === null, 'one write at a time');
-    const write = { records: recordsOf(batch, image) };
+    const write = { records: toRecords(batch, image) };
     this.#writing = write;
     if (this.isFull) {
       this.#onFailedWrite();
@@ -176,7 +176,7 @@ export class Disk<Image> {
   }
 }
 
-function recordsOf<Image>(
+function toRecords<Image>(
   { hardState, snapshot, entries }: PersistBatch,
   image: Image | null,
 ): readonly LogRecord<Image>[] {

@@ -92,7 +92,7 @@ export class Nemesis {
   #strike(kind: FaultKind): void {
     const { network } = this.#world;
     const { nodes, special } = this.#victims;
-    const endpoints = endpointsOf(nodes);
+    const endpoints = listEndpoints(nodes);
     const random = this.#random;
     const endpoint = random.pick(endpoints);
     const node = required(nodes[endpoint - 1], 'a node');
@@ -156,7 +156,7 @@ export class Nemesis {
   #cut(group: readonly number[], lastsMs: number, bothWays: boolean): void {
     const { network } = this.#world;
     const { clients, nodes } = this.#victims;
-    const rest = [...endpointsOf(nodes), ...clients].filter((each) => !group.includes(each));
+    const rest = [...listEndpoints(nodes), ...clients].filter((each) => !group.includes(each));
     const outward = bothWays || this.#random.chance(0.5);
     const inward = bothWays || !outward;
     for (const inside of group) {
@@ -175,6 +175,6 @@ export class Nemesis {
   }
 }
 
-function endpointsOf(nodes: readonly VictimNode[]): readonly Endpoint[] {
+function listEndpoints(nodes: readonly VictimNode[]): readonly Endpoint[] {
   return nodes.map((_node, index) => index + 1);
 }

@@ -9,7 +9,7 @@ import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { appComponentNames, httpPortName, type StackPlan } from '../state/plan.ts';
 import type { StackState } from '../state/state-file.ts';
 
-export function apiUrlOf(state: StackState): string {
+export function getApiUrl(state: StackState): string {
   return `http://${loopbackHost}:${state.plan.ports.api}`;
 }
 
@@ -43,7 +43,7 @@ function userRows(plan: StackPlan): string[][] {
 
 export function addressLines(folder: StackFolder, state: StackState): string[] {
   const { plan, connections } = state;
-  const api = apiUrlOf(state);
+  const api = getApiUrl(state);
   const named = (choice: typeof plan.postgres, own: string | null) =>
     choice.kind === 'external' ? choice.shown : (own ?? 'not up');
   return table([

@@ -5,7 +5,7 @@ import { table } from '@windlass/base';
 import { makeCommand, print } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
-import { apiUrlOf } from './addresses.ts';
+import { getApiUrl } from './addresses.ts';
 
 const documentPaths = [
   ['README.md', 'what it is, and the first five minutes'],
@@ -39,6 +39,6 @@ export function docs(folder: StackFolder): number {
   print();
   const start = makeCommand(folder.stack, 'run');
   if (state === null) print(`Swagger UI: available while the stack runs (${start})`);
-  else print(`Swagger UI: ${apiUrlOf(state)}/swagger/index.html`);
+  else print(`Swagger UI: ${getApiUrl(state)}/swagger/index.html`);
   return 0;
 }

@@ -26,7 +26,7 @@ const partLinesMax = 20_000;
 const pollMs = 200;
 
 export async function logs(folder: StackFolder, options: LogsOptions): Promise<number> {
-  const part = partOf(folder, options.component);
+  const part = findPodPart(folder, options.component);
   const component = part === null ? options.component : null;
   const isShown = (name: string, text: string) =>
     part === null
@@ -50,7 +50,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
 }
 
 /** The part of the single pod that the user asked for. Its lines are in the pod's log. */
-function partOf(folder: StackFolder, component: string | null): PartName | null {
+function findPodPart(folder: StackFolder, component: string | null): PartName | null {
   const state = readKnownState(folder.stateFile);
   if (state?.components.some(({ name }) => name === 'app') !== true) return null;
   return partNames.find((part) => part === component) ?? null;

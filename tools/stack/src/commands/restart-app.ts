@@ -21,18 +21,18 @@ export async function restartApp(
   const state = runningState(folder);
   const names = state?.components.map(({ name }) => name) ?? appNames;
   const known = names.filter((name) => appOfComponent(name) !== null);
-  const app = componentOf(known, requested);
+  const app = resolveComponent(known, requested);
   if (!known.includes(app)) {
     throw new CommandFailure(`APP=${requested} is not an app; choose one of ${known.join(', ')}`);
   }
-  const before = processOf(folder, app);
+  const before = findProcess(folder, app);
   if (before === null) {
     const see = makeCommand(folder.stack, 'status');
     throw new CommandFailure(`${app} is not running; see ${see}`);
   }
   signalProcess(before, 'SIGTERM');
   const until = performance.now() + stopDeadlineMs;
-  while (processOf(folder, app)?.startTime === before.startTime) {
+  while (findProcess(folder, app)?.startTime === before.startTime) {
     if (performance.now() > until) throw new CommandFailure(`${app} does not stop`);
     await sleep(pollMs);
   }
@@ -43,13 +43,13 @@ export async function restartApp(
 }
 
 /** A part of the single pod can only be restarted together with the other parts. */
-function componentOf(known: readonly string[], requested: string): string {
+function resolveComponent(known: readonly string[], requested: string): string {
   if (known.includes(requested) || !partNames.some((part) => part === requested)) return requested;
   print(`the ${requested} shares a process with other apps, so all of them restart`);
   return 'app';
 }
 
-function processOf(folder: StackFolder, app: string) {
+function findProcess(folder: StackFolder, app: string) {
   const components = runningState(folder)?.components ?? [];
   return components.find(({ name }) => name === app)?.process ?? null;
 }

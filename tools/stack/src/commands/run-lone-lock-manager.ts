@@ -50,8 +50,8 @@ async function ports(settings: StackSettings): Promise<{ grpc: number; http: num
     const problems = chosen.error.map((each) => describePortProblem(each, settings.stack));
     throw new CommandFailure(problems.join('\n'));
   }
-  const portOf = (name: string) => chosen.value[name]?.port ?? 0;
-  return { grpc: portOf('lockmgr'), http: portOf('lockmgr-http') };
+  const getPort = (name: string) => chosen.value[name]?.port ?? 0;
+  return { grpc: getPort('lockmgr'), http: getPort('lockmgr-http') };
 }
 
 function wish(name: 'lockmgr' | 'lockmgr-http', set: number | null, variable: string): PortWish {

@@ -16,7 +16,7 @@ import {
   takeLock,
 } from '@windlass/testkit';
 import { BuildError, ensureParts } from '@windlass/tool-infra';
-import { lockClusterOf } from '../components/lock-managers.ts';
+import { toLockCluster } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
 import { describeOtherServers } from '../ports/other-servers.ts';
@@ -24,7 +24,7 @@ import { acceptsConnections } from '../ports/probe.ts';
 import { good, makeCommand, print, warn } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
-import { logFileOf, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { getLogFile, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { setInfrastructureOnly } from '../state/holds.ts';
 import { readLockCluster, writeLockCluster } from '../state/lock-cluster.ts';
 import { portsOfOthers } from '../state/other-stacks.ts';
@@ -140,7 +140,7 @@ async function startAnew(
   const { survivors } = await cleanUp(folder, 'but-terminals');
   if (survivors > 0)
     throw new CommandFailure('some processes of an earlier start could not be stopped');
-  const operator = operatorOf(settings, last);
+  const operator = chooseOperator(settings, last);
   await ensurePrograms(settings, operator);
   const plan = await planStart(folder, { ...settings, operator }, last);
   announce(plan);
@@ -186,7 +186,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
     const form = settings.split ? 'one process' : 'separate processes';
     warn(`the stack runs as ${form}; ${restart} with the same settings changes this`);
   }
-  const wantedOf = {
+  const requestedCounts = {
     app: plan.split ? null : settings.replicas,
     worker: plan.split ? settings.workers : null,
     watcher: plan.split ? settings.watchers : null,
@@ -197,7 +197,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   };
   for (const app of ['app', 'worker', 'watcher', 'lockmgr'] as const) {
     const count = running.filter((each) => each === app).length;
-    const requested = wantedOf[app];
+    const requested = requestedCounts[app];
     if (requested === null || count === requested) continue;
     warn(`${app}s: ${count} run, not ${requested}; ${restart} with the same settings changes this`);
   }
@@ -206,7 +206,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
 /**
  * The operator of the stack's existing databases, if there are any: another one wouldn't know them.
  */
-function operatorOf({ operator, stack }: StackSettings, last: StackState | null): OperatorName {
+function chooseOperator({ operator, stack }: StackSettings, last: StackState | null): OperatorName {
   const present = last?.plan.operator ?? null;
   if (operator !== null && present !== null && operator !== present) {
     throw new CommandFailure(
@@ -252,7 +252,7 @@ async function planStart(
   const problem = lockClusterProblem(settings, lockCluster);
   if (problem !== null) throw new CommandFailure(problem);
   const cluster =
-    settings.kubeconfig === null ? null : await clusterOf(settings, settings.kubeconfig);
+    settings.kubeconfig === null ? null : await describeUserCluster(settings, settings.kubeconfig);
   const remembered = last?.plan.ports ?? {};
   const avoided = portsOfOthers(folder);
   const plan = await makePlan(settings, remembered, cluster, lockCluster, avoided);
@@ -261,12 +261,12 @@ async function planStart(
       plan.error.map((each) => describePortProblem(each, folder.stack)).join('\n'),
     );
   if (lockCluster === null && plan.value.lockmgr.kind === 'own') {
-    writeLockCluster(folder, lockClusterOf(plan.value));
+    writeLockCluster(folder, toLockCluster(plan.value));
   }
   return plan.value;
 }
 
-async function clusterOf(
+async function describeUserCluster(
   { kubeContext, stack }: StackSettings,
   kubeconfig: string,
 ): Promise<string> {
@@ -298,7 +298,7 @@ function announce(plan: StackPlan): void {
  * descendants, such as Nx.
  */
 function startSupervisor(folder: StackFolder, plan: StackPlan): void {
-  const log = openSync(logFileOf(folder, supervisorName), 'a', 0o600);
+  const log = openSync(getLogFile(folder, supervisorName), 'a', 0o600);
   const main = join('tools', 'stack', 'src', 'supervisor', 'main.ts');
   const launcher = spawn('/bin/sh', ['-c', '"$0" "$@" &', process.execPath, main], {
     cwd: repositoryDir,

@@ -2,7 +2,7 @@
 
 import { table } from '@windlass/base';
 import { isAlive } from '@windlass/testkit';
-import { consumersFileOf } from '../components/streams.ts';
+import { getConsumersFile } from '../components/streams.ts';
 import { loopbackHost } from '../ports/probe.ts';
 import { makeCommand, print } from '../print.ts';
 import { readConsumers } from '../state/consumers.ts';
@@ -26,7 +26,7 @@ export function status(folder: StackFolder): number {
 
 /** The lease consumers, one per pod, as the component `streams` recorded them. */
 function consumerLines(folder: StackFolder): string[] {
-  const rows = readConsumers(consumersFileOf(folder));
+  const rows = readConsumers(getConsumersFile(folder));
   if (rows.length === 0) return [];
   const cells = rows.map(({ isReady, pid, pod, port, restarts }) => [
     pod,

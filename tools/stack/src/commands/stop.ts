@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
 import { bad, good, print, warn } from '../print.ts';
-import { endLeftoversOf, findLeftovers } from '../processes/clean-up.ts';
+import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';
 
@@ -40,7 +40,7 @@ export async function cleanUp(
   for (const { pid, name, inTerminal } of leftovers) {
     warn(`stopping process ${pid} (${name}), ${inTerminal ? 'in a terminal' : 'left behind'}`);
   }
-  const survivors = await endLeftoversOf(folder, leftovers);
+  const survivors = await stopLeftovers(folder, leftovers);
   for (const { pid, name } of survivors) bad(`process ${pid} (${name}) can't be stopped`);
   return { ended: leftovers.length - survivors.length, survivors: survivors.length };
 }

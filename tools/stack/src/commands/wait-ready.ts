@@ -5,7 +5,7 @@ import { formatDuration } from '@windlass/base';
 import { kubernetesComponents, liveHolder } from '@windlass/testkit';
 import { tailOfFile } from '../logs/tail.ts';
 import { good, makeCommand, warn } from '../print.ts';
-import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { ComponentState, type ComponentStatus, type StackState } from '../state/state-file.ts';
 import { isWell } from '../state/view.ts';
@@ -68,7 +68,7 @@ function isSettled(status: ComponentStatus): boolean {
 
 function checkSupervisor(folder: StackFolder, elapsedMs: number): void {
   if (liveHolder(folder.lockFile) !== null || elapsedMs < supervisorDeadlineMs) return;
-  const logFile = logFileOf(folder, supervisorName);
+  const logFile = getLogFile(folder, supervisorName);
   throw new CommandFailure(withTail('the supervisor does not start', logFile));
 }
 

@@ -3,10 +3,10 @@ import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { stackFolder } from '../state/folder.ts';
 import { needsCluster, type StackPlan } from '../state/plan.ts';
-import { portOf } from '../testing/port-of.ts';
+import { getPort } from '../testing/port-of.ts';
 import { appComponents, specialEnvironment } from './apps.ts';
 
-function planOf(apiPort: number): StackPlan {
+function createPlan(apiPort: number): StackPlan {
   const apps = { app: 0, api: apiPort, worker: 2, 'worker-2': 3, watcher: 4, reconciler: 5 };
   const ports = { ...apps, lockmgr: 6, 'lockmgr-http': 7 };
   const unused = {
@@ -34,10 +34,10 @@ function planOf(apiPort: number): StackPlan {
   };
 }
 
-function componentsOf(apiPort: number) {
+function listComponents(apiPort: number) {
   return appComponents({
     folder: stackFolder('default'),
-    plan: planOf(apiPort),
+    plan: createPlan(apiPort),
     connections: () => ({ databaseUrl: null, natsUrl: null, kubeconfig: null }),
     servers: { storage: ['postgres', 'nats'], cluster: 'kube-apiserver' },
   });
@@ -46,14 +46,14 @@ function componentsOf(apiPort: number) {
 it("doesn't start an app if another program uses its port", async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
-  const port = portOf(other);
-  const api = componentsOf(port).find(({ name }) => name === 'api');
+  const port = getPort(other);
+  const api = listComponents(port).find(({ name }) => name === 'api');
   await expect(api?.launch(new AbortController().signal)).rejects.toThrow(`port ${port}`);
   other.close();
 });
 
 it('starts the API and the lock managers without a cluster, and nothing else', () => {
-  const components = componentsOf(1);
+  const components = listComponents(1);
   const waiting = components.filter(({ after }) => after.includes('kube-apiserver'));
   expect(waiting.map(({ name }) => name)).toEqual(['worker', 'worker-2', 'watcher', 'reconciler']);
   expect(components.filter(({ name }) => needsCluster(name))).toEqual(waiting);
@@ -63,6 +63,6 @@ it("connects the API to the stack's lock managers, or to the user's", () => {
   const addressFor = (plan: StackPlan, name: string) =>
     specialEnvironment(stackFolder('default'), plan, name)['LOCKS_ADDRESS'];
   const lockmgr = { kind: 'external', shown: 'locks:9090' } as const;
-  expect(addressFor(planOf(1), 'api')).toBe('127.0.0.1:6');
-  expect(addressFor({ ...planOf(1), lockmgr }, 'app')).toBe('locks:9090');
+  expect(addressFor(createPlan(1), 'api')).toBe('127.0.0.1:6');
+  expect(addressFor({ ...createPlan(1), lockmgr }, 'app')).toBe('locks:9090');
 });

@@ -1,7 +1,7 @@
 /** The platform's apps as components, and the migrations that run before them. */
 import { join } from 'node:path';
 import { acceptsConnections } from '../ports/probe.ts';
-import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import {
   type AppName,
   appComponentNames,
@@ -61,7 +61,7 @@ function appComponent(name: string, app: AppName, context: AppContext): Componen
   return {
     ...nodeComponent(name, appMainFile(app), httpPort, context),
     port: plan.ports[name] ?? null,
-    after: needsOf(app, context),
+    after: listDependencies(app, context),
     runs: 'always',
     probe: (signal) => probeHttp(`http://127.0.0.1:${httpPort}/ready`, signal),
     readyDeadlineMs: appReadyDeadlineMs,
@@ -69,7 +69,7 @@ function appComponent(name: string, app: AppName, context: AppContext): Componen
 }
 
 /** Lock managers need only each other. The API accepts requests without a cluster. */
-function needsOf(app: AppName, { servers }: AppContext): readonly string[] {
+function listDependencies(app: AppName, { servers }: AppContext): readonly string[] {
   if (app === 'lockmgr') return [];
   const storage = [...servers.storage, 'migrations'];
   return app === 'api' || app === 'app' ? storage : [...storage, servers.cluster];
@@ -123,7 +123,7 @@ function nodeComponent(
   context: AppContext,
   special = specialEnvironment(context.folder, context.plan, name),
 ) {
-  const logFile = logFileOf(context.folder, name);
+  const logFile = getLogFile(context.folder, name);
   return {
     name,
     port,

@@ -1,6 +1,6 @@
 /** Two teams in the stack's own cluster, to try what docs/teams.md describes. */
 import { kubectl } from '../kubectl.ts';
-import { logFileOf, type StackFolder } from '../state/folder.ts';
+import { getLogFile, type StackFolder } from '../state/folder.ts';
 import type { Component } from '../supervisor/component.ts';
 import { errorMessage } from '../system-errors.ts';
 import { server } from './server-component.ts';
@@ -18,7 +18,7 @@ export function exampleTeamsComponent(
   cluster: { readonly kubeconfig: string; readonly apiServer: string },
 ): Component {
   return {
-    ...server(name, null, logFileOf(folder, name)),
+    ...server(name, null, getLogFile(folder, name)),
     after: [cluster.apiServer],
     runs: 'once',
     launch: () => {

@@ -5,13 +5,13 @@
 import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { startNats, startPostgres } from '@windlass/testkit';
-import { logFileOf, type StackFolder } from '../state/folder.ts';
+import { getLogFile, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component } from '../supervisor/component.ts';
 import type { Connections } from './environment.ts';
 import { apiServer, ownCluster } from './kubernetes.ts';
 import { probeHttp, probePostgres } from './probes.ts';
-import { external, instanceOf, server } from './server-component.ts';
+import { external, server, toInstance } from './server-component.ts';
 
 export type Infrastructure = {
   readonly components: readonly Component[];
@@ -73,14 +73,14 @@ function postgres(
   reachedAt: (url: string) => void,
 ): Component {
   const port = plan.ports.postgres;
-  const logFile = logFileOf(folder, postgresName);
+  const logFile = getLogFile(folder, postgresName);
   return {
     ...server(postgresName, port, logFile),
     launch: async (signal) => {
       const dataDir = join(folder.data, postgresName);
       const running = await startPostgres({ dataDir, port, logFile, signal });
       reachedAt(running.url);
-      return instanceOf(running.process);
+      return toInstance(running.process);
     },
     probe: (signal) => probePostgres(port, signal),
   };
@@ -88,7 +88,7 @@ function postgres(
 
 function nats(folder: StackFolder, plan: StackPlan, reachedAt: (url: string) => void): Component {
   const port = plan.ports.nats;
-  const logFile = logFileOf(folder, natsName);
+  const logFile = getLogFile(folder, natsName);
   let monitorUrl: string | null = null;
   return {
     ...server(natsName, port, logFile),
@@ -103,7 +103,7 @@ function nats(folder: StackFolder, plan: StackPlan, reachedAt: (url: string) => 
       });
       monitorUrl = running.monitorUrl;
       reachedAt(running.url);
-      return instanceOf(running.process);
+      return toInstance(running.process);
     },
     probe: (signal) => probeHttp(`${required(monitorUrl, 'the monitor of NATS')}/healthz`, signal),
   };

@@ -13,13 +13,13 @@ import {
   startKubernetes,
 } from '@windlass/testkit';
 import { tailOfFile } from '../logs/tail.ts';
-import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component, Instance } from '../supervisor/component.ts';
 import { noteMark } from '../supervisor/log-files.ts';
 import { exampleTeamsComponent } from './example-teams.ts';
 import { probeApiServer } from './probes.ts';
-import { instanceOf, server } from './server-component.ts';
+import { server, toInstance } from './server-component.ts';
 import { spawnInstance } from './spawned.ts';
 
 export const apiServer: KubernetesComponent = 'kube-apiserver';
@@ -59,12 +59,12 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
    */
   const launch = async (name: KubernetesComponent, signal: AbortSignal): Promise<Instance> => {
     if (cluster === null) {
-      const logFile = logFileOf(folder, clusterLogName);
+      const logFile = getLogFile(folder, clusterLogName);
       cluster = await startKubernetes({ dataDir, port, logFile, signal });
       for (const each of kubernetesComponents) toAdopt.add(each);
     }
-    if (toAdopt.delete(name)) return instanceOf(cluster.component(name));
-    return instanceOf(await cluster.start(name, signal));
+    if (toAdopt.delete(name)) return toInstance(cluster.component(name));
+    return toInstance(await cluster.start(name, signal));
   };
 
   const builds = clusterParts.every(locateServers().has) ? [] : [build(folder)];
@@ -72,7 +72,7 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
     const isApiServer = name === apiServer;
     const first = builds.map((each) => each.name);
     return {
-      ...server(name, isApiServer ? port : null, logFileOf(folder, name)),
+      ...server(name, isApiServer ? port : null, getLogFile(folder, name)),
       after: name === 'etcd' ? first : isApiServer ? ['etcd'] : [apiServer],
       launch: (signal) => launch(name, signal),
       probe: (signal) => (isApiServer ? probeApiServer(port, signal) : Promise.resolve(null)),
@@ -88,7 +88,7 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
 }
 
 function build(folder: StackFolder): Component {
-  const logFile = logFileOf(folder, buildName);
+  const logFile = getLogFile(folder, buildName);
   return {
     ...server(buildName, null, logFile),
     runs: 'once',
@@ -102,11 +102,11 @@ function build(folder: StackFolder): Component {
         logFile,
         graceMs: buildGraceMs,
       }),
-    probe: () => Promise.resolve(progressOf(logFile)),
+    probe: () => Promise.resolve(readProgress(logFile)),
   };
 }
 
 /** The compiler's last line shows its progress. The supervisor writes to the same file. */
-function progressOf(logFile: string): string | null {
+function readProgress(logFile: string): string | null {
   return tailOfFile(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null;
 }

@@ -17,7 +17,7 @@ export function lockManagerNames(plan: Pick<StackPlan, 'ports' | 'split'>): stri
 }
 
 /** The lock managers by region. Other regions connect to the first one of each region. */
-function regionsOf(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
+function groupByRegion(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
   const regions: string[][] = [];
   for (const name of lockManagerNames(plan)) {
     const last = regions.at(-1);
@@ -29,17 +29,17 @@ function regionsOf(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
 
 /** Where clients reach the plan's own lock managers: those of the first region. */
 export function lockManagerAddresses(plan: Pick<StackPlan, 'ports' | 'split'>): string[] {
-  const [first = []] = regionsOf(plan);
+  const [first = []] = groupByRegion(plan);
   return first.map((name) => `${loopbackHost}:${plan.ports[name]}`);
 }
 
 /** True if the stack has several regions, and so supports GLOBAL locks. */
 export function hasRegions({ plan }: Pick<StackState, 'plan'>): boolean {
-  return regionsOf(plan).length > 1;
+  return groupByRegion(plan).length > 1;
 }
 
 /** Addresses of the stack's lock managers. Null if the user's are used. */
-export function lockAddressesOf({ plan }: Pick<StackState, 'plan'>): readonly string[] | null {
+export function getLockAddresses({ plan }: Pick<StackState, 'plan'>): readonly string[] | null {
   return plan.lockmgr.kind === 'own' ? lockManagerAddresses(plan) : null;
 }
 
@@ -50,7 +50,7 @@ export function lockClientEnvironment(plan: StackPlan): Record<string, string> {
 }
 
 /** The ports on which the plan's lock managers know each other. */
-export function lockClusterOf(plan: Pick<StackPlan, 'ports' | 'split'>): LockCluster {
+export function toLockCluster(plan: Pick<StackPlan, 'ports' | 'split'>): LockCluster {
   const names = lockManagerNames(plan).flatMap((name) => [name, regionPortName(name)]);
   const known = names.flatMap((name) => {
     const port = plan.ports[name];
@@ -65,15 +65,17 @@ export function memberEnvironment(
   plan: Pick<StackPlan, 'ports' | 'split'>,
   name: string,
 ): Record<string, string> {
-  const regions = regionsOf(plan);
+  const regions = groupByRegion(plan);
   const nodes = regions.find((region) => region.includes(name)) ?? [name];
   const peers = nodes.map((each) => `${each}=${loopbackHost}:${plan.ports[each]}`);
   const own = nodeEnvironment(folder, name, plan.ports[name] ?? 0, peers);
   if (regions.length <= 1) return own;
   const ids = regions.map((_region, index) => `region-${index + 1}`);
   const index = regions.indexOf(nodes);
-  const portOf = (region: readonly string[]) => plan.ports[regionPortName(region[0] ?? '')];
-  const others = regions.map((region, each) => `${ids[each]}=${loopbackHost}:${portOf(region)}`);
+  const getRegionPort = (region: readonly string[]) => plan.ports[regionPortName(region[0] ?? '')];
+  const others = regions.map(
+    (region, each) => `${ids[each]}=${loopbackHost}:${getRegionPort(region)}`,
+  );
   return {
     ...own,
     REGION_ID: ids[index] ?? '',

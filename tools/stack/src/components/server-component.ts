@@ -1,7 +1,7 @@
 /** What all server components have in common. */
 
 import { identify, type ServerProcess } from '@windlass/testkit';
-import { logFileOf, type StackFolder } from '../state/folder.ts';
+import { getLogFile, type StackFolder } from '../state/folder.ts';
 import { type Component, describeExit, type Instance } from '../supervisor/component.ts';
 
 /** The launchers have their own deadlines. This one is for a launcher that hangs. */
@@ -22,7 +22,7 @@ export function server(name: string, port: number | null, logFile: string) {
 /** A component for the user's own server. It is never started or stopped. */
 export function external(name: string, folder: StackFolder): Component {
   return {
-    ...server(name, null, logFileOf(folder, name)),
+    ...server(name, null, getLogFile(folder, name)),
     external: true,
     launch: () =>
       Promise.resolve({
@@ -34,7 +34,7 @@ export function external(name: string, folder: StackFolder): Component {
   };
 }
 
-export function instanceOf(process: ServerProcess): Instance {
+export function toInstance(process: ServerProcess): Instance {
   return {
     process: identify(process.pid),
     exited: process.exited.then(({ code, signal }) => ({

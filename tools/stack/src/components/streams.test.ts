@@ -16,7 +16,7 @@ const theirAws = {
   AWS_REGION: 'eu-west-1',
 };
 
-async function planOf(env: Record<string, string>): Promise<StackPlan> {
+async function createPlan(env: Record<string, string>): Promise<StackPlan> {
   const settings = parseSettings(stackSettings, env);
   if (!settings.ok) throw new Error(JSON.stringify(settings.error));
   const plan = await makePlan(settings.value, {}, env['KUBECONFIG'] ?? null);
@@ -24,7 +24,7 @@ async function planOf(env: Record<string, string>): Promise<StackPlan> {
   return plan.value;
 }
 
-const componentsOf = (plan: StackPlan) =>
+const listComponents = (plan: StackPlan) =>
   streamsComponents({
     folder,
     plan,
@@ -34,8 +34,8 @@ const componentsOf = (plan: StackPlan) =>
 
 describe('the streams of the stack', () => {
   it("use two stand-ins, without settings of the user's AWS account", async () => {
-    const plan = await planOf({});
-    expect(componentsOf(plan)).toEqual(['kinesis', 'dynamodb', 'streams']);
+    const plan = await createPlan({});
+    expect(listComponents(plan)).toEqual(['kinesis', 'dynamodb', 'streams']);
     const environment = streamsEnvironment(theirAws, folder, plan, connections);
     expect(environment).toMatchObject({
       AWS_ENDPOINT_URL_KINESIS: `http://127.0.0.1:${plan.ports.kinesis}`,
@@ -54,19 +54,19 @@ describe('the streams of the stack', () => {
     { AWS_ENDPOINT_URL: 'http://localhost:4566' },
     { AWS_ENDPOINT_URL_KINESIS: 'http://localhost:4566' },
   ])("use the user's services if they are set: %o", async (env) => {
-    const plan = await planOf(env);
+    const plan = await createPlan(env);
     expect(plan.aws.kind).toBe('external');
     expect([plan.ports.kinesis, plan.ports.dynamodb]).toEqual([0, 0]);
-    expect(componentsOf(plan)).toEqual(['aws', 'streams']);
+    expect(listComponents(plan)).toEqual(['aws', 'streams']);
     const environment = streamsEnvironment({ ...theirAws, ...env }, folder, plan, connections);
     expect(environment).toMatchObject({ ...theirAws, ...env });
   });
 
   it("don't run if they are off, or in the user's own cluster", async () => {
     for (const env of [{ STREAMS: 'off' }, { KUBECONFIG: '/theirs' }]) {
-      const plan = await planOf(env);
+      const plan = await createPlan(env);
       expect(plan.streams).toBe(false);
-      expect(componentsOf(plan)).toEqual([]);
+      expect(listComponents(plan)).toEqual([]);
       expect([plan.ports.kinesis, plan.ports.dynamodb, plan.ports.streams]).toEqual([0, 0, 0]);
     }
   });

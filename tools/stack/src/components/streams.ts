@@ -5,12 +5,12 @@
 import { join } from 'node:path';
 import { startDynamodb, startKinesis } from '@windlass/testkit';
 import { loopbackHost } from '../ports/probe.ts';
-import { logFileOf, repositoryDir, type StackFolder } from '../state/folder.ts';
+import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component } from '../supervisor/component.ts';
 import { appEnvironment, appGraceMs, type Connections } from './environment.ts';
 import { probeHttp } from './probes.ts';
-import { external, instanceOf, server } from './server-component.ts';
+import { external, server, toInstance } from './server-component.ts';
 import { spawnInstance } from './spawned.ts';
 
 /** The component that runs the consumers. */
@@ -44,7 +44,7 @@ export function streamsComponents(context: StreamsContext): Component[] {
   const isOwn = plan.aws.kind === 'own';
   const aws = isOwn ? [kinesis(folder, plan), dynamodb(folder, plan)] : [external(awsName, folder)];
   const port = plan.ports.streams;
-  const logFile = logFileOf(folder, streamsName);
+  const logFile = getLogFile(folder, streamsName);
   const streams: Component = {
     ...server(streamsName, port, logFile),
     after: [...servers, ...aws.map(({ name }) => name)],
@@ -65,13 +65,13 @@ export function streamsComponents(context: StreamsContext): Component[] {
 
 function kinesis(folder: StackFolder, plan: StackPlan): Component {
   const port = plan.ports.kinesis;
-  const logFile = logFileOf(folder, kinesisName);
+  const logFile = getLogFile(folder, kinesisName);
   return {
     ...server(kinesisName, port, logFile),
     launch: async (signal) => {
       const dataDir = join(folder.data, kinesisName);
       const { process } = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
-      return instanceOf(process);
+      return toInstance(process);
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/healthcheck`, signal),
   };
@@ -79,12 +79,12 @@ function kinesis(folder: StackFolder, plan: StackPlan): Component {
 
 function dynamodb(folder: StackFolder, plan: StackPlan): Component {
   const port = plan.ports.dynamodb;
-  const logFile = logFileOf(folder, dynamodbName);
+  const logFile = getLogFile(folder, dynamodbName);
   return {
     ...server(dynamodbName, port, logFile),
     launch: async (signal) => {
       const dataDir = join(folder.data, dynamodbName);
-      return instanceOf((await startDynamodb({ dataDir, port, logFile, signal })).process);
+      return toInstance((await startDynamodb({ dataDir, port, logFile, signal })).process);
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/`, signal),
   };
@@ -104,7 +104,7 @@ export function streamsEnvironment(
     folder: folder.path,
     port: plan.ports.streams,
     special: {
-      CONSUMERS_FILE: consumersFileOf(folder),
+      CONSUMERS_FILE: getConsumersFile(folder),
       LOGS_FOLDER: folder.logs,
       HOLDS_FOLDER: folder.holds,
     },
@@ -112,7 +112,7 @@ export function streamsEnvironment(
 }
 
 /** Written by the process that runs the consumers. */
-export function consumersFileOf(folder: StackFolder): string {
+export function getConsumersFile(folder: StackFolder): string {
   return join(folder.path, 'consumers.json');
 }
 

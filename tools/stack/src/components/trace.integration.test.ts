@@ -98,28 +98,28 @@ describe('the trace of a request', () => {
     expect(creation.processed.parentSpanId).toBe(creation.request.spanId);
     expect(creation.tried.parentSpanId).toBe(creation.processed.spanId);
     expect(creation.tried.attributes).toMatchObject({ identifier: 'traced' });
-    const [post] = requestsOf(incoming, 'POST');
+    const [post] = listRequests(incoming, 'POST');
     expect(post?.path).toContain(`/namespaces/${namespace}/deployments`);
     expect(post?.headers['traceparent']).toBe(
       traceparent(incoming.traceId, creation.written.spanId),
     );
 
     const change = pathFrom(changing, 'PATCH /api/v1/deployments/requests/:id');
-    const [patch] = requestsOf(changing, 'PATCH');
+    const [patch] = listRequests(changing, 'PATCH');
     expect(patch?.path).toContain(`/namespaces/${namespace}/deployments/traced`);
     expect(patch?.headers['traceparent']).toBe(
       traceparent(changing.traceId, change.written.spanId),
     );
 
     // The watcher isn't part of the trace: it sees changes of the cluster, not who requested them.
-    const services = new Set(spansOf(incoming).map(({ service }) => service));
+    const services = new Set(listSpans(incoming).map(({ service }) => service));
     expect([...services].toSorted()).toEqual(['api', 'worker']);
   }, 300_000);
 });
 
 type Trace = { readonly traceId: string; readonly spanId: string };
 
-function spansOf({ traceId }: Trace): readonly CollectedSpan[] {
+function listSpans({ traceId }: Trace): readonly CollectedSpan[] {
   return collector.spans.filter((span) => span.traceId === traceId);
 }
 
@@ -127,7 +127,7 @@ function spansOf({ traceId }: Trace): readonly CollectedSpan[] {
  * The spans that each trace must have. Also checks the parents that are the same for every request.
  */
 function pathFrom(trace: Trace, requestName: string) {
-  const spans = spansOf(trace);
+  const spans = listSpans(trace);
   const names = spans.map(({ service, name }) => `${service}: ${name}`);
   const find = (what: string, matches: (span: CollectedSpan) => boolean) =>
     required(spans.find(matches), `a span ${what} among ${names.join(', ')}`);
@@ -149,7 +149,7 @@ function pathFrom(trace: Trace, requestName: string) {
   return { request, processed, tried: attempt, written };
 }
 
-function requestsOf({ traceId }: Trace, method: string) {
+function listRequests({ traceId }: Trace, method: string) {
   return recorder.requests.filter(
     (each) => each.method === method && String(each.headers['traceparent']).includes(traceId),
   );

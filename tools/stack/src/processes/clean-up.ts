@@ -46,7 +46,7 @@ export function findLeftovers(folder: StackFolder, state: StackState | null): Le
  *
  * @returns those that could not be stopped
  */
-export async function endLeftoversOf(
+export async function stopLeftovers(
   folder: StackFolder,
   leftovers: readonly Leftover[],
 ): Promise<Leftover[]> {

@@ -65,6 +65,6 @@ export function makeStackFolder(folder: StackFolder): void {
   for (const path of [folder.holds, folder.logs]) mkdirSync(path, { recursive: true, mode: 0o700 });
 }
 
-export function logFileOf(folder: StackFolder, component: string): string {
+export function getLogFile(folder: StackFolder, component: string): string {
   return join(folder.logs, `${component}.log`);
 }

@@ -27,12 +27,12 @@ export function portsOfOthers(
     const file = join(list, name);
     const other = readFileSync(file, 'utf8');
     if (!existsSync(other)) rmSync(file, { force: true });
-    else if (other !== path) for (const port of portsOf(other)) ports.add(port);
+    else if (other !== path) for (const port of readStackPorts(other)) ports.add(port);
   }
   return ports;
 }
 
-function portsOf(path: string): readonly number[] {
+function readStackPorts(path: string): readonly number[] {
   const folder = stackFolder(basename(path), dirname(dirname(path)));
   const ports = Object.values(readLockCluster(folder) ?? {});
   if (liveHolder(folder.lockFile) === null) return ports;

@@ -9,10 +9,10 @@ export function runningState(folder: StackFolder): StackState | null {
   const supervisor = liveHolder(folder.lockFile);
   if (supervisor === null) return null;
   const state = readState(folder.stateFile);
-  return state !== null && isOf(state, supervisor) ? state : null;
+  return state !== null && isWrittenBy(state, supervisor) ? state : null;
 }
 
-function isOf(state: StackState, supervisor: ProcessIdentity): boolean {
+function isWrittenBy(state: StackState, supervisor: ProcessIdentity): boolean {
   const { pid, startTime } = state.supervisor;
   return pid === supervisor.pid && startTime === supervisor.startTime;
 }

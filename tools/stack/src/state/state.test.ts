@@ -78,14 +78,14 @@ describe('the ports of the lock managers', () => {
 });
 
 describe('the ports of other stacks', () => {
-  const stackOf = (checkout: string) => {
+  const createStack = (checkout: string) => {
     const stack = stackFolder('default', join(folder, checkout));
     mkdirSync(stack.path, { recursive: true });
     return stack;
   };
 
   it('are avoided in all checkouts, even if nothing listens there now', () => {
-    const [a, b] = [stackOf('a'), stackOf('b')];
+    const [a, b] = [createStack('a'), createStack('b')];
     const list = join(folder, 'list');
     writeLockCluster(a, { lockmgr: 9090 });
     expect(portsOfOthers(a, list)).toEqual(new Set());
@@ -97,7 +97,7 @@ describe('the ports of other stacks', () => {
   });
 
   it('are forgotten with their checkout', () => {
-    const [a, b] = [stackOf('a'), stackOf('b')];
+    const [a, b] = [createStack('a'), createStack('b')];
     const list = join(folder, 'list');
     writeLockCluster(a, { lockmgr: 9090 });
     portsOfOthers(a, list);

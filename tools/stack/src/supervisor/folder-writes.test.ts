@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { logFileOf, stackFolder } from '../state/folder.ts';
+import { getLogFile, stackFolder } from '../state/folder.ts';
 import { writeInto } from './folder-writes.ts';
 
 const folder = stackFolder('test', mkdtempSync(join(tmpdir(), 'stack-writes-')));
@@ -18,7 +18,7 @@ it("continues if the disk is full, but doesn't hide other errors", () => {
 
 it('creates a deleted folder again', () => {
   onTestFinished(() => rmSync(join(folder.path, '../..'), { recursive: true, force: true }));
-  const file = logFileOf(folder, 'api');
+  const file = getLogFile(folder, 'api');
   expect(writeInto(folder, () => writeFileSync(file, 'line'))).toBe(true);
   expect(readFileSync(file, 'utf8')).toBe('line');
 });

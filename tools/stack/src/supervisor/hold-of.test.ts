@@ -5,7 +5,7 @@ import { ownIdentity } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { removeHold, writeHold } from '../state/holds.ts';
 import { partNames } from '../state/plan.ts';
-import { holdOf, usedApps } from './hold-of.ts';
+import { findHold, usedApps } from './hold-of.ts';
 
 let holds: string;
 beforeEach(() => {
@@ -21,7 +21,7 @@ function allowed(split: boolean, ...living: readonly string[]): readonly string[
     name,
     process: living.includes(name) ? ownIdentity() : null,
   }));
-  return apps.filter((name) => holdOf(name, { split }, { holds, stack: 'b' }, statuses) === null);
+  return apps.filter((name) => findHold(name, { split }, { holds, stack: 'b' }, statuses) === null);
 }
 
 it('runs the single pod, or its other parts while some are in terminals', () => {

@@ -17,7 +17,7 @@ import type { Hold } from './options.ts';
  * @param folder of this stack
  * @param statuses of all components
  */
-export function holdOf(
+export function findHold(
   name: string,
   plan: Pick<StackPlan, 'split'>,
   { holds, stack }: Pick<StackFolder, 'holds' | 'stack'>,

@@ -36,7 +36,7 @@ type RunOutcome =
 
 /** Keeps the component running until the supervisor stops. Resolves when the component is gone. */
 export async function keep(component: Component, context: KeepContext): Promise<void> {
-  const { changes, isStopping, holdOf, update, note, policy, random } = context;
+  const { changes, isStopping, findHold, update, note, policy, random } = context;
   let history = noFailures;
   let starts = 0;
 
@@ -65,7 +65,7 @@ export async function keep(component: Component, context: KeepContext): Promise<
     note(component, `${outcome.reason}; starts again in ${afterSeconds} s (restart ${starts})`);
     await raceAbort(
       context,
-      () => isStopping() || holdOf(component.name) !== null,
+      () => isStopping() || findHold(component.name) !== null,
       (signal) => sleep(next.delayMs, undefined, { signal }),
     );
   }
@@ -75,10 +75,10 @@ export async function keep(component: Component, context: KeepContext): Promise<
 
 /** Waits until everything it needs is ready and it has no hold. */
 async function waitUntilStartable(component: Component, context: KeepContext): Promise<void> {
-  const { changes, isStopping, missing, holdOf, update } = context;
+  const { changes, isStopping, missing, findHold, update } = context;
   let shown = '';
   await changes.until(() => {
-    const hold = holdOf(component.name);
+    const hold = findHold(component.name);
     const needs = missing();
     const reason = hold?.reason ?? (needs.length > 0 ? `needs ${needs.join(', ')}` : '');
     if (isStopping() || reason === '') return true;
@@ -101,7 +101,7 @@ async function runOnce(
 ): Promise<RunOutcome> {
   const { clock, update, note } = context;
   const startedMs = clock.monotonicMs();
-  const halted = () => context.isStopping() || context.holdOf(component.name) !== null;
+  const halted = () => context.isStopping() || context.findHold(component.name) !== null;
   update({
     state: ComponentState.Starting,
     startedAtMs: clock.nowMs(),

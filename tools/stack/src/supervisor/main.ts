@@ -17,7 +17,7 @@ import { type ComponentStatus, stateVersion, writeState } from '../state/state-f
 import { errorMessage } from '../system-errors.ts';
 import type { Component } from './component.ts';
 import { writeInto } from './folder-writes.ts';
-import { holdOf, usedApps } from './hold-of.ts';
+import { findHold, usedApps } from './hold-of.ts';
 import { noteMark, trimLogs } from './log-files.ts';
 import { restartPolicy } from './restart-policy.ts';
 import { planVariable } from './start-arguments.ts';
@@ -77,7 +77,7 @@ const supervision = supervise({
   deafMsMax,
   clock: systemClock,
   random: systemRandom,
-  holdOf: (name) => holdOf(name, plan, folder, statuses),
+  findHold: (name) => findHold(name, plan, folder, statuses),
   onChange: (next) => {
     statuses = next;
     writeStatuses();

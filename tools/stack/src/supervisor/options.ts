@@ -23,7 +23,7 @@ export type SuperviseOptions = {
   readonly clock: Clock;
   readonly random: Pick<Random, 'next'>;
   /** Whether something else is responsible for the component. Called again after each `wake`. */
-  readonly holdOf: (name: string) => Hold | null;
+  readonly findHold: (name: string) => Hold | null;
   /** Called immediately after each change, before anything depends on it. */
   readonly onChange: (statuses: readonly ComponentStatus[]) => void;
   /** A line for the supervisor's log. */

@@ -6,7 +6,7 @@ import { seededRandom, systemClock } from '@windlass/base';
 import { isAlive, type ProcessIdentity } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { spawnInstance } from '../components/spawned.ts';
-import { endLeftoversOf, findLeftovers } from '../processes/clean-up.ts';
+import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
 import { findMarked, stackMarker } from '../processes/marker.ts';
 import { makeStackFolder, type StackFolder, stackFolder } from '../state/folder.ts';
 import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
@@ -62,7 +62,7 @@ function start(components: Component[]) {
     deafMsMax: 60_000,
     clock: systemClock,
     random: seededRandom(1),
-    holdOf: () => null,
+    findHold: () => null,
     onChange: (next) => {
       statuses = next;
       for (const check of waiting) check();
@@ -147,7 +147,7 @@ describe.runIf(process.platform === 'linux')('what a dead supervisor left', () =
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
     const found = findLeftovers(folder, null);
     expect(found.map(({ pid }) => pid)).toEqual([lost.process?.pid]);
-    expect(await endLeftoversOf(folder, found)).toEqual([]);
+    expect(await stopLeftovers(folder, found)).toEqual([]);
     expect((await lost.exited).reason).toBe('killed by SIGTERM');
     expect(findLeftovers(folder, null)).toEqual([]);
   });
@@ -157,7 +157,7 @@ describe.runIf(process.platform === 'linux')('what a dead supervisor left', () =
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
     expect(findLeftovers(other, null)).toEqual([]);
     const recycled: ProcessIdentity = { pid: lost.process?.pid ?? 0, startTime: 'another' };
-    expect(await endLeftoversOf(other, [{ ...recycled, name: 'app', inTerminal: false }])).toEqual(
+    expect(await stopLeftovers(other, [{ ...recycled, name: 'app', inTerminal: false }])).toEqual(
       [],
     );
     expect(lost.process && isAlive(lost.process)).toBe(true);

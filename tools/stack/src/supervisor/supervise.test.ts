@@ -49,7 +49,7 @@ function fake(
   };
 }
 
-function start(components: Component[], holdOf: (name: string) => Hold | null = () => null) {
+function start(components: Component[], findHold: (name: string) => Hold | null = () => null) {
   let statuses: readonly ComponentStatus[] = [];
   const notes: string[] = [];
   const trail: string[] = [];
@@ -61,7 +61,7 @@ function start(components: Component[], holdOf: (name: string) => Hold | null = 
     deafMsMax: 20,
     clock: systemClock,
     random: seededRandom(1),
-    holdOf,
+    findHold,
     onChange: (next) => {
       for (const status of next) {
         const line = `${status.name} ${status.state}`;

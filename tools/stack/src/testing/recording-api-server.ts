@@ -7,7 +7,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { Agent, request as send } from 'node:https';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
-import { portOf } from './port-of.ts';
+import { getPort } from './port-of.ts';
 
 type RecordedRequest = {
   readonly method: string;
@@ -65,7 +65,7 @@ export async function startRecordingApiServer(
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return {
-    kubeconfigPath: writeKubeconfig(folder, portOf(server)),
+    kubeconfigPath: writeKubeconfig(folder, getPort(server)),
     requests,
     close: () =>
       new Promise((resolve) => {

@@ -1,7 +1,7 @@
 /** An OpenTelemetry collector for tests. It accepts OTLP over HTTP in JSON, and keeps the spans. */
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { portOf } from './port-of.ts';
+import { getPort } from './port-of.ts';
 
 export type CollectedSpan = {
   /** The app that created the span. */
@@ -42,13 +42,13 @@ export async function startSpanCollector(): Promise<SpanCollector> {
   const spans: CollectedSpan[] = [];
   const server = createServer((request, response) => {
     void text(request).then((body) => {
-      spans.push(...spansOf(JSON.parse(body)));
+      spans.push(...listSpans(JSON.parse(body)));
       return response.setHeader('content-type', 'application/json').end('{}');
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return {
-    url: `http://127.0.0.1:${portOf(server)}`,
+    url: `http://127.0.0.1:${getPort(server)}`,
     spans,
     close: () =>
       new Promise((resolve) => {
@@ -58,18 +58,18 @@ export async function startSpanCollector(): Promise<SpanCollector> {
   };
 }
 
-function spansOf({ resourceSpans }: Export): CollectedSpan[] {
+function listSpans({ resourceSpans }: Export): CollectedSpan[] {
   return resourceSpans.flatMap(({ resource, scopeSpans }) => {
-    const service = String(valuesOf(resource.attributes)['service.name']);
+    const service = String(toRecord(resource.attributes)['service.name']);
     return scopeSpans
       .flatMap((scope) => scope.spans)
       .map(({ name, traceId, spanId, parentSpanId = '', attributes }) => {
-        return { service, name, traceId, spanId, parentSpanId, attributes: valuesOf(attributes) };
+        return { service, name, traceId, spanId, parentSpanId, attributes: toRecord(attributes) };
       });
   });
 }
 
 /** A value is an object with one member, named after its type. */
-function valuesOf(attributes: readonly Attribute[]): Record<string, unknown> {
+function toRecord(attributes: readonly Attribute[]): Record<string, unknown> {
   return Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]));
 }

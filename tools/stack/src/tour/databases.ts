@@ -15,7 +15,7 @@ type Show = (step: Promise<string | null>) => Promise<void>;
  * What a user of kubectl would change, by operator: the resource, and its field for the number of
  * instances.
  */
-const instancesOf: Readonly<Record<string, { resource: string; field: string }>> = {
+const replicaFields: Readonly<Record<string, { resource: string; field: string }>> = {
   kubedb: { resource: 'postgreses.kubedb.com', field: 'replicas' },
   'cloudnative-pg': { resource: 'clusters.postgresql.cnpg.io', field: 'instances' },
 };
@@ -57,7 +57,7 @@ async function use(context: TourContext): Promise<string> {
   const { username, password } = await bodyOf(
     api.GET('/api/v1/databases/{id}/credentials', { params }),
   );
-  const { host, port } = external ?? { host: await primaryOf(context), port: ownPort };
+  const { host, port } = external ?? { host: await findPrimaryAddress(context), port: ownPort };
   const client = new Client({ host, port, user: username, password, database: database ?? '' });
   await client.connect();
   try {
@@ -75,7 +75,7 @@ async function use(context: TourContext): Promise<string> {
  * With CloudNativePG, databases have no address outside the cluster. But the pods of the local
  * cluster are all on this machine.
  */
-async function primaryOf(context: TourContext): Promise<string> {
+async function findPrimaryAddress(context: TourContext): Promise<string> {
   const { operator, resourceName } = await required(context);
   if (operator === 'kubedb') {
     throw new TourFailure('no server is left for another database: delete one of yours');
@@ -90,7 +90,7 @@ async function primaryOf(context: TourContext): Promise<string> {
 async function repaired(context: TourContext): Promise<string> {
   const { operator, resourceName, spec } = await required(context);
   const { api, cluster, namespace } = context;
-  const instances = instancesOf[operator ?? ''];
+  const instances = replicaFields[operator ?? ''];
   if (instances === undefined) throw new TourFailure(`unknown operator: ${operator}`);
   const { resource, field } = instances;
   const patch = JSON.stringify({ spec: { [field]: spec.replicas + 1 } });

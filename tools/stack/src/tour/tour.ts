@@ -10,10 +10,10 @@
  */
 
 import { formatDuration } from '@windlass/base';
-import { apiUrlOf } from '../commands/addresses.ts';
+import { getApiUrl } from '../commands/addresses.ts';
 import { CommandFailure } from '../commands/failure.ts';
 import { runStreamsTour } from '../commands/streams.ts';
-import { hasRegions, lockAddressesOf } from '../components/lock-managers.ts';
+import { getLockAddresses, hasRegions } from '../components/lock-managers.ts';
 import { kubectl } from '../kubectl.ts';
 import { good, makeCommand, print, warn } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
@@ -62,7 +62,7 @@ async function tourOfStreams(folder: StackFolder, state: StackState): Promise<vo
 
 async function tourOfLocks(state: StackState, settings: StackSettings): Promise<void> {
   const { lockmgrAddress, lockmgrTlsCaFile } = settings;
-  const own = lockAddressesOf(state);
+  const own = getLockAddresses(state);
   print();
   print('The tour, locks:');
   try {
@@ -105,7 +105,7 @@ async function tourOfDeployments(
     context: theirs ? settings.kubeContext : null,
   });
   const context: TourContext = {
-    api: createTourApi(apiUrlOf(state), access.credentials),
+    api: createTourApi(getApiUrl(state), access.credentials),
     cluster,
     namespace: theirs ? tourNamespace : 'default',
     stepDeadlineMs: theirs ? stepDeadlineTheirsMs : tourStepDeadlineMs,

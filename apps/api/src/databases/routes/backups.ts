@@ -9,7 +9,7 @@ import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import { backupsOf } from '../backups.ts';
+import { requireBackupDriver } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
@@ -36,7 +36,7 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
     },
     handler: async (request, reply) => {
       const database = await requireSource(deps, request, request.params.id);
-      const backups = backupsOf(database);
+      const backups = requireBackupDriver(database);
       const labelSelector = backups.backupSelector(database.resourceName);
       const { namespace } = database;
       const kube = requireKube(deps.kube);

@@ -2,13 +2,13 @@
 import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { actorOf, scopeOf } from '../../http/caller.ts';
+import { toActor, toScope } from '../../http/caller.ts';
 import { versionMismatch } from '../../http/refusals.ts';
 import { changeHeaders, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
-import { acceptOperation, ifVersionOf } from '../change.ts';
+import { acceptOperation, parseIfVersion } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { plannedDeletion } from '../plan.ts';
 import { noDatabase } from '../refusals.ts';
@@ -53,9 +53,9 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       const { caller, body, params } = request;
       const outcome = await deps.databases.changeSettings({
         target: params.id,
-        scope: scopeOf(caller),
-        actor: actorOf(caller),
-        ifVersion: ifVersionOf(request),
+        scope: toScope(caller),
+        actor: toActor(caller),
+        ifVersion: parseIfVersion(request),
         deletionProtection: body.deletionProtection ?? null,
         driftPolicy: body.driftPolicy ?? null,
       });

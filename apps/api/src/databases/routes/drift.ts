@@ -52,14 +52,14 @@ function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
         const detail = `The cluster has no resource for this database. ${adviseRecreate(database.name)}`;
         throw new WindlassError('conflict', detail);
       }
-      const finished = await finishedOf(kube, driver, namespace, name);
+      const finished = await listFinishedRequests(kube, driver, namespace, name);
       const items = planDatabase(spec, driver.read(resource).spec, driftPolicy, finished);
       return reply.send({ items: items.map((item) => ({ ...item })) });
     },
   });
 }
 
-async function finishedOf(
+async function listFinishedRequests(
   kube: KubeClient,
   { requests }: Driver,
   namespace: string,

@@ -4,7 +4,7 @@ import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { actorOf, scopeOf } from '../../http/caller.ts';
+import { toActor, toScope } from '../../http/caller.ts';
 import { listQuery, readPage } from '../../http/page.ts';
 import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
@@ -35,7 +35,7 @@ export const databaseOperationRoutes = [
 type StartedType = StartOperationBody['type'];
 
 /** The fields that each type changes. It needs at least one of them. */
-const fieldsOf: Readonly<Record<StartedType, readonly (keyof SpecChange)[]>> = {
+const fieldsByType: Readonly<Record<StartedType, readonly (keyof SpecChange)[]>> = {
   scale: ['replicas'],
   resize: ['cpu', 'memory'],
   grow: ['storage'],
@@ -73,7 +73,7 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
     },
     handler: async (request, reply) => {
       const { body, params } = request;
-      const change = changeOf(body);
+      const change = toSpecChange(body);
       const offers =
         change.version === undefined
           ? null
@@ -168,9 +168,9 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
     handler: async (request, reply) => {
       const { caller, params } = request;
       const outcome = await deps.databases.cancelOperation(
-        scopeOf(caller),
+        toScope(caller),
         params.id,
-        actorOf(caller),
+        toActor(caller),
       );
       switch (outcome.kind) {
         case 'accepted':
@@ -238,8 +238,8 @@ const acceptedResponses = {
   ),
 };
 
-function changeOf({ type, ...given }: StartOperationBody): SpecChange {
-  const taken = fieldsOf[type];
+function toSpecChange({ type, ...given }: StartOperationBody): SpecChange {
+  const taken = fieldsByType[type];
   const problems: FieldProblem[] = Object.keys(given)
     .filter((field) => !taken.some((each) => each === field))
     .map((field) => ({ field, message: `must be left out, because ${type} doesn't change it` }));

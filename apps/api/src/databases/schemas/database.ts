@@ -11,7 +11,7 @@ import { type Static, Type } from 'typebox';
 import { notRead } from '../../cluster/not-read.ts';
 import type { CallerTeams } from '../../http/caller.ts';
 import { entityTag } from '../../http/entity-tag.ts';
-import { pageOf } from '../../http/page.ts';
+import { pageSchema } from '../../http/page.ts';
 import { namespaceSchema } from '../../http/schemas/parameters.ts';
 import {
   nullableText,
@@ -154,14 +154,14 @@ export const databaseSchema = Type.Object(
   { $id: 'Database', description: 'A database: the requested spec, and its state in the cluster.' },
 );
 export type Database = Static<typeof databaseSchema>;
-export const databaseListSchema = pageOf<Database>('DatabaseList', 'Database');
+export const databaseListSchema = pageSchema<Database>('DatabaseList', 'Database');
 
 export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Database {
   return {
     id: record.id,
     name: record.name,
     namespace: record.namespace,
-    team: teams.teamOf(record.namespace),
+    team: teams.findTeam(record.namespace),
     userId: record.userId,
     engine: record.engine,
     operator: record.operator,

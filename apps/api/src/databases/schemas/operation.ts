@@ -1,5 +1,5 @@
 /** Operations: the body that starts one, and the response for a row. */
-import { driverFor, OperationType, requestNameOf } from '@windlass/database-model';
+import { driverFor, OperationType, toRequestName } from '@windlass/database-model';
 import {
   type DatabaseOperation,
   OperationOrigin,
@@ -7,7 +7,7 @@ import {
   OperationStep,
 } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
-import { pageOf } from '../../http/page.ts';
+import { pageSchema } from '../../http/page.ts';
 import {
   nullableText,
   nullableTimestamp,
@@ -79,7 +79,10 @@ export const operationSchema = Type.Object(
   },
 );
 export type Operation = Static<typeof operationSchema>;
-export const operationListSchema = pageOf<Operation>('DatabaseOperationList', 'DatabaseOperation');
+export const operationListSchema = pageSchema<Operation>(
+  'DatabaseOperationList',
+  'DatabaseOperation',
+);
 
 export function presentOperation(record: DatabaseOperation): Operation {
   const { step } = record;
@@ -116,8 +119,8 @@ function isCancellable({ type, step, isCancelled }: DatabaseOperation): boolean 
 function requestNameIn(record: DatabaseOperation): string | null {
   const { id, resourceName, engine, operator, type, startedAt } = record;
   if (startedAt === null || operator === null) return null;
-  const isRequest = driverFor(engine, operator).methodOf(type) === 'request';
-  return isRequest ? requestNameOf(resourceName, id) : null;
+  const isRequest = driverFor(engine, operator).getMethod(type) === 'request';
+  return isRequest ? toRequestName(resourceName, id) : null;
 }
 
 /** The response to an accepted change. */

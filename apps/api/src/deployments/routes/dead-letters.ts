@@ -4,7 +4,7 @@ import type { AdmitReplay, ReplayOutcome } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { actorOf, type Caller, scopeOf } from '../../http/caller.ts';
+import { type Caller, toActor, toScope } from '../../http/caller.ts';
 import { listQuery, readPage } from '../../http/page.ts';
 import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { text } from '../../http/schemas/primitives.ts';
@@ -70,7 +70,7 @@ function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps):
       },
     },
     handler: async (request, reply) => {
-      const letter = await deadLetters.getDeadLetter(scopeOf(request.caller), request.params.id);
+      const letter = await deadLetters.getDeadLetter(toScope(request.caller), request.params.id);
       if (letter === null) throw noDeadLetter();
       return reply.send(presentDeadLetter(letter, request.caller.teams));
     },
@@ -141,7 +141,7 @@ function replay(deps: DeploymentDeps, caller: Caller, id: string): Promise<Repla
       admitChange(deps, caller, current, change, owners)
     );
   };
-  return deps.deadLetters.replayDeadLetter(scopeOf(caller), id, actorOf(caller), admit);
+  return deps.deadLetters.replayDeadLetter(toScope(caller), id, toActor(caller), admit);
 }
 
 /** Dead letters per call, which take a few seconds of transactions at most. */
@@ -189,7 +189,7 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: async (request, reply) => {
       const { caller } = request;
-      const scope = scopeOf(caller);
+      const scope = toScope(caller);
       const { ids: chosen, limit: requested } = request.body ?? {};
       if (chosen !== undefined && requested !== undefined) {
         throw new WindlassError('validation-failed', 'Send either ids or limit.', {
@@ -209,7 +209,7 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
       for (const id of ids.slice(0, limit)) {
         const outcome = await replay(deps, caller, id);
         if (outcome.kind === 'replayed') deps.onCommitted(outcome.request.identifier);
-        counts[countOf[outcome.kind]] += 1;
+        counts[counterByOutcome[outcome.kind]] += 1;
       }
       // Dead letters that can be replayed come first. If none was replayed, there are no more of
       // them.
@@ -219,7 +219,7 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
   });
 }
 
-const countOf = {
+const counterByOutcome = {
   replayed: 'replayed',
   rejected: 'rejected',
   superseded: 'superseded',
@@ -245,9 +245,9 @@ function dropDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps)
     handler: async (request, reply) => {
       const { caller } = request;
       const dropped = await deadLetters.dropDeadLetter(
-        scopeOf(caller),
+        toScope(caller),
         request.params.id,
-        actorOf(caller),
+        toActor(caller),
       );
       if (!dropped) throw noDeadLetter();
       return reply.code(204).send();

@@ -4,7 +4,7 @@ import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
 import { eventsRateLimit } from '../../cluster/events.ts';
 import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
 import type { ApiServer } from '../../http/api-server.ts';
-import { scopeOf } from '../../http/caller.ts';
+import { toScope } from '../../http/caller.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
@@ -38,7 +38,7 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
     handler: async (request, reply) => {
       const record = await requireDeployment(
         deps.requests,
-        scopeOf(request.caller),
+        toScope(request.caller),
         request.params.id,
       );
       return reply.send({ items: [...(await readPods(deps, record))], nextCursor: null });
@@ -66,7 +66,7 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
     handler: async (request, reply) => {
       const { caller, query } = request;
       const { id } = request.params;
-      const record = await requireDeployment(deps.requests, scopeOf(caller), id);
+      const record = await requireDeployment(deps.requests, toScope(caller), id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'deployment.logs', id, record.namespace);
       const { pods, container } = await readDeploymentObjects(deps, record);
@@ -103,7 +103,7 @@ function deploymentEventsRoute(server: ApiServer, deps: DeploymentDeps): void {
     handler: async (request, reply) => {
       const record = await requireDeployment(
         deps.requests,
-        scopeOf(request.caller),
+        toScope(request.caller),
         request.params.id,
       );
       const objects = await readDeploymentObjects(deps, record);

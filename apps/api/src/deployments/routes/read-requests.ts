@@ -2,7 +2,7 @@
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { scopeOf } from '../../http/caller.ts';
+import { toScope } from '../../http/caller.ts';
 import { entityTag, matchesNone } from '../../http/entity-tag.ts';
 import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../http/page.ts';
 import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
@@ -66,7 +66,7 @@ function getRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: async (request, reply) => {
       const { caller, query } = request;
-      const scope = scopeOf(caller);
+      const scope = toScope(caller);
       const read = () => requireRequest(deps.requests, scope, { request: request.params.id });
       if (query.wait !== undefined) {
         return respondWithRequest(deps, request, reply, query, async () => ({

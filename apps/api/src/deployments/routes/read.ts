@@ -2,7 +2,7 @@
 import { ShownHealth } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { scopeOf } from '../../http/caller.ts';
+import { toScope } from '../../http/caller.ts';
 import { matchesNone } from '../../http/entity-tag.ts';
 import {
   healthFilterSchema,
@@ -80,7 +80,7 @@ function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): vo
       },
     },
     handler: async (request, reply) => {
-      const scope = scopeOf(request.caller);
+      const scope = toScope(request.caller);
       const deployment = await requireDeployment(requests, scope, request.params.id);
       const owner = await requests.getRequest(scope, deployment.requestId);
       const tag = deploymentTag(owner?.version ?? 0, deployment);
@@ -110,7 +110,7 @@ function deploymentHistoryRoute(server: ApiServer, { requests }: DeploymentDeps)
     },
     handler: async (request) => {
       const identifier = request.params.id;
-      await requireRequest(requests, scopeOf(request.caller), { identifier });
+      await requireRequest(requests, toScope(request.caller), { identifier });
       return readPage(
         request,
         `history ${identifier}`,

@@ -2,7 +2,7 @@
 import type { DeadLetterRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../http/caller.ts';
-import { pageOf } from '../../http/page.ts';
+import { pageSchema } from '../../http/page.ts';
 import {
   nullableInteger,
   nullableText,
@@ -34,13 +34,13 @@ const deadLetterSchema = Type.Object(
 );
 type DeadLetter = Static<typeof deadLetterSchema>;
 
-const deadLetterListSchema = pageOf<DeadLetter>('DeadLetterList', 'DeadLetter');
+const deadLetterListSchema = pageSchema<DeadLetter>('DeadLetterList', 'DeadLetter');
 
 export function presentDeadLetter(record: DeadLetterRecord, teams: CallerTeams): DeadLetter {
   return {
     id: record.id,
     userId: record.userId,
-    team: record.namespace === null ? null : teams.teamOf(record.namespace),
+    team: record.namespace === null ? null : teams.findTeam(record.namespace),
     identifier: record.identifier,
     requestId: record.request,
     revision: record.revision,
@@ -50,13 +50,13 @@ export function presentDeadLetter(record: DeadLetterRecord, teams: CallerTeams):
     payload: Buffer.from(record.payload).toString('base64'),
     createdAt: record.createdAt.toISOString(),
     replayable: record.isReplayable,
-    replayMessage: replayMessageOf(record),
+    replayMessage: describeReplay(record),
     replayedRevision: record.replayedRevision,
     droppedAt: record.droppedAt?.toISOString() ?? null,
   };
 }
 
-function replayMessageOf(record: DeadLetterRecord): string {
+function describeReplay(record: DeadLetterRecord): string {
   if (record.replayedRevision !== null) return `replayed as revision ${record.replayedRevision}`;
   if (record.droppedAt !== null) return 'dropped';
   if (record.request === null) return 'can only be dropped';

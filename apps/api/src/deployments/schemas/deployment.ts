@@ -14,7 +14,7 @@ import { type Static, Type } from 'typebox';
 import { notRead } from '../../cluster/not-read.ts';
 import type { CallerTeams } from '../../http/caller.ts';
 import { entityTag } from '../../http/entity-tag.ts';
-import { pageOf } from '../../http/page.ts';
+import { pageSchema } from '../../http/page.ts';
 import {
   nullableText,
   nullableTimestamp,
@@ -87,13 +87,13 @@ const deploymentSchema = Type.Object(
 );
 type Deployment = Static<typeof deploymentSchema>;
 
-const deploymentListSchema = pageOf<Deployment>('DeploymentList', 'Deployment');
+const deploymentListSchema = pageSchema<Deployment>('DeploymentList', 'Deployment');
 
 export function presentDeployment(record: DeploymentRecord, teams: CallerTeams): Deployment {
   return {
     identifier: record.identifier,
     namespace: record.namespace,
-    team: teams.teamOf(record.namespace),
+    team: teams.findTeam(record.namespace),
     userId: record.userId,
     requestId: record.requestId,
     revision: record.revision,
@@ -165,7 +165,7 @@ const revisionSchema = Type.Object(
 );
 type Revision = Static<typeof revisionSchema>;
 
-const revisionListSchema = pageOf<Revision>('RevisionList', 'Revision');
+const revisionListSchema = pageSchema<Revision>('RevisionList', 'Revision');
 
 export function presentRevision(record: ListedRevision): Revision {
   return {

@@ -9,7 +9,7 @@ import {
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../http/caller.ts';
-import { pageOf } from '../../http/page.ts';
+import { pageSchema } from '../../http/page.ts';
 import { namespaceSchema } from '../../http/schemas/parameters.ts';
 import {
   label,
@@ -181,7 +181,10 @@ const requestSchema = Type.Object(
 type DeploymentRequest = Static<typeof requestSchema>;
 export type Waited = NonNullable<DeploymentRequest['waited']>;
 
-const requestListSchema = pageOf<DeploymentRequest>('DeploymentRequestList', 'DeploymentRequest');
+const requestListSchema = pageSchema<DeploymentRequest>(
+  'DeploymentRequestList',
+  'DeploymentRequest',
+);
 
 export function presentRequest(record: RequestRecord, teams: CallerTeams): DeploymentRequest {
   return {
@@ -190,7 +193,7 @@ export function presentRequest(record: RequestRecord, teams: CallerTeams): Deplo
     userId: record.userId,
     identifier: record.identifier,
     namespace: record.namespace,
-    team: teams.teamOf(record.namespace),
+    team: teams.findTeam(record.namespace),
     type: record.type,
     operation: record.operation,
     status: record.status,

@@ -19,7 +19,7 @@ export const namespaceSchema = label('Kubernetes namespace.');
 
 export const noQuery = Type.Object({}, { additionalProperties: false });
 
-/** For the document only. idempotencyKeyOf reads the headers by their lower-case names. */
+/** For the document only. parseIdempotencyKey reads the headers by their lower-case names. */
 export const createHeaders = Type.Object({
   'X-Request-ID': Type.Optional(
     requestId(

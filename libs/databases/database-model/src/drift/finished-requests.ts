@@ -6,7 +6,7 @@ import type { FinishedRequest } from './plan-database.ts';
 
 /** The successful requests by the name of their resource, oldest first. */
 export function finishedRequests(
-  { read, targetNameOf, changeIn }: RequestDriver,
+  { read, getTargetName, changeIn }: RequestDriver,
   requests: readonly ClusterObject[],
 ): ReadonlyMap<string, readonly FinishedRequest[]> {
   const byTarget = new Map<string, FinishedRequest[]>();
@@ -14,7 +14,7 @@ export function finishedRequests(
     .filter((request) => read(request).phase === RequestPhase.Successful)
     .toSorted((left, right) => (createdAt(left) < createdAt(right) ? -1 : 1));
   for (const request of finished) {
-    const target = targetNameOf(request);
+    const target = getTargetName(request);
     const others = byTarget.get(target) ?? [];
     others.push({
       name: request.metadata.name ?? '',

@@ -36,10 +36,10 @@ const pod = (change: DatabaseSpec, annotations = {}): ClusterObject => {
     status: { conditions: [{ type: 'Ready', status: 'True' }] },
   };
 };
-const imageOf = (major: number) => `images.example.com/postgresql:${major}`;
+const getImage = (major: number) => `images.example.com/postgresql:${major}`;
 const catalogue = {
   metadata: { name: 'postgresql-standard' },
-  spec: { images: [17, 18].map((major) => ({ major, image: imageOf(major) })) },
+  spec: { images: [17, 18].map((major) => ({ major, image: getImage(major) })) },
 };
 const claim = (storage: string) => ({ metadata: {}, status: { capacity: { storage } } });
 
@@ -76,7 +76,7 @@ function setAt(target: object, path: string, value: unknown): void {
   Reflect.set(parent, last, value);
 }
 
-function progressOf(
+function getProgress(
   type: OperationType,
   change: SpecChange,
   live: LiveState,
@@ -96,14 +96,14 @@ describe('a change of the resource', () => {
       { version: '18-postgresql-standard' },
       {
         pgDataImageInfo: { majorVersion: 18 },
-        pods: [0, 1].map(() => pod({ ...spec, version: imageOf(18) })),
+        pods: [0, 1].map(() => pod({ ...spec, version: getImage(18) })),
       },
     ],
     // The same major version, with another image.
     [
       'update',
       { version: '17-postgresql-standard' },
-      { pods: [0, 1].map(() => pod({ ...spec, version: imageOf(17) })) },
+      { pods: [0, 1].map(() => pod({ ...spec, version: getImage(17) })) },
     ],
     ['update', { version: image }, { pods: [0, 1].map(() => pod({ ...spec, version: image })) }],
     [
@@ -130,7 +130,7 @@ describe('a change of the resource', () => {
     ],
   ] as const)("isn't done while the status is out of date: %s", (type, change, later) => {
     const live = liveStateWith(type, change);
-    expect(progressOf(type, change, live)).toBe('written');
+    expect(getProgress(type, change, live)).toBe('written');
     const {
       pods = live.pods,
       claims = live.claims,
@@ -143,7 +143,7 @@ describe('a change of the resource', () => {
       secret: 'secret' in later ? later.secret : live.secret,
       resource: { ...live.resource, status: { ...status, ...others } },
     };
-    expect(progressOf(type, change, after)).toBe('reached');
+    expect(getProgress(type, change, after)).toBe('reached');
   });
 
   it.each([
@@ -153,7 +153,7 @@ describe('a change of the resource', () => {
     ['halt', { halted: true }],
   ] as const)('is noticed if somebody undoes it: %s', (type, change) => {
     const resource = { ...driver.toResource(identity, spec), status };
-    expect(progressOf(type, change, { ...liveStateWith(type, change), resource })).toBe(
+    expect(getProgress(type, change, { ...liveStateWith(type, change), resource })).toBe(
       'unwritten',
     );
   });
@@ -186,7 +186,7 @@ describe('the logs of two servers', () => {
   ])('show the progress of new parameters: %s', (_case, log, seconds, progress) => {
     const change = { config: { max_connections: '150' } };
     const live = { ...liveStateWith('reconfigure', change), logs: [reloaded, log] };
-    expect(progressOf('reconfigure', change, live, seconds)).toEqual(progress);
+    expect(getProgress('reconfigure', change, live, seconds)).toEqual(progress);
   });
 });
 

@@ -24,7 +24,7 @@ import type {
   LiveState,
   PatchOperation,
 } from './driver.ts';
-import { field, itemNamed, textOf } from './fields.ts';
+import { asString, field, itemNamed } from './fields.ts';
 import { postgresOwnParameters } from './own-parameters.ts';
 import { resources } from './resources.ts';
 import { type Marker, readServerLog } from './server-log.ts';
@@ -63,7 +63,7 @@ export const cloudNativePgDriver: Driver = {
   toResource,
   read,
   offers,
-  methodOf: (type) => (type === OperationType.Delete ? 'deletion' : 'change'),
+  getMethod: (type) => (type === OperationType.Delete ? 'deletion' : 'change'),
   requests: null,
   changes: {
     make,
@@ -127,9 +127,9 @@ function image(version: string | null): Readonly<Record<string, unknown>> {
 function versionIn({ spec, status }: ClusterObject): string {
   const reference = field(spec, 'imageCatalogRef');
   if (reference !== undefined) {
-    return `${textOf(field(reference, 'major'))}-${textOf(field(reference, 'name'))}`;
+    return `${asString(field(reference, 'major'))}-${asString(field(reference, 'name'))}`;
   }
-  return textOf(field(spec, 'imageName')) || textOf(field(status, 'image'));
+  return asString(field(spec, 'imageName')) || asString(field(status, 'image'));
 }
 
 function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
@@ -137,8 +137,8 @@ function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
     const images = field(spec, 'images');
     if (!Array.isArray(images)) return [];
     return images.map((each: unknown) => {
-      const major = textOf(field(each, 'major'));
-      const tagged = parseVersion(textOf(field(each, 'image')));
+      const major = asString(field(each, 'major'));
+      const tagged = parseVersion(asString(field(each, 'image')));
       const version = tagged?.startsWith(`${major}.`) ? tagged : major;
       return { name: `${major}-${name}`, version, flavour: name };
     });
@@ -149,25 +149,25 @@ function read(object: ClusterObject): Reading {
   const { metadata, spec, status } = object;
   const requests = field(spec, 'resources', 'requests');
   const replicas = Number(field(spec, 'instances') ?? 1);
-  const phase = textOf(field(status, 'phase'));
-  const health = healthOf(object, replicas);
+  const phase = asString(field(status, 'phase'));
+  const health = getHealth(object, replicas);
   return {
     health,
     reason: health === DatabaseHealth.Halted ? 'Hibernated' : phase || 'Provisioning',
-    message: phase === healthyPhase ? '' : textOf(field(status, 'phaseReason')),
+    message: phase === healthyPhase ? '' : asString(field(status, 'phaseReason')),
     spec: {
       version: versionIn(object),
       replicas,
-      cpu: textOf(field(requests, 'cpu')),
-      memory: textOf(field(requests, 'memory')),
-      storage: textOf(field(spec, 'storage', 'size')),
+      cpu: asString(field(requests, 'cpu')),
+      memory: asString(field(requests, 'memory')),
+      storage: asString(field(spec, 'storage', 'size')),
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
   };
 }
 
-function healthOf({ status }: ClusterObject, replicas: number): DatabaseHealth {
+function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth {
   if (field(condition(status, hibernationName), 'reason') === 'Hibernated') {
     return DatabaseHealth.Halted;
   }
@@ -245,7 +245,7 @@ function annotate({ metadata }: ClusterObject, name: string, value: string): Cha
 
 /** Null if this operation hasn't written new parameters. */
 function findMarker({ acceptedAt }: ChangeInput, { spec }: ClusterObject): Marker | null {
-  const value = textOf(field(spec, 'postgresql', 'parameters', markerName));
+  const value = asString(field(spec, 'postgresql', 'parameters', markerName));
   const [accepted, written = ''] = value.split('/');
   const writtenAt = new Date(written);
   const isOurs = accepted === acceptedAt.toISOString() && !Number.isNaN(writtenAt.getTime());
@@ -327,7 +327,7 @@ function runsWith(
   switch (type) {
     case OperationType.Resize:
       return pods.every((pod) => {
-        const found = field(containerOf(pod), 'resources');
+        const found = field(findContainer(pod), 'resources');
         return (['cpu', 'memory'] as const).every((name) =>
           isSameValue(
             name,
@@ -339,7 +339,7 @@ function runsWith(
     case OperationType.Grow:
       return claims.every(
         (claim) =>
-          !isLarger(change.storage ?? '0', textOf(field(claim.status, 'capacity', 'storage'))),
+          !isLarger(change.storage ?? '0', asString(field(claim.status, 'capacity', 'storage'))),
       );
     case OperationType.Update: {
       const reference = field(spec, 'imageCatalogRef');
@@ -348,7 +348,7 @@ function runsWith(
       const image = imageIn(catalogue, reference) ?? field(spec, 'imageName');
       return (
         (reference === undefined || isNewMajor) &&
-        pods.every((pod) => field(containerOf(pod), 'image') === image)
+        pods.every((pod) => field(findContainer(pod), 'image') === image)
       );
     }
     case OperationType.Restart:
@@ -375,6 +375,6 @@ function imageIn(catalogue: LiveState['catalogue'], reference: unknown): unknown
   return Array.isArray(images) ? field(images.find(isMeant), 'image') : undefined;
 }
 
-function containerOf({ spec }: ClusterObject): unknown {
+function findContainer({ spec }: ClusterObject): unknown {
   return itemNamed(field(spec, 'containers'), container);
 }

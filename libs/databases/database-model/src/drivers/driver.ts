@@ -35,7 +35,7 @@ export type Driver = {
   readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
 
   /** How an operation is carried out: see `Method`. */
-  readonly methodOf: (type: OperationType) => 'request' | 'change' | 'deletion';
+  readonly getMethod: (type: OperationType) => 'request' | 'change' | 'deletion';
   /** Null if all changes are made in the resource itself. */
   readonly requests: RequestDriver | null;
   readonly changes: ChangeDriver;
@@ -54,7 +54,7 @@ export type RequestDriver = {
   readonly make: (input: RequestInput) => Manifest;
   readonly read: (request: ClusterObject) => RequestReading;
   /** Name of the resource that a request changes. */
-  readonly targetNameOf: (request: ClusterObject) => string;
+  readonly getTargetName: (request: ClusterObject) => string;
   /** What a successful request has changed. The request may come from somebody else. */
   readonly changeIn: (request: ClusterObject) => SpecChange;
 };
@@ -82,7 +82,7 @@ export type BackupDriver = {
    * Kinds of the backup objects that an operation needs: the configuration of the backups, and a restore. They
    * have the same name as the database's resource.
    */
-  readonly objectKindsOf: (input: Pick<ChangeInput, 'type' | 'spec'>) => readonly ObjectKind[];
+  readonly getObjectKinds: (input: Pick<ChangeInput, 'type' | 'spec'>) => readonly ObjectKind[];
   readonly toObject: (kind: ObjectKind, input: BackupObjectInput) => Manifest;
   readonly readObject: (object: ClusterObject) => BackupObjectReading;
   /** The merge patch that pauses or continues the schedule, and the kind of its object. */

@@ -17,6 +17,6 @@ export function itemNamed(list: unknown, name: string): unknown {
 }
 
 /** A string or number as a string; empty for any other value. */
-export function textOf(value: unknown): string {
+export function asString(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }

@@ -2,7 +2,7 @@
  * KubeDB (kubedb.com/v1, ops.kubedb.com/v1alpha1), based on its public definitions and documentation.
  * `KubeDbEngine` contains what differs between its engines.
  *
- * Most changes are made with an OpsRequest: see `methodOf` for the exceptions. KubeDB carries it out step by
+ * Most changes are made with an OpsRequest: see `getMethod` for the exceptions. KubeDB carries it out step by
  * step. Until it has finished, it doesn't reconcile the database otherwise.
  */
 import { AssertionError, unreachable } from '@windlass/base';
@@ -21,7 +21,7 @@ import {
   RequestPhase,
 } from '../spec/types.ts';
 import type { ChangeInput, ChangeProgress, Driver, LiveState, RequestInput } from './driver.ts';
-import { field, itemNamed, textOf } from './fields.ts';
+import { asString, field, itemNamed } from './fields.ts';
 import { kubeStashBackups } from './kubestash.ts';
 import { resources } from './resources.ts';
 
@@ -88,7 +88,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     }),
     read: (object) => read(engine, object),
     offers,
-    methodOf,
+    getMethod,
     requests: {
       kind: request,
       make: (input) => toRequest(engine, resource, request, input),
@@ -96,7 +96,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
         phase: requestPhase(field(object.status, 'phase')),
         message: lastMessage(object),
       }),
-      targetNameOf: ({ spec }) => textOf(field(spec, 'databaseRef', 'name')),
+      getTargetName: ({ spec }) => asString(field(spec, 'databaseRef', 'name')),
       changeIn: (object) => changeIn(engine, object),
     },
     changes: {
@@ -198,11 +198,11 @@ function read({ container }: KubeDbEngine, object: ClusterObject): Reading {
     reason: isCurrent ? phase : 'Provisioning',
     message: isCurrent && phase !== 'Ready' ? lastMessage(object) : '',
     spec: {
-      version: textOf(field(spec, 'version')),
+      version: asString(field(spec, 'version')),
       replicas: Number(field(spec, 'replicas') ?? 1),
-      cpu: textOf(field(requests, 'cpu')),
-      memory: textOf(field(requests, 'memory')),
-      storage: textOf(field(spec, 'storage', 'resources', 'requests', 'storage')),
+      cpu: asString(field(requests, 'cpu')),
+      memory: asString(field(requests, 'memory')),
+      storage: asString(field(spec, 'storage', 'resources', 'requests', 'storage')),
       halted: field(spec, 'halted') === true,
     },
     isPaused: conditions(object).some(
@@ -218,7 +218,7 @@ function conditions({ status }: ClusterObject): readonly unknown[] {
 
 /** The message of the newest condition, which is the last one in the list. */
 function lastMessage(object: ClusterObject): string {
-  return textOf(field(conditions(object).at(-1), 'message'));
+  return asString(field(conditions(object).at(-1), 'message'));
 }
 
 /** WaitingForApproval and Approved count as pending, because KubeDB hasn't started yet. */
@@ -244,12 +244,12 @@ function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
     .filter(({ spec }) => field(spec, 'deprecated') !== true && field(spec, 'endOfLife') !== true)
     .map(({ metadata, spec }) => ({
       name: metadata.name ?? '',
-      version: textOf(field(spec, 'version')),
-      flavour: [field(spec, 'distribution'), field(spec, 'db', 'baseOS')].map(textOf).join(' '),
+      version: asString(field(spec, 'version')),
+      flavour: [field(spec, 'distribution'), field(spec, 'db', 'baseOS')].map(asString).join(' '),
     }));
 }
 
-function methodOf(type: OperationType): 'request' | 'change' | 'deletion' {
+function getMethod(type: OperationType): 'request' | 'change' | 'deletion' {
   switch (type) {
     case OperationType.Delete:
       return 'deletion';
@@ -382,7 +382,7 @@ function changeIn({ container }: KubeDbEngine, { spec }: ClusterObject): SpecCha
   return {
     ...Object.fromEntries(
       Object.entries(found).flatMap(([name, value]) =>
-        textOf(value) === '' ? [] : [[name, textOf(value)]],
+        asString(value) === '' ? [] : [[name, asString(value)]],
       ),
     ),
     ...(typeof replicas === 'number' ? { replicas } : {}),

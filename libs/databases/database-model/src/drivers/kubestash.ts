@@ -13,16 +13,16 @@ import {
   RequestPhase,
 } from '../spec/types.ts';
 import type { Backup, BackupDriver, BackupObjectInput, BackupObjectReading } from './driver.ts';
-import { field, textOf } from './fields.ts';
+import { asString, field } from './fields.ts';
 
 const coreGroup = 'core.kubestash.com';
 const storageGroup = 'storage.kubestash.com';
 const version = 'v1alpha1';
 export const kubeStashKinds = {
-  configurations: kindOf(coreGroup, 'BackupConfiguration'),
-  sessions: kindOf(coreGroup, 'BackupSession'),
-  restores: kindOf(coreGroup, 'RestoreSession'),
-  snapshots: kindOf(storageGroup, 'Snapshot'),
+  configurations: toObjectKind(coreGroup, 'BackupConfiguration'),
+  sessions: toObjectKind(coreGroup, 'BackupSession'),
+  restores: toObjectKind(coreGroup, 'RestoreSession'),
+  snapshots: toObjectKind(storageGroup, 'Snapshot'),
 };
 const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 
@@ -30,7 +30,7 @@ const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 const sessionName = 'backup';
 const backendName = 'default';
 
-function kindOf(group: string, kind: string): ObjectKind {
+function toObjectKind(group: string, kind: string): ObjectKind {
   return { group, version, kind, plural: `${kind.toLowerCase()}s`, namespaced: true };
 }
 
@@ -41,10 +41,10 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     sessions: {
       kind: sessions,
       make: ({ name, identity, timeoutSeconds, resource: { metadata } }) => ({
-        ...headOf(sessions, identity, name),
+        ...toObjectHeader(sessions, identity, name),
         metadata: {
-          ...headOf(sessions, identity, name).metadata,
-          ownerReferences: [ownerOf(resource, identity, metadata.uid)],
+          ...toObjectHeader(sessions, identity, name).metadata,
+          ownerReferences: [toOwnerReference(resource, identity, metadata.uid)],
         },
         spec: {
           invoker: {
@@ -57,13 +57,13 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
         },
       }),
       read: ({ status }) => ({
-        phase: sessionPhases[textOf(field(status, 'phase'))] ?? RequestPhase.Pending,
+        phase: sessionPhases[asString(field(status, 'phase'))] ?? RequestPhase.Pending,
         message: lastMessage(status),
       }),
-      targetNameOf: ({ spec }) => textOf(field(spec, 'invoker', 'name')),
+      getTargetName: ({ spec }) => asString(field(spec, 'invoker', 'name')),
       changeIn: () => ({}),
     },
-    objectKindsOf: ({ type, spec }) => {
+    getObjectKinds: ({ type, spec }) => {
       switch (type) {
         case OperationType.Backup:
         case OperationType.ScheduleBackups:
@@ -81,9 +81,9 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     },
     toObject: (kind, input) => {
       const { identity, owner } = input;
-      const head = headOf(kind, identity, identity.resourceName);
-      const ownerReferences = [ownerOf(resource, identity, owner.metadata.uid)];
-      const target = targetOf(resource, identity);
+      const head = toObjectHeader(kind, identity, identity.resourceName);
+      const ownerReferences = [toOwnerReference(resource, identity, owner.metadata.uid)];
+      const target = toTargetReference(resource, identity);
       const spec = kind === restores ? restoreSpec(addon, input) : configurationSpec(addon, input);
       return {
         ...head,
@@ -99,7 +99,7 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
   };
 }
 
-function headOf(kind: ObjectKind, identity: DatabaseIdentity, name: string) {
+function toObjectHeader(kind: ObjectKind, identity: DatabaseIdentity, name: string) {
   return {
     apiVersion: `${kind.group}/${kind.version}`,
     kind: kind.kind,
@@ -107,11 +107,18 @@ function headOf(kind: ObjectKind, identity: DatabaseIdentity, name: string) {
   };
 }
 
-function ownerOf({ group, kind, version: own }: ObjectKind, identity: DatabaseIdentity, uid = '') {
+function toOwnerReference(
+  { group, kind, version: own }: ObjectKind,
+  identity: DatabaseIdentity,
+  uid = '',
+) {
   return { apiVersion: `${group}/${own}`, kind, name: identity.resourceName, uid };
 }
 
-function targetOf({ group, kind }: ObjectKind, { namespace, resourceName }: DatabaseIdentity) {
+function toTargetReference(
+  { group, kind }: ObjectKind,
+  { namespace, resourceName }: DatabaseIdentity,
+) {
   return { apiGroup: group, kind, namespace, name: resourceName };
 }
 
@@ -159,28 +166,28 @@ const sessionPhases: Readonly<Record<string, RequestPhase>> = {
 function readObject({ spec, status }: ClusterObject): BackupObjectReading {
   // KubeStash doesn't update the status of a paused configuration.
   if (field(spec, 'paused') === true) return { state: 'ready', message: '' };
-  const phase = textOf(field(status, 'phase'));
+  const phase = asString(field(status, 'phase'));
   const message = lastMessage(status) || phase;
   if (phase === 'Ready' || phase === 'Succeeded') return { state: 'ready', message: '' };
   return { state: phase === 'Invalid' || phase === 'Failed' ? 'failed' : 'working', message };
 }
 
 function readBackup({ metadata, spec, status }: ClusterObject): Backup {
-  const phase = textOf(field(status, 'phase'));
+  const phase = asString(field(status, 'phase'));
   return {
     reference: {
       namespace: metadata.namespace ?? '',
-      repository: textOf(field(spec, 'repository')),
+      repository: asString(field(spec, 'repository')),
       name: metadata.name ?? '',
     },
-    resourceName: textOf(field(spec, 'appRef', 'name')),
+    resourceName: asString(field(spec, 'appRef', 'name')),
     status: phase === 'Succeeded' ? 'done' : phase === 'Failed' ? 'failed' : 'running',
-    size: textOf(field(status, 'size')) || null,
-    createdAt: textOf(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
+    size: asString(field(status, 'size')) || null,
+    createdAt: asString(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
   };
 }
 
 function lastMessage(status: unknown): string {
   const conditions = field(status, 'conditions');
-  return Array.isArray(conditions) ? textOf(field(conditions.at(-1), 'message')) : '';
+  return Array.isArray(conditions) ? asString(field(conditions.at(-1), 'message')) : '';
 }

@@ -69,8 +69,8 @@ export function driverFor(engine: Engine, operator: Operator): Driver {
   return required(driver, `a driver for ${engine} on ${operator}`);
 }
 
-/** The requests for an operation. Only if the operation's `methodOf` is `request`. */
-export function requestsOf(
+/** The requests for an operation. Only if the operation's `getMethod` is `request`. */
+export function getRequestDriver(
   { requests, backups, operator }: Driver,
   type: OperationType,
 ): RequestDriver {

@@ -2,7 +2,7 @@
  * Reads from the log of a CloudNativePG pod whether PostgreSQL has new parameters. The operator's status
  * doesn't say: see docs/design-decisions/0049-done-means-the-server-has-it.md.
  */
-import { field, textOf } from './fields.ts';
+import { asString, field } from './fields.ts';
 
 export type ServerState =
   /** unknown: the log shows nothing yet. */
@@ -24,9 +24,9 @@ export function readServerLog(log: string, marker: Marker): ServerState {
     const entry = parseEntry(line);
     // Sessions log the same errors, for a SET.
     if (field(entry, 'record', 'backend_type') !== 'postmaster') continue;
-    if (Date.parse(textOf(field(entry, 'ts'))) < marker.writtenAt.getTime()) continue;
-    const code = textOf(field(entry, 'record', 'sql_state_code'));
-    const message = textOf(field(entry, 'record', 'message'));
+    if (Date.parse(asString(field(entry, 'ts'))) < marker.writtenAt.getTime()) continue;
+    const code = asString(field(entry, 'record', 'sql_state_code'));
+    const message = asString(field(entry, 'record', 'message'));
     if (rejectedCodes.includes(code)) return { kind: 'rejected', message };
     if (code === needsRestartCode) state = { kind: 'needs-restart' };
     else if (message.includes('ready to accept')) state = { kind: 'applied' };

@@ -15,7 +15,7 @@ const usual: Omit<Observation, 'method'> = {
 };
 
 /** The kind of the next step, or the status if the operation ends. */
-function stepOf(method: Method, more: Partial<Observation> = {}): string {
+function getStepName(method: Method, more: Partial<Observation> = {}): string {
   const step = nextStep({ ...usual, method, ...more });
   return step.kind === 'end' ? step.status : step.kind;
 }
@@ -92,7 +92,7 @@ describe('a request to the operator', () => {
     ['is superseded', inPhase('skipped'), {}, 'superseded'],
     ['was merged into another one', inPhase('skipped'), { isReached: true }, 'done'],
   ])('%s', (_what, method, more, expected) => {
-    expect(stepOf(method, more)).toBe(expected);
+    expect(getStepName(method, more)).toBe(expected);
   });
 
   it('says why the operator failed', () => {
@@ -124,7 +124,7 @@ describe('a change of the resource', () => {
     ['notices that it was undone', change(false, false), { wasSubmitted: true }, 'failed'],
     ['is cancelled before it starts', change(true, false), { isCancelled: true }, 'cancelled'],
   ])('%s', (_what, method, more, expected) => {
-    expect(stepOf(method, more)).toBe(expected);
+    expect(getStepName(method, more)).toBe(expected);
   });
 });
 
@@ -167,7 +167,7 @@ describe('a deletion', () => {
       'delete-resource',
     ],
   ])('%s', (_what, hasDataLeft, more, expected) => {
-    expect(stepOf(deletion(hasDataLeft), more)).toBe(expected);
+    expect(getStepName(deletion(hasDataLeft), more)).toBe(expected);
   });
 });
 

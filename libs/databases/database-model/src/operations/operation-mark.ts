@@ -3,7 +3,7 @@
  * of it, the cluster is newer than the records, and a difference between them isn't drift.
  */
 import { isObject, isUuid } from '@windlass/base';
-import { type Driver, requestsOf } from '../drivers/index.ts';
+import { type Driver, getRequestDriver } from '../drivers/index.ts';
 import {
   type ClusterObject,
   type DatabaseSpec,
@@ -78,10 +78,10 @@ export function readMarkedSpec(
   resource: ClusterObject,
   request: ClusterObject | null,
 ): SpecChange {
-  const phase = request && requestsOf(driver, type).read(request).phase;
+  const phase = request && getRequestDriver(driver, type).read(request).phase;
   const isRunning = phase === RequestPhase.Pending || phase === RequestPhase.Progressing;
   const isEffective =
-    driver.methodOf(type) !== 'request' || isRunning || phase === RequestPhase.Successful;
+    driver.getMethod(type) !== 'request' || isRunning || phase === RequestPhase.Successful;
   const { config, backupSchedule } = isEffective ? after : before;
   const { version, ...found } = driver.read(resource).spec;
   return {
@@ -90,6 +90,6 @@ export function readMarkedSpec(
     ...found,
     // Empty until the operator has chosen one.
     ...(version !== '' && { version }),
-    ...(isRunning && request !== null && requestsOf(driver, type).changeIn(request)),
+    ...(isRunning && request !== null && getRequestDriver(driver, type).changeIn(request)),
   };
 }

@@ -52,8 +52,9 @@ export function nextRun(schedule: string, after: Date): Result<Date, string> {
   const lists: (readonly number[])[] = [];
   for (const [index, field] of fields.entries()) {
     const text = texts[index] ?? '';
-    const values = valuesOf(text, field);
-    if (values === null) return fail(`must have ${rangeOf(field)} as ${field.title}, not ${text}`);
+    const values = parseValues(text, field);
+    if (values === null)
+      return fail(`must have ${describeRange(field)} as ${field.title}, not ${text}`);
     lists.push(values);
   }
   const [minutes = [], hours = [], days = [], months = [], weekdays = []] = lists;
@@ -77,7 +78,7 @@ export function describeSchedule(schedule: string): string {
   if (schedule.startsWith('@every ')) return schedule.slice(1);
   const texts = fieldTexts(schedule);
   const [minutes = [], hours = [], days = [], , weekdays = []] = fields.map(
-    (field, index) => valuesOf(texts[index] ?? '', field) ?? [],
+    (field, index) => parseValues(texts[index] ?? '', field) ?? [],
   );
   if (texts.length !== fields.length || !isAny(texts[3])) return schedule;
   const [isAnyDay, isAnyWeekday] = [isAny(texts[2]), isAny(texts[4])];
@@ -118,16 +119,16 @@ function afterInterval(interval: string, after: Date): Result<Date, string> {
 }
 
 /** Such as `*`, `1-5`, `MON,WED` or `10/15`. Sorted; null if it isn't valid. */
-function valuesOf(text: string, field: Field): readonly number[] | null {
+function parseValues(text: string, field: Field): readonly number[] | null {
   const { min, max } = field;
   const values = new Set<number>();
   for (const range of text.split(',')) {
     const parts = /^(?:[*?]|(\d+|[a-z]{3})(?:-(\d+|[a-z]{3}))?)(?:\/(\d+))?$/i.exec(range);
     if (parts === null) return null;
     const [, low, high, step] = parts;
-    const first = low === undefined ? min : numberOf(low, field);
+    const first = low === undefined ? min : parseNumber(low, field);
     const isOne = low !== undefined && step === undefined;
-    const last = high === undefined ? (isOne ? first : max) : numberOf(high, field);
+    const last = high === undefined ? (isOne ? first : max) : parseNumber(high, field);
     const isValid = first >= min && first <= last && last <= max && Number(step ?? 1) > 0;
     if (!isValid) return null;
     for (let value = first; value <= last; value += Number(step ?? 1)) values.add(value);
@@ -136,7 +137,7 @@ function valuesOf(text: string, field: Field): readonly number[] | null {
 }
 
 /** NaN if it isn't a name of this field. */
-function numberOf(text: string, { min, names }: Field): number {
+function parseNumber(text: string, { min, names }: Field): number {
   const index = names.indexOf(text.toUpperCase());
   return index === -1 ? Number(text) : min + index;
 }
@@ -145,7 +146,7 @@ function isAny(text = ''): boolean {
   return text.split(',').some((range) => /^[*?](?:\/0*1)?$/.test(range));
 }
 
-function rangeOf({ min, max, names }: Field): string {
+function describeRange({ min, max, names }: Field): string {
   const numbers = `${min} to ${max}`;
   return names.length === 0 ? numbers : `${numbers} or ${names[0]} to ${names.at(-1)}`;
 }

@@ -27,7 +27,8 @@ export function hasVersion(
   requested: string,
 ): boolean {
   return (
-    current !== null && (current === requested || startsWith(numberOf(offers, current), requested))
+    current !== null &&
+    (current === requested || startsWith(findEngineVersion(offers, current), requested))
   );
 }
 
@@ -52,7 +53,7 @@ function startsWith(version: string | null, start: string): boolean {
 }
 
 /** The engine's own version; null if it isn't known. */
-function numberOf(offers: readonly Offer[], name: string): string | null {
+function findEngineVersion(offers: readonly Offer[], name: string): string | null {
   return parseVersion(offers.find((each) => each.name === name)?.version ?? name);
 }
 
@@ -92,8 +93,8 @@ export function versionProblem(
     return `must be a version that the cluster offers: ${names.join(', ') || 'none'}`;
   }
   // The catalogue drops old versions, which databases may still have.
-  const least = oldest === null ? null : numberOf(offers ?? [], oldest);
-  const number = numberOf(offers ?? [], requested);
+  const least = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
+  const number = findEngineVersion(offers ?? [], requested);
   if (least !== null && number !== null && isOlder(number, least)) {
     return `must not be older than ${oldest}: databases can't be downgraded`;
   }

@@ -14,10 +14,10 @@ export { missedBackups, missedBackupsMax } from './missed-backups.ts';
 export {
   nameLengthMax,
   possibleResourceNames,
-  requestNameOf,
   reservedNames,
   resourceNameIn,
-  resourceNameOf,
+  toRequestName,
+  toResourceName,
 } from './names.ts';
 export {
   isAppliedTo,

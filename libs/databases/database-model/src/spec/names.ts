@@ -20,7 +20,7 @@ const suffixPattern = /^[a-z0-9]{5}$/;
  *
  * @param suffix five random characters of a-z and 0-9
  */
-export function resourceNameOf(name: string, suffix: string): string {
+export function toResourceName(name: string, suffix: string): string {
   assert(suffixPattern.test(suffix), 'a suffix must have five characters of a-z and 0-9');
   return `${name}-${suffix}`;
 }
@@ -29,7 +29,7 @@ export function resourceNameOf(name: string, suffix: string): string {
 const requestIdLength = 12;
 
 /** Name of an operation's request to the operator. It never changes, so a retry finds the existing request. */
-export function requestNameOf(resourceName: string, operationId: string): string {
+export function toRequestName(resourceName: string, operationId: string): string {
   return `${resourceName}-${operationId.replaceAll('-', '').slice(-requestIdLength)}`;
 }
 

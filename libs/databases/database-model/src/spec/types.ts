@@ -41,7 +41,7 @@ export type BackupReference = {
 export type DatabaseIdentity = {
   /** The name that the user chose: an RFC 1123 label of at most 35 characters. */
   readonly name: string;
-  /** Name of its objects in the cluster: see `resourceNameOf`. */
+  /** Name of its objects in the cluster: see `toResourceName`. */
   readonly resourceName: string;
   readonly namespace: string;
   readonly userId: string;

@@ -18,7 +18,7 @@ export function newestPods(deployment: Deployment, input: RolloutInput): NewestP
   const pods = input.pods
     .filter((pod) => isOwnedBy(pod, replicaSet))
     .filter((pod) => pod.metadata.deletionTimestamp === undefined)
-    .sort((left, right) => compareText(nameOf(left), nameOf(right)));
+    .sort((left, right) => compareText(getName(left), getName(right)));
   return { replicaSet, pods };
 }
 
@@ -26,14 +26,14 @@ export function newestPods(deployment: Deployment, input: RolloutInput): NewestP
 function newestReplicaSet(replicaSets: readonly ReplicaSet[]): ReplicaSet | null {
   const newestFirst = replicaSets.toSorted(
     (left, right) =>
-      revisionOf(right) - revisionOf(left) ||
+      getRevision(right) - getRevision(left) ||
       compareText(createdAt(right), createdAt(left)) ||
-      compareText(nameOf(left), nameOf(right)),
+      compareText(getName(left), getName(right)),
   );
   return newestFirst[0] ?? null;
 }
 
-function revisionOf(replicaSet: ReplicaSet): number {
+function getRevision(replicaSet: ReplicaSet): number {
   const revision = Number(replicaSet.metadata.annotations?.[revisionAnnotation]);
   return Number.isSafeInteger(revision) ? revision : 0;
 }
@@ -48,7 +48,7 @@ function isOwnedBy(child: KubeObject, owner: KubeObject): boolean {
   return uid !== undefined && owners.some((reference) => reference.uid === uid);
 }
 
-export function nameOf(object: KubeObject): string {
+export function getName(object: KubeObject): string {
   return object.metadata.name ?? '';
 }
 

@@ -3,7 +3,7 @@ import { findWatchEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-trouble.ts';
 import { newestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
-import { type PodProblem, rankOf } from './trouble.ts';
+import { getProblemRank, type PodProblem } from './trouble.ts';
 
 /** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
@@ -25,7 +25,7 @@ export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly 
     .filter((pod) => !isTerminated(pod))
     .flatMap((pod) => {
       const problem = findPodProblem(pod, [], nowMs);
-      if (problem !== null) return [{ pod, rank: rankOf(problem) }];
+      if (problem !== null) return [{ pod, rank: getProblemRank(problem) }];
       const isStable =
         condition(pod, 'Ready')?.status === 'True' && findRecheckMs([pod], nowMs) === undefined;
       return isStable ? [] : [{ pod, rank: Number.MAX_SAFE_INTEGER }];
@@ -120,7 +120,8 @@ function condition(pod: Pod, type: string): ObjectCondition | undefined {
 function worst(problems: readonly (PodProblem | null)[]): PodProblem | null {
   const found = problems.filter((problem) => problem !== null);
   const worstFirst = found.toSorted(
-    (left, right) => rankOf(left) - rankOf(right) || compareText(left.message, right.message),
+    (left, right) =>
+      getProblemRank(left) - getProblemRank(right) || compareText(left.message, right.message),
   );
   return worstFirst[0] ?? null;
 }

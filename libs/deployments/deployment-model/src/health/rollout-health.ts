@@ -24,10 +24,10 @@
  */
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { newestWarning } from './events.ts';
-import { type NewestPods, nameOf, newestPods } from './newest-pods.ts';
+import { getName, type NewestPods, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
 import { evictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-trouble.ts';
-import { getPatienceEndMs, type PodProblem, rankOf } from './trouble.ts';
+import { getPatienceEndMs, getProblemRank, type PodProblem } from './trouble.ts';
 import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
@@ -48,7 +48,7 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
   if (settled !== null) return settled;
   const newest = newestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
-  const pastDeadline = deadlineOf(newest, deployment);
+  const pastDeadline = findExceededDeadline(newest, deployment);
   const problem =
     creationFailure(deployment) ??
     replicaFailure(deployment) ??
@@ -96,7 +96,7 @@ function settledHealth(deployment: Deployment): RolloutHealth | null {
     const message = `the deployment controller hasn't processed generation ${metadata?.generation} yet`;
     return { health: Health.Progressing, reason: 'NotObserved', message };
   }
-  if (!isComplete(deployment) || countsOf(deployment).desired > 0) return null;
+  if (!isComplete(deployment) || getReplicaCounts(deployment).desired > 0) return null;
   return { health: Health.Healthy, reason: 'ScaledToZero', message: stoppedMessage };
 }
 
@@ -106,7 +106,7 @@ function isObserved({ metadata, status }: Deployment): boolean {
 
 /** Whether Kubernetes counts all replicas as available. That includes pods between two crashes. */
 export function isComplete(deployment: Deployment): boolean {
-  const { desired, current, updated, available } = countsOf(deployment);
+  const { desired, current, updated, available } = getReplicaCounts(deployment);
   const counted = updated >= desired && current <= updated && available >= updated;
   return isObserved(deployment) && counted && deadlineCondition(deployment) === null;
 }
@@ -120,7 +120,7 @@ function completeHealth(
   const live = pods.filter((pod) => !isTerminated(pod));
   const problem = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
   if (problem !== null) return toHealth(problem, false, nowMs);
-  const { desired, ready } = countsOf(deployment);
+  const { desired, ready } = getReplicaCounts(deployment);
   return {
     health: Health.Healthy,
     reason: 'RolloutComplete',
@@ -142,7 +142,7 @@ function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): 
 }
 
 function progress(deployment: Deployment): RolloutHealth {
-  const { desired, current, updated, available, ready } = countsOf(deployment);
+  const { desired, current, updated, available, ready } = getReplicaCounts(deployment);
   const health = Health.Progressing;
   if (updated < desired) {
     const message = `${updated} of ${desired} replicas are new, ${ready} are ready`;
@@ -164,7 +164,7 @@ type Counts = {
   readonly ready: number;
 };
 
-function countsOf({ spec, status }: Deployment): Counts {
+function getReplicaCounts({ spec, status }: Deployment): Counts {
   return {
     desired: spec?.replicas ?? 1,
     current: status?.replicas ?? 0,
@@ -181,7 +181,7 @@ function deadlineCondition(deployment: Deployment): ObjectCondition | null {
 }
 
 /** The passed deadline of the newest replica set. */
-function deadlineOf(newest: NewestPods, deployment: Deployment): ObjectCondition | null {
+function findExceededDeadline(newest: NewestPods, deployment: Deployment): ObjectCondition | null {
   const past = deadlineCondition(deployment);
   return isAboutOlder(past, newest) ? null : past;
 }
@@ -192,12 +192,12 @@ function deadlineOf(newest: NewestPods, deployment: Deployment): ObjectCondition
  */
 function isAboutOlder(progressing: ObjectCondition | null, { replicaSet }: NewestPods): boolean {
   const about = /^ReplicaSet "([^"]+)"/.exec(progressing?.message ?? '')?.[1];
-  return about !== undefined && replicaSet !== null && about !== nameOf(replicaSet);
+  return about !== undefined && replicaSet !== null && about !== getName(replicaSet);
 }
 
 /** True if too few pods of a complete rollout have been available for longer than its deadline. */
 function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: number): boolean {
-  const { current, updated } = countsOf(deployment);
+  const { current, updated } = getReplicaCounts(deployment);
   const progressing = condition(deployment, 'Progressing');
   const isRolledOut = progressing?.reason === 'NewReplicaSetAvailable';
   // A rollback to an existing replica set keeps this reason for a moment.
@@ -219,15 +219,15 @@ function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: nu
 function creationFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'Progressing');
   const failed = failure?.status === 'False' && failure.reason === 'ReplicaSetCreateError';
-  return failed && !isObserved(deployment) ? troubleOf(failure) : null;
+  return failed && !isObserved(deployment) ? toProblem(failure) : null;
 }
 
 function replicaFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'ReplicaFailure');
-  return failure?.status === 'True' ? troubleOf(failure) : null;
+  return failure?.status === 'True' ? toProblem(failure) : null;
 }
 
-function troubleOf(failure: ObjectCondition): PodProblem {
+function toProblem(failure: ObjectCondition): PodProblem {
   const reason = failure.reason ?? 'ReplicaFailure';
   const { lastTransitionTime: since, message = reason } = failure;
   return { reason, message, stuck: true, since };
@@ -249,14 +249,14 @@ function worstPod(
       const problem = findPodProblem(pod, events, nowMs);
       if (problem === null) return [];
       return [
-        { name: nameOf(pod), trouble: { since: pod.metadata.creationTimestamp, ...problem } },
+        { name: getName(pod), trouble: { since: pod.metadata.creationTimestamp, ...problem } },
       ];
     })
     // The sort is stable, so pods with the same rank stay sorted by name.
     .toSorted(
       (left, right) =>
         isPatient(left.trouble) - isPatient(right.trouble) ||
-        rankOf(left.trouble) - rankOf(right.trouble),
+        getProblemRank(left.trouble) - getProblemRank(right.trouble),
     );
   const first = unhealthy[0];
   if (first === undefined) return null;
@@ -276,7 +276,7 @@ function missingPods(
   newest: NewestPods,
   events: readonly KubeEvent[],
 ): PodProblem | null {
-  if (newest.pods.length >= countsOf(deployment).desired) return null;
+  if (newest.pods.length >= getReplicaCounts(deployment).desired) return null;
   const warning =
     (newest.replicaSet === null ? null : newestWarning(newest.replicaSet, events)) ??
     newestWarning(deployment, events);

@@ -64,7 +64,7 @@ const order = [
 ] as const;
 
 /** The problem with the lowest rank is reported. */
-export function rankOf(problem: PodProblem): number {
+export function getProblemRank(problem: PodProblem): number {
   const known = (order as readonly string[]).indexOf(problem.reason);
   const position = known >= 0 ? known : order.length;
   if (problem.stuck) return position;

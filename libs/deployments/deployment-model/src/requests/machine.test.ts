@@ -136,10 +136,10 @@ function accepted(operation: Operation): RequestEvent {
 }
 
 function allStates(): readonly (RequestState | null)[] {
-  return [null, ...Object.values(RequestType).flatMap(statesOf)];
+  return [null, ...Object.values(RequestType).flatMap(listStates)];
 }
 
-function statesOf(type: RequestType): readonly RequestState[] {
+function listStates(type: RequestType): readonly RequestState[] {
   const open = { type, status: RequestStatus.Created, deadLettered: false };
   const completed = { type, deadLettered: false, openRevisions: 0 };
   return [

@@ -23,7 +23,7 @@ afterAll(() => db.close());
 const admitAll = async () => null;
 const mine = { userId: 'alice' } as const;
 
-async function letterOf(identifier: string) {
+async function getDeadLetter(identifier: string) {
   const { items } = await db.store.listDeadLetters(everything, {}, firstPage);
   const letter = items.find((each) => each.identifier === identifier);
   if (letter === undefined) throw new Error(`no letter of ${identifier}`);
@@ -33,7 +33,7 @@ async function letterOf(identifier: string) {
 async function dead(identifier: string) {
   const request = await accept(db.store, identifier);
   await finish(db.store, identifier, 'dead');
-  return { request, letter: await letterOf(identifier) };
+  return { request, letter: await getDeadLetter(identifier) };
 }
 
 describe('dead letters', () => {
@@ -66,7 +66,7 @@ describe('dead letters', () => {
     expect(again).toEqual({ kind: 'already-ended' });
     expect(await db.store.dropDeadLetter(mine, letter.id, alice)).toBe(false);
     expect(await db.store.getDeadLetter(mine, letter.id)).toMatchObject({ replayedRevision: 2 });
-    await expect(letterOf('replay')).rejects.toThrow('no letter');
+    await expect(getDeadLetter('replay')).rejects.toThrow('no letter');
     expect(await db.rows(`SELECT 1 FROM outbox WHERE identifier = 'replay'`)).toHaveLength(2);
     const { items } = await db.journal.listAudit(mine, {}, firstPage);
     expect(items[0]).toMatchObject({ action: 'dead-letter.replay', target: 'replay', revision: 2 });
@@ -101,7 +101,7 @@ describe('dead letters', () => {
     await finish(db.store, 'replay-delete');
     await change(db.store, changing('replay-delete', { operation: 'DELETE' }));
     await finish(db.store, 'replay-delete', 'dead');
-    const letter = await letterOf('replay-delete');
+    const letter = await getDeadLetter('replay-delete');
     const outcome = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
     expect(outcome).toMatchObject({ kind: 'replayed', request: { type: 'DELETE' } });
     expect(await claim(db.store, 'replay-delete')).toMatchObject({ operation: 'DELETE' });

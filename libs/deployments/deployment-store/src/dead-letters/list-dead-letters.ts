@@ -1,6 +1,6 @@
 /** Lists the waiting dead letters, newest first: neither replayed nor dropped. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import { afterUuid, listInScope, pageOf } from '@windlass/postgres/sql';
+import { afterUuid, listInScope, toPage } from '@windlass/postgres/sql';
 import {
   canBeReplayed,
   type DeadLetterRow,
@@ -21,5 +21,5 @@ export async function listDeadLetters(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return pageOf(rows, page, deadLetterRecord, ({ id }) => id);
+  return toPage(rows, page, deadLetterRecord, ({ id }) => id);
 }

@@ -13,13 +13,13 @@ export async function listForReplay(
   scope: Scope,
   limit: number,
 ): Promise<readonly string[]> {
-  const idsOf = async (isReplayable: boolean, most: number) => {
+  const listIds = async (isReplayable: boolean, most: number) => {
     const page = { equal: { [canBeReplayed]: isReplayable }, after: null, limit: most };
     const rows = await listInScope<Pick<Model.DeadLetter, 'id'>>(prisma, waitingIds, scope, page);
     return rows.map(({ id }) => id);
   };
-  const replayable = await idsOf(true, limit);
-  const others = await idsOf(false, limit - replayable.length);
+  const replayable = await listIds(true, limit);
+  const others = await listIds(false, limit - replayable.length);
   return [...replayable, ...others];
 }
 

@@ -1,10 +1,10 @@
 /** Which deployments are ours. Several installations of Windlass can use the same cluster. */
 import type { Postgres } from '@windlass/postgres';
 import { queryOne } from '@windlass/postgres/sql';
-import { adopterOf } from '../requests/adopted.ts';
+import { selectAdopter } from '../requests/adopted.ts';
 import type { Holder } from './observed.ts';
 
-export function holderOf(
+export function findHolder(
   { prisma }: Postgres,
   namespace: string,
   name: string,
@@ -22,5 +22,5 @@ SELECT namespace, identifier, adopted,
        EXISTS (SELECT FROM deployments d
                 WHERE d.identifier = x.identifier AND d.health = 'Degraded') AS "isDegraded"
   FROM identifiers x
- WHERE identifier = coalesce(${adopterOf('$1', '$2')}, $2)
+ WHERE identifier = coalesce(${selectAdopter('$1', '$2')}, $2)
    AND namespace = $1 AND coalesce(adopted ->> 'name', identifier) = $2`;

@@ -30,7 +30,7 @@ export type ObservedStore = {
    * The deployment that has the Deployment with this name, or has created it and is deleted. Null if there is none:
    * other installations may use the same cluster.
    */
-  readonly holderOf: (namespace: string, name: string) => Promise<Holder | null>;
+  readonly findHolder: (namespace: string, name: string) => Promise<Holder | null>;
   /** Deployments with an unfinished rollout that are due to be read again. Each has one reader. */
   readonly takeDueRechecks: (limit: number) => Promise<readonly DeploymentName[]>;
   /** Deployments recorded as present, by identifier, to compare them with the cluster. */

@@ -24,7 +24,7 @@ async function created(identifier: string): Promise<void> {
   await finish(db.store, identifier);
 }
 
-const newsOf = (identifier: string) =>
+const listActivity = (identifier: string) =>
   db.rows<{ readonly type: string }>(
     `SELECT type, data FROM activity WHERE identifier = $1 AND type LIKE 'deployment.%'
       ORDER BY txid, id`,
@@ -126,7 +126,7 @@ describe('recordObserved', () => {
     expect(await db.store.recordObserved(observing('told', 2))).toBe(true);
     await db.store.recordObserved(observing('told', 3, { readyReplicas: 1 }));
     await db.store.recordObserved(observing('told', 3, { readyReplicas: 0 }));
-    expect(await newsOf('told')).toMatchObject([
+    expect(await listActivity('told')).toMatchObject([
       { type: 'deployment.changed', data: { readyReplicas: 0 } },
       { type: 'deployment.changed', data: { readyReplicas: 1 } },
     ]);
@@ -148,7 +148,7 @@ describe('recordObserved', () => {
     expect(await db.store.recordAbsent('default', 'lost', '8')).toBe(true);
     expect(await db.store.getDeployment(everything, 'lost')).toBeNull();
     expect(await db.store.recordAbsent('default', 'lost', '9')).toBe(true);
-    expect((await newsOf('lost')).map(({ type }) => type)).toEqual([
+    expect((await listActivity('lost')).map(({ type }) => type)).toEqual([
       'deployment.changed',
       'deployment.changed',
       'deployment.deleted',
@@ -314,7 +314,7 @@ describe('readings in any order', () => {
             health: 'Progressing',
           },
     );
-    const versions = await newsOf(identifier);
+    const versions = await listActivity(identifier);
     expect(versions.length).toBeGreaterThan(0);
   });
 });

@@ -33,14 +33,16 @@ async function recordItems(
     observedStatement,
     ownJson([...newest.values()].map(inputRow)),
   );
-  const written = new Set(rows.map(keyOf));
-  return items.map((item) => newest.get(keyOf(item)) === item && written.has(keyOf(item)));
+  const written = new Set(rows.map(toObjectKey));
+  return items.map(
+    (item) => newest.get(toObjectKey(item)) === item && written.has(toObjectKey(item)),
+  );
 }
 
 type ObjectName = Pick<ObservedDeployment, 'namespace' | 'identifier'>;
 
 /** Includes the namespace: another one may have a copy of the object, with the same labels. */
-function keyOf({ namespace, identifier }: ObjectName): string {
+function toObjectKey({ namespace, identifier }: ObjectName): string {
   return `${namespace}/${identifier}`;
 }
 
@@ -50,8 +52,8 @@ function newestOfEach(
 ): ReadonlyMap<string, ObservedDeployment> {
   const newest = new Map<string, ObservedDeployment>();
   for (const item of items) {
-    const other = newest.get(keyOf(item));
-    if (other === undefined || isOlder(other, item)) newest.set(keyOf(item), item);
+    const other = newest.get(toObjectKey(item));
+    if (other === undefined || isOlder(other, item)) newest.set(toObjectKey(item), item);
   }
   return newest;
 }

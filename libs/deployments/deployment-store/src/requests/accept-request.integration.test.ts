@@ -132,11 +132,11 @@ describe('acceptRequest', () => {
     const kinds = outcomes.map((outcome) => outcome.kind);
     expect(kinds.filter((kind) => kind === 'accepted')).toHaveLength(1);
     expect(kinds.filter((kind) => kind === 'replayed')).toHaveLength(49);
-    const ids = outcomes.map(requestOf);
+    const ids = outcomes.map(getRequestId);
     expect(new Set(ids).size).toBe(1);
-    expect(await countOf("SELECT 1 FROM deployment_requests WHERE identifier = 'raced'")).toBe(1);
-    expect(await countOf("SELECT 1 FROM outbox WHERE identifier = 'raced'")).toBe(1);
-    expect(await countOf("SELECT 1 FROM audit_log WHERE target = 'raced'")).toBe(1);
+    expect(await countRows("SELECT 1 FROM deployment_requests WHERE identifier = 'raced'")).toBe(1);
+    expect(await countRows("SELECT 1 FROM outbox WHERE identifier = 'raced'")).toBe(1);
+    expect(await countRows("SELECT 1 FROM audit_log WHERE target = 'raced'")).toBe(1);
   });
 
   it('gives an identifier to only one of fifty users who race for it', async () => {
@@ -151,8 +151,10 @@ describe('acceptRequest', () => {
     const kinds = outcomes.map((outcome) => outcome.kind);
     expect(kinds.filter((kind) => kind === 'accepted')).toHaveLength(1);
     expect(kinds.filter((kind) => kind === 'identifier-taken')).toHaveLength(49);
-    expect(await countOf("SELECT 1 FROM idempotency_keys WHERE user_id LIKE 'user-%'")).toBe(1);
-    expect(await countOf("SELECT 1 FROM deployment_requests WHERE identifier = 'wanted'")).toBe(1);
+    expect(await countRows("SELECT 1 FROM idempotency_keys WHERE user_id LIKE 'user-%'")).toBe(1);
+    expect(await countRows("SELECT 1 FROM deployment_requests WHERE identifier = 'wanted'")).toBe(
+      1,
+    );
   });
 
   it('decides each item of a mixed batch by itself', async () => {
@@ -209,7 +211,7 @@ describe('acceptRequest', () => {
     expect((await db.store.getRequest(everything, request.id))?.spec.env).toEqual(env);
   });
 
-  async function countOf(sql: string): Promise<number> {
+  async function countRows(sql: string): Promise<number> {
     return (await db.rows(sql)).length;
   }
 });
@@ -261,6 +263,6 @@ describe('quotas', () => {
   });
 });
 
-function requestOf(outcome: AcceptOutcome): string | null {
+function getRequestId(outcome: AcceptOutcome): string | null {
   return 'request' in outcome ? outcome.request.id : null;
 }

@@ -20,7 +20,7 @@ import {
   retryRaces,
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
-import { adopterOf, creatorOf } from './adopted.ts';
+import { selectAdopter, selectCreator } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-refusal.ts';
 import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
@@ -184,8 +184,8 @@ WITH input AS MATERIALIZED (
              AND k.kind = 'deployment') IS NULL
      AND coalesce((SELECT x.released_at IS NOT NULL FROM identifiers x
                     WHERE x.identifier = i.identifier), true)
-     AND ${adopterOf('i.namespace', `coalesce(i.adopted ->> 'name', i.identifier)`)} IS NULL
-     AND (i.adopted IS NULL OR ${creatorOf('i.namespace', `i.adopted ->> 'name'`)} IS NULL)
+     AND ${selectAdopter('i.namespace', `coalesce(i.adopted ->> 'name', i.identifier)`)} IS NULL
+     AND (i.adopted IS NULL OR ${selectCreator('i.namespace', `i.adopted ->> 'name'`)} IS NULL)
    ORDER BY i.identifier
 ), ${quotaWithin('free', 'within')}, held AS (
   INSERT INTO identifiers AS x

@@ -40,8 +40,8 @@ it('gives an object to one identifier, also with several APIs, until it is relea
     kind: 'object-taken',
     holder: { identifier },
   });
-  expect(await db.store.holderOf('default', 'web')).toMatchObject({ identifier });
-  expect(await db.store.holderOf('default', identifier)).toBeNull();
+  expect(await db.store.findHolder('default', 'web')).toMatchObject({ identifier });
+  expect(await db.store.findHolder('default', identifier)).toBeNull();
   await accept(db.store, 'web-staging', { ...adopting('web'), namespace: 'staging' });
 
   await finish(db.store, identifier);

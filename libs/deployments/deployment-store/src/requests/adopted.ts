@@ -54,14 +54,14 @@ export async function replaceAdopted(
 }
 
 /** SQL: the identifier that has adopted this Deployment, or null. */
-export function adopterOf(namespace: string, name: string): string {
+export function selectAdopter(namespace: string, name: string): string {
   return `(SELECT y.identifier FROM identifiers y
             WHERE y.namespace = ${namespace} AND y.adopted ->> 'name' = ${name}
               AND y.adopted IS NOT NULL)`;
 }
 
 /** SQL: the identifier that has created this Deployment, or will create it. Otherwise null. */
-export function creatorOf(namespace: string, name: string): string {
+export function selectCreator(namespace: string, name: string): string {
   return `(SELECT CASE WHEN y.namespace = ${namespace} AND y.adopted IS NULL
                         AND y.released_at IS NULL THEN y.identifier END
              FROM identifiers y WHERE y.identifier = ${name})`;
@@ -79,4 +79,4 @@ export function isAdoptedLater(row: string): string {
 
 const managingStatement = `
 SELECT identifier, request_id AS "requestId", user_id AS "userId" FROM identifiers
- WHERE identifier = coalesce(${adopterOf('$1', '$2')}, ${creatorOf('$1', '$2')})`;
+ WHERE identifier = coalesce(${selectAdopter('$1', '$2')}, ${selectCreator('$1', '$2')})`;

@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
-const outcomeOf = (input: ChangeInput) => db.store.changeRequest(input);
+const changeRequest = (input: ChangeInput) => db.store.changeRequest(input);
 
 const rejectingPlan: ChangeInput['plan'] = () => ({ ok: false, error: 'because' });
 
@@ -76,7 +76,7 @@ describe('changeRequest', () => {
     await accept(db.store, 'keys');
     const input = scaling('keys', 2, { key: 'k1' });
     const first = await change(db.store, input);
-    expect(await outcomeOf({ ...input, ifVersion: 1 })).toEqual({
+    expect(await changeRequest({ ...input, ifVersion: 1 })).toEqual({
       kind: 'replayed',
       request: first,
     });
@@ -86,14 +86,14 @@ describe('changeRequest', () => {
       { operation: 'DELETE' },
     ];
     for (const other of mismatches) {
-      expect(await outcomeOf({ ...input, ...other })).toEqual({ kind: 'payload-mismatch' });
+      expect(await changeRequest({ ...input, ...other })).toEqual({ kind: 'payload-mismatch' });
     }
     await accept(db.store, 'keys-2');
-    expect(await outcomeOf({ ...input, target: { identifier: 'keys-2' } })).toEqual({
+    expect(await changeRequest({ ...input, target: { identifier: 'keys-2' } })).toEqual({
       kind: 'payload-mismatch',
     });
     const ofCreate = scaling('keys', 2, { key: 'request-keys' });
-    expect(await outcomeOf(ofCreate)).toEqual({ kind: 'payload-mismatch' });
+    expect(await changeRequest(ofCreate)).toEqual({ kind: 'payload-mismatch' });
   });
 
   it('makes one revision of twenty clients with one key, over two processes', async () => {
@@ -112,8 +112,8 @@ describe('changeRequest', () => {
   it('gives one key to one request when two are changed with it at once', async () => {
     await Promise.all([accept(db.store, 'two-a'), accept(db.store, 'two-b')]);
     const outcomes = await Promise.all([
-      outcomeOf(scaling('two-a', 2, { key: 'two' })),
-      outcomeOf(scaling('two-b', 2, { key: 'two' })),
+      changeRequest(scaling('two-a', 2, { key: 'two' })),
+      changeRequest(scaling('two-b', 2, { key: 'two' })),
     ]);
     expect(outcomes.map(({ kind }) => kind).sort()).toEqual(['accepted', 'payload-mismatch']);
   });
@@ -141,7 +141,7 @@ describe('changeRequest', () => {
 
   it('refuses a version that is not the current one', async () => {
     await accept(db.store, 'version');
-    expect(await outcomeOf(scaling('version', 2, { ifVersion: 2 }))).toEqual({
+    expect(await changeRequest(scaling('version', 2, { ifVersion: 2 }))).toEqual({
       kind: 'version-mismatch',
       version: 1,
     });
@@ -152,7 +152,7 @@ describe('changeRequest', () => {
   it('limits the queue', async () => {
     await accept(db.store, 'queue');
     await change(db.store, scaling('queue', 2, { openRevisionsMax: 2 }));
-    expect(await outcomeOf(scaling('queue', 3, { openRevisionsMax: 2 }))).toEqual({
+    expect(await changeRequest(scaling('queue', 3, { openRevisionsMax: 2 }))).toEqual({
       kind: 'queue-full',
       limit: 2,
     });
@@ -162,7 +162,7 @@ describe('changeRequest', () => {
 
   it('does nothing when the plan refuses', async () => {
     const created = await accept(db.store, 'plan');
-    expect(await outcomeOf(changing('plan', { plan: rejectingPlan, key: 'plan' }))).toEqual({
+    expect(await changeRequest(changing('plan', { plan: rejectingPlan, key: 'plan' }))).toEqual({
       kind: 'refused',
       error: 'because',
     });
@@ -174,13 +174,13 @@ describe('changeRequest', () => {
     const created = await accept(db.store, 'hidden');
     const his = { scope: { userId: 'bob' }, actor: bob };
     for (const target of [{ identifier: 'hidden' }, { request: created.id }]) {
-      expect(await outcomeOf(scaling('hidden', 2, { target, ...his }))).toEqual({
+      expect(await changeRequest(scaling('hidden', 2, { target, ...his }))).toEqual({
         kind: 'not-found',
       });
     }
     const byName = { target: { request: 'request-hidden' }, ...his };
-    expect(await outcomeOf(scaling('hidden', 2, byName))).toEqual({ kind: 'not-found' });
-    expect(await outcomeOf(scaling('nothing', 2))).toEqual({ kind: 'not-found' });
+    expect(await changeRequest(scaling('hidden', 2, byName))).toEqual({ kind: 'not-found' });
+    expect(await changeRequest(scaling('nothing', 2))).toEqual({ kind: 'not-found' });
     const asAdmin = scaling('hidden', 2, { scope: { userId: null }, actor: admin });
     const changed = await change(db.store, asAdmin);
     expect(changed.userId).toBe('alice');
@@ -196,7 +196,7 @@ describe('changeRequest', () => {
       const spec = { image: 'a', replicas: 2 };
       await db.store.acceptRequest(accepting(identifier, { actor: carol, spec }));
     }
-    expect(await outcomeOf(scaling('quota-a', 3, his))).toEqual({
+    expect(await changeRequest(scaling('quota-a', 3, his))).toEqual({
       kind: 'quota-exceeded',
       quota: 'replicasMax',
       limit: 4,
@@ -204,7 +204,7 @@ describe('changeRequest', () => {
     await change(db.store, scaling('quota-a', 1, his));
     const raced = await Promise.all(
       ['quota-a', 'quota-b'].map((identifier) =>
-        outcomeOf(scaling(identifier, identifier === 'quota-a' ? 2 : 3, his)),
+        changeRequest(scaling(identifier, identifier === 'quota-a' ? 2 : 3, his)),
       ),
     );
     expect(raced.map(({ kind }) => kind).sort()).toEqual(['accepted', 'quota-exceeded']);
@@ -247,10 +247,10 @@ describe('changeRequest', () => {
     const quota = { deploymentsMax: 1, replicasMax: 0 };
     await accept(db.store, 'never', { actor: dave, quota });
     await finish(db.store, 'never', 'failure');
-    expect(await db.store.usageOf('dave')).toEqual({ deployments: 0, replicas: 0 });
+    expect(await db.store.countUsage('dave')).toEqual({ deployments: 0, replicas: 0 });
     await accept(db.store, 'instead', { actor: dave, quota });
     const his = { actor: dave, scope: { userId: 'dave' }, quota };
-    expect(await outcomeOf(updating('never', { image: 'b' }, his))).toMatchObject({
+    expect(await changeRequest(updating('never', { image: 'b' }, his))).toMatchObject({
       kind: 'quota-exceeded',
     });
     await change(db.store, changing('never', { ...his, operation: 'DELETE' }));
@@ -259,7 +259,7 @@ describe('changeRequest', () => {
   it('decides a dry run, but changes nothing', async () => {
     const created = await accept(db.store, 'tried');
     await finish(db.store, 'tried');
-    expect(await outcomeOf(scaling('tried', 3, { dryRun: true }))).toMatchObject({
+    expect(await changeRequest(scaling('tried', 3, { dryRun: true }))).toMatchObject({
       kind: 'planned',
       change: { spec: { replicas: 3 }, patch: { replicas: 3 } },
       applied: { revision: 1 },
@@ -274,8 +274,8 @@ describe('changeRequest', () => {
     const deleted = await change(db.store, deletion);
     expect(deleted).toMatchObject({ type: 'DELETE', operation: 'DELETE', status: 'CREATED' });
     const outcomes = async () => [
-      await outcomeOf(deletion),
-      await outcomeOf(scaling('deleting', 2)),
+      await changeRequest(deletion),
+      await changeRequest(scaling('deleting', 2)),
     ];
     expect(await outcomes()).toEqual([
       { kind: 'replayed', request: deleted },
@@ -312,12 +312,12 @@ describe('the request machine', () => {
     for (const event of events) {
       const identifier = `machine-${(count += 1)}`;
       for (const step of path.split(' ')) await apply(identifier, step);
-      const state = await stateOf(identifier);
+      const state = await readRequestState(identifier);
       if (state.openRevisions === 0 && ['success', 'failure', 'dead'].includes(event)) continue;
       const expected = nextRequestState(state, machineEvent(event));
       const moved = await apply(identifier, event);
       expect({ event, moved }).toEqual({ event, moved: expected.ok });
-      expect({ event, state: await stateOf(identifier) }).toEqual({
+      expect({ event, state: await readRequestState(identifier) }).toEqual({
         event,
         state: expected.ok ? expected.value : state,
       });
@@ -382,7 +382,7 @@ async function apply(identifier: string, event: string): Promise<boolean> {
   }
 }
 
-async function stateOf(identifier: string): Promise<RequestState> {
+async function readRequestState(identifier: string): Promise<RequestState> {
   const request = await db.store.getRequest({ userId: 'alice' }, `request-${identifier}`);
   const open = await db.rows(
     `SELECT 1 FROM revisions WHERE identifier = '${identifier}' AND status = 'OPEN'`,

@@ -3,7 +3,7 @@ import { isDeleted, Operation } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
-import { adopterOf, creatorOf, readHolder } from './adopted.ts';
+import { readHolder, selectAdopter, selectCreator } from './adopted.ts';
 import { requestById } from './get-request.ts';
 import { exceededQuota } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
@@ -64,7 +64,7 @@ type RejectionRow = OuterJoined<
 
 const rejectionStatement = `
 SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
-       coalesce(${adopterOf('$4', '$5')}, ${creatorOf('$4', '$5')}) AS managing,
+       coalesce(${selectAdopter('$4', '$5')}, ${selectCreator('$4', '$5')}) AS managing,
        x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
   FROM (VALUES (true)) AS one(present)
   LEFT JOIN idempotency_keys k ON k.user_id = $1 AND k.key = $2 AND k.kind = 'deployment'

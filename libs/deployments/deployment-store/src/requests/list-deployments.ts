@@ -1,6 +1,6 @@
 /** Lists deployments as they are in the cluster, by name. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import { listInScope, pageOf, type ScopedList } from '@windlass/postgres/sql';
+import { listInScope, type ScopedList, toPage } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -24,7 +24,7 @@ export async function listDeployments(
     after: page.after?.id ?? null,
     limit: page.limit + 1,
   });
-  return pageOf(rows, page, deploymentRecord, ({ identifier }) => identifier);
+  return toPage(rows, page, deploymentRecord, ({ identifier }) => identifier);
 }
 
 const deploymentList: ScopedList = {

@@ -4,8 +4,8 @@ import {
   afterUuid,
   listInScope,
   type Model,
-  pageOf,
   type ScopedList,
+  toPage,
 } from '@windlass/postgres/sql';
 import { requestColumns, requestRecord } from './records.ts';
 import type { RequestFilter, RequestRecord } from './requests.ts';
@@ -23,7 +23,7 @@ export async function listRequests(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return pageOf(rows, page, requestRecord, ({ id }) => id);
+  return toPage(rows, page, requestRecord, ({ id }) => id);
 }
 
 const requestList: ScopedList = {

@@ -1,6 +1,6 @@
 /** Lists the revisions of an identifier, newest first. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import { afterNumber, inScope, pageOf, scopeValues } from '@windlass/postgres/sql';
+import { afterNumber, inScope, scopeValues, toPage } from '@windlass/postgres/sql';
 import { type ListedRevisionRow, listedRevision, listedRevisionColumns } from './records.ts';
 import type { ListedRevision } from './requests.ts';
 
@@ -18,7 +18,7 @@ export async function listRevisions(
     afterNumber(page),
     page.limit + 1,
   );
-  return pageOf(rows, page, listedRevision, ({ revision }) => String(revision));
+  return toPage(rows, page, listedRevision, ({ revision }) => String(revision));
 }
 
 const revisionsStatement = `

@@ -35,7 +35,7 @@ export function quotaWithin(from: string, to: string): string {
 }
 
 /** Current usage of a user. */
-export async function usageOf(
+export async function countUsage(
   { prisma }: Postgres,
   userId: string,
 ): Promise<{ readonly deployments: number; readonly replicas: number }> {

@@ -66,7 +66,7 @@ export type RequestStore = {
     spec: DeploymentSpec,
   ) => Promise<AddressTaken | null>;
   /** What the user has now. */
-  readonly usageOf: (
+  readonly countUsage: (
     userId: string,
   ) => Promise<{ readonly deployments: number; readonly replicas: number }>;
 };

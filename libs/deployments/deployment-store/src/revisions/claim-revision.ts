@@ -66,11 +66,11 @@ async function claimItems(
   const byIdentifier = new Map(rows.map((row) => [row.identifier, row]));
   return items.map(({ identifier }, index) => {
     if (firstIndex.get(identifier) !== index) return { kind: 'raced' };
-    return claimOf(required(byIdentifier.get(identifier), identifier));
+    return toClaim(required(byIdentifier.get(identifier), identifier));
   });
 }
 
-function claimOf(row: ClaimRow): Claim {
+function toClaim(row: ClaimRow): Claim {
   switch (row.kind) {
     case 'idle':
     case 'raced':

@@ -5,7 +5,7 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { createMetrics } from '@windlass/telemetry';
 import { grpcClient } from '../client.ts';
 import { GrpcError } from '../grpc-error.ts';
-import { pathOf } from '../service-definition.ts';
+import { getMethodPath } from '../service-definition.ts';
 
 export const metrics = createMetrics('test-client');
 
@@ -14,7 +14,7 @@ export function lockClient(address: string) {
 }
 
 /** Returns the error of a call that must fail. */
-export async function errorOf(call: Promise<unknown>): Promise<GrpcError> {
+export async function catchGrpcError(call: Promise<unknown>): Promise<GrpcError> {
   const error: unknown = await call.then(
     () => 'no error',
     (reason: unknown) => reason,
@@ -39,7 +39,7 @@ export function sendBytes(
   messages: readonly Uint8Array[],
 ): Promise<Outcome> {
   const { promise, resolve } = Promise.withResolvers<Outcome>();
-  const path = pathOf(method);
+  const path = getMethodPath(method);
   const first = Buffer.from(messages[0] ?? []);
   const metadata = new Metadata();
   const deadline = { deadline: Date.now() + 3_000 };

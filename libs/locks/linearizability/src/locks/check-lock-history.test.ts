@@ -22,11 +22,11 @@ const granted = (token: number, holdCount = 1): LockOutput => ({
 });
 const released: LockOutput = { kind: 'released', holdCount: 0 };
 
-function problemOf(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
-  return explainLockHistory(checkOf(steps, deadlines));
+function explain(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
+  return explainLockHistory(checkSteps(steps, deadlines));
 }
 
-function checkOf(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
+function checkSteps(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
   const records = steps.map(([input, output, [calledAt, returnedAt]]) => ({
     caller: 'session' in input ? `client ${input.session}` : 'somebody',
     key: 'k',
@@ -45,13 +45,13 @@ describe('good histories of locks', () => {
       [takes(2), granted(2), [0, 6]],
       [gives(1, 1), released, [4, 5]],
     ];
-    expect(problemOf(steps)).toBeNull();
+    expect(explain(steps)).toBeNull();
   });
 
   it('accepts parallel readers, a semaphore up to its limit, and re-entrant holds', () => {
     const { Shared, Semaphore } = HoldMode;
     expect(
-      problemOf([
+      explain([
         [takes(1, Shared), granted(1), [0, 1]],
         [takes(2, Shared), granted(2), [2, 3]],
         [takes(1, Shared), granted(1, 2), [4, 5]],
@@ -59,7 +59,7 @@ describe('good histories of locks', () => {
       ]),
     ).toBeNull();
     expect(
-      problemOf([
+      explain([
         [takes(1, Semaphore), granted(1), [0, 1]],
         [takes(2, Semaphore), granted(2), [2, 3]],
         [takes(3, Semaphore), { kind: 'held' }, [4, 5]],
@@ -73,7 +73,7 @@ describe('good histories of locks', () => {
       [takes(2), granted(2), [2, 50]],
       [gives(1, 1), { kind: 'session-expired' }, [60, 61]],
     ];
-    expect(problemOf(steps, [{ session: 1, at: 40 }])).toBeNull();
+    expect(explain(steps, [{ session: 1, at: 40 }])).toBeNull();
   });
 
   it('accepts that an acquire with unknown output held the lock and expired, or had no effect', () => {
@@ -82,8 +82,8 @@ describe('good histories of locks', () => {
       [takes(2), { kind: 'held' }, [10, 11]],
       [takes(3), granted(7), [50, 51]],
     ];
-    expect(problemOf(steps, [{ session: 1, at: 40 }])).toBeNull();
-    expect(problemOf(steps.slice(2), [{ session: 1, at: 40 }])).toBeNull();
+    expect(explain(steps, [{ session: 1, at: 40 }])).toBeNull();
+    expect(explain(steps.slice(2), [{ session: 1, at: 40 }])).toBeNull();
   });
 
   it('accepts a lost grant that is seen later, with a possible token', () => {
@@ -93,7 +93,7 @@ describe('good histories of locks', () => {
       [takes(1), null, [4, null]],
       [takes(1, HoldMode.Exclusive, 2), granted(5, 2), [10, 11]],
     ];
-    expect(problemOf(steps)).toBeNull();
+    expect(explain(steps)).toBeNull();
   });
 });
 
@@ -101,14 +101,14 @@ describe('bad histories of locks', () => {
   const held: Step = [takes(1), granted(5), [0, 1]];
 
   it('finds two holders at once', () => {
-    expect(problemOf([held, [takes(2), granted(6), [2, 3]]])).toContain('no order explains');
-    expect(problemOf([held, [takes(2, HoldMode.Shared), granted(6), [2, 3]]])).not.toBeNull();
+    expect(explain([held, [takes(2), granted(6), [2, 3]]])).toContain('no order explains');
+    expect(explain([held, [takes(2, HoldMode.Shared), granted(6), [2, 3]]])).not.toBeNull();
   });
 
   it('finds a grant before the deadline of the previous holder', () => {
     const steps: Step[] = [held, [takes(2), granted(6), [2, 30]]];
-    expect(problemOf(steps, [{ session: 1, at: 40 }])).not.toBeNull();
-    expect(problemOf(steps, [{ session: 1, at: 29 }])).toBeNull();
+    expect(explain(steps, [{ session: 1, at: 40 }])).not.toBeNull();
+    expect(explain(steps, [{ session: 1, at: 29 }])).toBeNull();
   });
 
   it('finds a token that is lower than an earlier one, and one that is issued twice', () => {
@@ -117,11 +117,11 @@ describe('bad histories of locks', () => {
       [gives(1, 5), released, [2, 3]],
       [takes(2), granted(token), [4, 5]],
     ];
-    expect(problemOf(after(4))).toContain('after token 5 was known');
-    expect(problemOf(after(5))).toContain('token 5 was issued to');
-    expect(problemOf(after(6))).toBeNull();
+    expect(explain(after(4))).toContain('after token 5 was known');
+    expect(explain(after(5))).toContain('token 5 was issued to');
+    expect(explain(after(6))).toBeNull();
     // The model of a single lock also detects this.
-    expect(checkOf(after(4)).keys[0]?.verdict.kind).toBe('violation');
+    expect(checkSteps(after(4)).keys[0]?.verdict.kind).toBe('violation');
   });
 
   it('finds a lost release: the lock is refused although nobody holds it', () => {
@@ -130,12 +130,12 @@ describe('bad histories of locks', () => {
       [gives(1, 5), released, [2, 3]],
       [takes(2), { kind: 'held' }, [4, 5]],
     ];
-    expect(problemOf(steps)).not.toBeNull();
+    expect(explain(steps)).not.toBeNull();
   });
 
   it('finds a rejected release of the holder', () => {
-    expect(problemOf([held, [gives(1, 5), { kind: 'not-held' }, [2, 3]]])).not.toBeNull();
-    expect(problemOf([held, [gives(1, 4), { kind: 'not-held' }, [2, 3]]])).toBeNull();
+    expect(explain([held, [gives(1, 5), { kind: 'not-held' }, [2, 3]]])).not.toBeNull();
+    expect(explain([held, [gives(1, 4), { kind: 'not-held' }, [2, 3]]])).toBeNull();
   });
 
   it('finds stale reads: of the holders, and of a token', () => {
@@ -145,17 +145,17 @@ describe('bad histories of locks', () => {
     };
     const release: Step = [gives(1, 5), released, [2, 3]];
     const validate: LockInput = { kind: 'validate', token: 5 };
-    expect(problemOf([held, [{ kind: 'get' }, seen, [2, 3]]])).toBeNull();
-    expect(problemOf([held, release, [{ kind: 'get' }, seen, [4, 5]]])).not.toBeNull();
+    expect(explain([held, [{ kind: 'get' }, seen, [2, 3]]])).toBeNull();
+    expect(explain([held, release, [{ kind: 'get' }, seen, [4, 5]]])).not.toBeNull();
     const valid: LockOutput = { kind: 'validity', valid: true };
-    expect(problemOf([held, release, [validate, valid, [4, 5]]])).not.toBeNull();
+    expect(explain([held, release, [validate, valid, [4, 5]]])).not.toBeNull();
     const invalid: LockOutput = { kind: 'validity', valid: false };
-    expect(problemOf([held, [validate, invalid, [2, 3]]])).not.toBeNull();
+    expect(explain([held, [validate, invalid, [2, 3]]])).not.toBeNull();
   });
 
   it('finds a wrong hold count', () => {
     expect(
-      problemOf([held, [takes(1, HoldMode.Exclusive, 2), granted(5, 3), [2, 3]]]),
+      explain([held, [takes(1, HoldMode.Exclusive, 2), granted(5, 3), [2, 3]]]),
     ).not.toBeNull();
   });
 
@@ -167,14 +167,14 @@ describe('bad histories of locks', () => {
       holders: [{ session: 1, token: 5, holdCount: 1 }],
     };
     expect(
-      problemOf([
+      explain([
         [takes(1), null, [0, null]],
         [cancel, { kind: 'done' }, [2, 3]],
         [{ kind: 'get' }, shown, [4, 5]],
       ]),
     ).not.toBeNull();
     expect(
-      problemOf([
+      explain([
         [close, { kind: 'done' }, [0, 1]],
         [takes(1), granted(5), [2, 3]],
       ]),
@@ -187,7 +187,7 @@ describe('bad histories of locks', () => {
       granted(token),
       [at, at + 1],
     ];
-    expect(problemOf([takesOne(1, 1, 0), takesOne(2, 2, 2)])).toBeNull();
-    expect(problemOf([takesOne(1, 1, 0), takesOne(2, 2, 2), takesOne(3, 3, 4)])).not.toBeNull();
+    expect(explain([takesOne(1, 1, 0), takesOne(2, 2, 2)])).toBeNull();
+    expect(explain([takesOne(1, 1, 0), takesOne(2, 2, 2), takesOne(3, 3, 4)])).not.toBeNull();
   });
 });

@@ -65,14 +65,14 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
     ),
   );
   const byKey = new Map<string, LockOperation[]>();
-  const keysOf = new Map<number, Set<string>>();
+  const keysBySession = new Map<number, Set<string>>();
   const add = (key: string, operation: LockOperation) => {
     const known = byKey.get(key);
     if (known === undefined) byKey.set(key, [operation]);
     else known.push(operation);
     if (!('session' in operation.input)) return;
     const { session } = operation.input;
-    keysOf.set(session, (keysOf.get(session) ?? new Set()).add(key));
+    keysBySession.set(session, (keysBySession.get(session) ?? new Set()).add(key));
   };
   for (const record of records) {
     const { key, input } = record;
@@ -86,25 +86,25 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
     const abandoned = !isHeard && !seen.has(input.session) && !hasSeenStrangers;
     add(key, { ...record, input: { ...input, key, cancellable, abandoned, previousToken: 0 } });
   }
-  addEnds(history, keysOf, add);
+  addEnds(history, keysBySession, add);
   return byKey;
 }
 
 /** The end of a session is an operation on each lock that it used. */
 function addEnds(
   { records, deadlines }: LockHistory,
-  keysOf: ReadonlyMap<number, ReadonlySet<string>>,
+  keysBySession: ReadonlyMap<number, ReadonlySet<string>>,
   add: (key: string, operation: LockOperation) => void,
 ): void {
   for (const record of records) {
     const { input } = record;
     if (input.kind !== 'close') continue;
-    const keys = [...(keysOf.get(input.session) ?? [])];
+    const keys = [...(keysBySession.get(input.session) ?? [])];
     for (const key of keys) add(key, { ...record, input: { ...input, key } });
   }
   for (const { session, at } of deadlines) {
     const caller = `session ${session}`;
-    for (const key of keysOf.get(session) ?? []) {
+    for (const key of keysBySession.get(session) ?? []) {
       const input = { kind: 'expire', session, key } as const;
       add(key, { caller, input, output: null, calledAt: at, returnedAt: null });
     }

@@ -15,7 +15,7 @@ const options: OneLockOptions = {
   looks: 0.03,
 };
 
-function verdictOf(history: LockHistory): string {
+function checkFirstKey(history: LockHistory): string {
   return required(checkLockHistory(history).keys[0], 'the key').verdict.kind;
 }
 
@@ -26,14 +26,16 @@ describe('5,000 operations of 64 clients', () => {
       const history = makeOneLock({ ...options, seed });
       expect(history.records).toHaveLength(options.operations);
       expect(history.records.filter(({ output }) => output === null).length).toBeGreaterThan(100);
-      expect(verdictOf(history)).toBe('linearizable');
+      expect(checkFirstKey(history)).toBe('linearizable');
     },
   );
 
   it('on exclusive and shared locks are linearizable', () => {
     const { Exclusive, Shared } = HoldMode;
-    expect(verdictOf(makeOneLock({ ...options, modes: [Exclusive] }))).toBe('linearizable');
-    expect(verdictOf(makeOneLock({ ...options, modes: [Shared, Exclusive] }))).toBe('linearizable');
+    expect(checkFirstKey(makeOneLock({ ...options, modes: [Exclusive] }))).toBe('linearizable');
+    expect(checkFirstKey(makeOneLock({ ...options, modes: [Shared, Exclusive] }))).toBe(
+      'linearizable',
+    );
   });
 });
 
@@ -70,7 +72,7 @@ const mutations: Readonly<Record<string, (history: LockHistory) => LockHistory>>
       grants.find(({ calledAt }) => calledAt > required(first.returnedAt, 'return')),
       'a later grant',
     );
-    return { ...rest, records: swapTokens(records, tokenOf(first), tokenOf(second)) };
+    return { ...rest, records: swapTokens(records, getToken(first), getToken(second)) };
   },
   'a grant that nobody gave back': ({ records, ...rest }) => {
     const release = middle(records.filter(({ output }) => output?.kind === 'released'));
@@ -89,7 +91,7 @@ const mutations: Readonly<Record<string, (history: LockHistory) => LockHistory>>
 
 describe('a service with one error in 5,000 operations', () => {
   it.each(Object.entries(mutations))('is found out: %s', (_, mutate) => {
-    expect(verdictOf(mutate(makeOneLock(options)))).toBe('violation');
+    expect(checkFirstKey(mutate(makeOneLock(options)))).toBe('violation');
   });
 });
 
@@ -97,7 +99,7 @@ function middle(records: readonly LockRecord[]): LockRecord {
   return required(records[Math.floor(records.length / 2)], 'a record in the middle');
 }
 
-function tokenOf({ output }: LockRecord): number {
+function getToken({ output }: LockRecord): number {
   assert(output?.kind === 'granted', 'a grant');
   return output.token;
 }

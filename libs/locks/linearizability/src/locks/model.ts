@@ -102,7 +102,7 @@ function stepAcquire(
   }
   if (output !== null && output.kind !== 'granted') return null;
   if (state.ended.includes(input.session)) return null;
-  if (state.cancelled.includes(nameOf(input))) return null;
+  if (state.cancelled.includes(formatRequestId(input))) return null;
   const token = output?.token ?? null;
   const holdCount = output?.holdCount ?? null;
   if (own !== null) return reenter(state, own, input, token, holdCount);
@@ -146,11 +146,11 @@ function stepRelease(
   token: number,
   output: LockOutput | null,
 ): LockState | null {
-  const known = holdOf(state, session, token);
+  const known = findHold(state, session, token);
   if (output?.kind === 'not-held') return known?.token === token ? null : state;
   if (known === null) return null;
   const seen = see(state, known, token);
-  const hold = seen === null ? null : holdOf(seen, session, token);
+  const hold = seen === null ? null : findHold(seen, session, token);
   if (seen === null || hold === null) return null;
   const left = hold.holdCount - 1;
   if (output !== null && (output.kind !== 'released' || output.holdCount !== left)) return null;
@@ -168,7 +168,7 @@ function stepCancel(
     (each) => each.session === session && each.sequences.includes(sequence),
   );
   if (hold === undefined) {
-    const name = nameOf({ session, sequence });
+    const name = formatRequestId({ session, sequence });
     if (state.cancelled.includes(name)) return state;
     return { ...state, cancelled: [...state.cancelled, name].sort() };
   }
@@ -201,7 +201,7 @@ function seeHolders(state: LockState, holders: readonly SeenHolder[]): LockState
   if (holders.length !== state.holds.length) return null;
   let seen: LockState | null = state;
   for (const { session, token, holdCount } of holders) {
-    const hold: ModelHold | null = holdOf(seen, session, token);
+    const hold: ModelHold | null = findHold(seen, session, token);
     if (hold === null || hold.holdCount !== holdCount) return null;
     seen = see(seen, hold, token);
     if (seen === null) return null;
@@ -243,7 +243,9 @@ function mayMatter(
   switch (candidate.kind) {
     case 'expire':
     case 'close':
-      return holdsAny(state, candidate.session) || isOf(target.input, candidate.session);
+      return (
+        holdsAny(state, candidate.session) || belongsToSession(target.input, candidate.session)
+      );
     case 'acquire':
       return !candidate.abandoned || showsHolds(target.input, target.output);
     case 'release':
@@ -263,7 +265,7 @@ function showsHolds(input: ModelInput, output: LockOutput | null): boolean {
   return output?.kind === 'held' || input.kind === 'validate' || input.kind === 'get';
 }
 
-function isOf(input: ModelInput, session: number): boolean {
+function belongsToSession(input: ModelInput, session: number): boolean {
   return 'session' in input && input.session === session;
 }
 
@@ -291,7 +293,7 @@ export function isGrantable({ holds }: LockState, { mode, permits, limit }: Acqu
 }
 
 /** The session's hold with this token, or one whose unknown token may be this one. */
-function holdOf(state: LockState, session: number, token: number): ModelHold | null {
+function findHold(state: LockState, session: number, token: number): ModelHold | null {
   const own = state.holds.filter((hold) => hold.session === session);
   return own.find((hold) => hold.token === token) ?? own.find((hold) => mayBe(hold, token)) ?? null;
 }
@@ -316,7 +318,7 @@ function replaceHold(state: LockState, hold: ModelHold, by: ModelHold | null): L
   return { ...state, holds };
 }
 
-function nameOf({ session, sequence }: { session: number; sequence: number }): string {
+function formatRequestId({ session, sequence }: { session: number; sequence: number }): string {
   return `${session}:${sequence}`;
 }
 

@@ -2,7 +2,7 @@
 import { required, unreachable } from '@windlass/base';
 import type { Choice } from '../types.ts';
 import type { LockState, ModelHold } from './model.ts';
-import { firstTokenOf, type LockOperation, type TightLock } from './tighten.ts';
+import { findNewToken, type LockOperation, type TightLock } from './tighten.ts';
 import { HoldMode } from './types.ts';
 
 export type Remover = {
@@ -44,7 +44,7 @@ export class PlainFacts {
   }
 
   /** The operation that can end the hold now without contradicting another output, or null. */
-  removerOf(hold: ModelHold, choice: Choice<LockState>): Remover | null {
+  findRemover(hold: ModelHold, choice: Choice<LockState>): Remover | null {
     if (hold.token !== null && this.#isShown(hold.token, choice)) return null;
     const known = this.#releases.get(hold.token ?? 0);
     const under = [choice.target, ...choice.candidates];
@@ -58,11 +58,11 @@ export class PlainFacts {
       return input.token === hold.token && input.session === hold.session;
     });
     if (lost !== undefined) return { operation: lost, removesMore: false };
-    return this.#enderOf(hold, under, choice);
+    return this.#findSessionEnd(hold, under, choice);
   }
 
   /** The time by which a removable hold must be gone, to explain later outputs; or Infinity. */
-  deadlineOf(hold: ModelHold, { at, reads, target }: Choice<LockState>): number {
+  getDeadline(hold: ModelHold, { at, reads, target }: Choice<LockState>): number {
     const { session, token } = hold;
     const known = this.#releases.get(token ?? 0) ?? [];
     const removers = known.length > 0 ? known : (this.#expired.get(session) ?? []);
@@ -88,7 +88,7 @@ export class PlainFacts {
     return deadline;
   }
 
-  #enderOf(
+  #findSessionEnd(
     { session }: ModelHold,
     under: readonly number[],
     choice: Choice<LockState>,
@@ -149,7 +149,7 @@ function isPlainOperation(operation: LockOperation): boolean {
   const { input, output } = operation;
   switch (input.kind) {
     case 'acquire':
-      if (output?.kind === 'granted') return firstTokenOf(operation) !== null;
+      if (output?.kind === 'granted') return findNewToken(operation) !== null;
       return output?.kind !== 'mode-conflict';
     case 'release':
       return output?.kind !== 'released' || output.holdCount === 0;

@@ -32,7 +32,7 @@ import {
   type ModelInput,
 } from './model.ts';
 import { PlainFacts } from './plain-facts.ts';
-import { firstTokenOf, type LockOperation, type TightLock } from './tighten.ts';
+import { findNewToken, type LockOperation, type TightLock } from './tighten.ts';
 import type { LockOutput } from './types.ts';
 
 type LockModel = Model<LockState, ModelInput, LockOutput>;
@@ -130,10 +130,10 @@ class PlainLock {
       case 'validity':
         if (input.kind !== 'validate') return [];
         if (output.valid) return this.#grantsUpTo(choice, input.token);
-        return this.#removalsOf(choice, (hold) => hold.token === input.token);
+        return this.#listRemovals(choice, (hold) => hold.token === input.token);
       case 'not-held':
         if (input.kind !== 'release') return [];
-        return this.#removalsOf(choice, (hold) => hold.token === input.token);
+        return this.#listRemovals(choice, (hold) => hold.token === input.token);
       case 'held':
         return state.holds.length > 0 ? [] : this.#anyGrant(choice);
       case 'session-expired':
@@ -163,7 +163,7 @@ class PlainLock {
     let next: number | null = null;
     let lowest = Infinity;
     for (const number of [target, ...candidates]) {
-      const token = firstTokenOf(this.#operation(number));
+      const token = findNewToken(this.#operation(number));
       if (token === null || token >= lowest) continue;
       lowest = token;
       next = number;
@@ -177,11 +177,11 @@ class PlainLock {
     const isThere = (token: number) => holds.some((hold) => hold.token === token);
     if (shown.some((token) => token <= lastToken && !isThere(token))) return [];
     const extra = holds.filter(({ token }) => token === null || !shown.includes(token));
-    const removers = extra.map((hold) => this.#facts.removerOf(hold, choice));
+    const removers = extra.map((hold) => this.#facts.findRemover(hold, choice));
     if (removers.includes(null)) return [];
     const missing = shown.filter((token) => token > lastToken);
     const coming = new Set(
-      [choice.target, ...choice.candidates].map((each) => firstTokenOf(this.#operation(each))),
+      [choice.target, ...choice.candidates].map((each) => findNewToken(this.#operation(each))),
     );
     if (missing.some((token) => !coming.has(token))) return [];
     const next = this.#nextGrant(choice);
@@ -203,9 +203,9 @@ class PlainLock {
     return next === null || next === choice.target ? lost : [next, ...lost];
   }
 
-  #removalsOf(choice: LockChoice, isMeant: (hold: ModelHold) => boolean): readonly number[] {
+  #listRemovals(choice: LockChoice, isMeant: (hold: ModelHold) => boolean): readonly number[] {
     return choice.state.holds.filter(isMeant).flatMap((hold) => {
-      const remover = this.#facts.removerOf(hold, choice);
+      const remover = this.#facts.findRemover(hold, choice);
       return remover === null ? [] : [remover.operation];
     });
   }
@@ -215,14 +215,14 @@ class PlainLock {
     const best = new Map<string, { readonly operation: number; readonly deadline: number }>();
     const besides: number[] = [];
     for (const hold of choice.state.holds) {
-      const remover = this.#facts.removerOf(hold, choice);
+      const remover = this.#facts.findRemover(hold, choice);
       if (remover === null) continue;
       if (remover.removesMore) {
         besides.push(remover.operation);
         continue;
       }
       const alike = `${hold.mode}:${hold.permits}/${hold.limit}`;
-      const deadline = this.#facts.deadlineOf(hold, choice);
+      const deadline = this.#facts.getDeadline(hold, choice);
       const other = best.get(alike);
       if (other !== undefined && other.deadline <= deadline) continue;
       best.set(alike, { operation: remover.operation, deadline });

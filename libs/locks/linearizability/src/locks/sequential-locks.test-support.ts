@@ -78,7 +78,7 @@ class Maker {
           : { kind: 'validate', token: held.token }
         : this.#random.chance(0.1)
           ? { kind: 'get' }
-          : acquireOf(session, client.nextSequence, modeOf(key, this.#random.next()));
+          : buildAcquire(session, client.nextSequence, pickMode(key, this.#random.next()));
     const caller = `client ${this.#clients.indexOf(client)}`;
     const times = { calledAt: this.#now, returnedAt: null };
     const record: LockRecord = { caller, key, input, output: null, ...times };
@@ -198,7 +198,7 @@ class Maker {
   }
 }
 
-function acquireOf(session: number, sequence: number, mode: HoldMode): Acquire {
+function buildAcquire(session: number, sequence: number, mode: HoldMode): Acquire {
   const isSemaphore = mode === HoldMode.Semaphore;
   const permits = isSemaphore ? 1 : 0;
   const limit = isSemaphore ? semaphoreLimit : 0;
@@ -206,7 +206,7 @@ function acquireOf(session: number, sequence: number, mode: HoldMode): Acquire {
 }
 
 /** Key a is a lock, which its holder may acquire again. Key b is a semaphore. */
-function modeOf(key: string, drawn: number): HoldMode {
+function pickMode(key: string, drawn: number): HoldMode {
   if (key === 'b') return HoldMode.Semaphore;
   return drawn < 0.6 ? HoldMode.Exclusive : HoldMode.Shared;
 }

@@ -31,8 +31,8 @@ export type TightLock = {
 };
 
 export function tightenLock(given: readonly LockOperation[]): TightLock {
-  const sightings = sightingsOf(given);
-  const creators = creatorsOf(given);
+  const sightings = collectSightings(given);
+  const creators = findCreators(given);
   const operations = [...given];
   const unresolved = resolveLost(operations, sightings, creators);
   tightenGrants(operations, sightings, creators);
@@ -40,7 +40,7 @@ export function tightenLock(given: readonly LockOperation[]): TightLock {
   return { operations, sightings, creators, unresolved };
 }
 
-function sightingsOf(operations: readonly LockOperation[]): Map<number, Sighting[]> {
+function collectSightings(operations: readonly LockOperation[]): Map<number, Sighting[]> {
   const sightings = new Map<number, Sighting[]>();
   const add = (token: number, sighting: Sighting) => {
     const known = sightings.get(token);
@@ -61,17 +61,17 @@ function sightingsOf(operations: readonly LockOperation[]): Map<number, Sighting
   return sightings;
 }
 
-function creatorsOf(operations: readonly LockOperation[]): Map<number, number> {
+function findCreators(operations: readonly LockOperation[]): Map<number, number> {
   const creators = new Map<number, number>();
   for (const [number, operation] of operations.entries()) {
-    const token = firstTokenOf(operation);
+    const token = findNewToken(operation);
     if (token !== null && !creators.has(token)) creators.set(token, number);
   }
   return creators;
 }
 
 /** The token, if this operation was the first to get it. Otherwise null. */
-export function firstTokenOf({ input, output }: LockOperation): number | null {
+export function findNewToken({ input, output }: LockOperation): number | null {
   if (input.kind !== 'acquire' || output?.kind !== 'granted') return null;
   return isFirst(input, output) ? output.token : null;
 }
@@ -103,7 +103,7 @@ function resolveLost(
   for (const [token, seen] of sightings) {
     if (creators.has(token)) continue;
     const session = seen.find((each) => each.session !== null)?.session ?? null;
-    const by = Math.min(...seen.map(({ operation }) => returnOf(operations, operation)));
+    const by = Math.min(...seen.map(({ operation }) => getReturnTime(operations, operation)));
     const able = [...lost]
       .filter(([owner]) => session === null || owner === session)
       .flatMap(([, numbers]) => numbers)
@@ -147,7 +147,9 @@ function tightenGrants(
   for (const token of tokens.toReversed()) {
     const number = required(creators.get(token), 'creator');
     const operation = required(operations[number], 'creator');
-    const seen = (sightings.get(token) ?? []).map((each) => returnOf(operations, each.operation));
+    const seen = (sightings.get(token) ?? []).map((each) =>
+      getReturnTime(operations, each.operation),
+    );
     returnedAt = Math.min(returnedAt, operation.returnedAt ?? Infinity, ...seen);
     narrowWindow(operations, number, required(calls.get(token), 'call'), returnedAt);
   }
@@ -168,7 +170,7 @@ function tightenEnds(
   sightings: ReadonlyMap<number, readonly Sighting[]>,
   creators: ReadonlyMap<number, number>,
 ): void {
-  const readsOf = (token: number) =>
+  const listReads = (token: number) =>
     (sightings.get(token) ?? [])
       .map(({ operation }) => required(operations[operation], 'sighting'))
       .filter(({ input }) => input.kind === 'get' || input.kind === 'validate');
@@ -183,14 +185,14 @@ function tightenEnds(
   for (const [token, number] of creators) {
     const { input } = required(operations[number], 'creator');
     if (input.kind !== 'acquire') continue;
-    for (const { calledAt } of readsOf(token)) alive(input.session, calledAt);
+    for (const { calledAt } of listReads(token)) alive(input.session, calledAt);
   }
   for (const [number, { input, output, calledAt, returnedAt }] of operations.entries()) {
     if (input.kind === 'close' || input.kind === 'expire') {
       const after = Math.max(calledAt, aliveAt.get(input.session) ?? -Infinity);
       narrowWindow(operations, number, after, returnedAt);
     } else if (input.kind === 'release' && isLast(output)) {
-      const after = Math.max(calledAt, ...readsOf(input.token).map((read) => read.calledAt));
+      const after = Math.max(calledAt, ...listReads(input.token).map((read) => read.calledAt));
       narrowWindow(operations, number, after, returnedAt);
     }
   }
@@ -211,6 +213,6 @@ function narrowWindow(
   operations[number] = { ...required(operations[number], 'operation'), calledAt, returnedAt };
 }
 
-function returnOf(operations: readonly LockOperation[], number: number): number {
+function getReturnTime(operations: readonly LockOperation[], number: number): number {
   return operations[number]?.returnedAt ?? Infinity;
 }

@@ -24,12 +24,12 @@ function firstGrants(records: readonly LockRecord[]): readonly Grant[] {
   const byHold = new Map<string, Grant>();
   const unsure = new Set(
     records.flatMap(({ key, input, output }) =>
-      input.kind === 'acquire' && output === null ? [holderOf(input.session, key)] : [],
+      input.kind === 'acquire' && output === null ? [describeHolder(input.session, key)] : [],
     ),
   );
   for (const { key, input, output, calledAt, returnedAt } of records) {
     if (input.kind !== 'acquire' || output?.kind !== 'granted' || returnedAt === null) continue;
-    const holder = holderOf(input.session, key);
+    const holder = describeHolder(input.session, key);
     const mayBeOlder = unsure.has(holder) || (output.holdCount ?? 1) > 1;
     const name = `${output.token}/${holder}`;
     const earlier = byHold.get(name);
@@ -68,6 +68,6 @@ function issuedTooLate(grants: readonly Grant[]): readonly string[] {
   return problems;
 }
 
-function holderOf(session: number, key: string): string {
+function describeHolder(session: number, key: string): string {
   return `session ${session} on ${key}`;
 }

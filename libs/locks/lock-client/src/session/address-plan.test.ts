@@ -6,12 +6,12 @@ import { brokenSuspicionMs, silentSuspicionMs } from './limits.ts';
 
 const broken = new LockError('Unavailable', 'ECONNREFUSED');
 
-function planOf(addresses: readonly string[]): AddressPlan {
+function createPlan(addresses: readonly string[]): AddressPlan {
   return new AddressPlan(addresses, 0, seededRandom(1));
 }
 
 it('skips a node that has just failed, until it may be back', () => {
-  const plan = planOf(['a', 'b', 'c']);
+  const plan = createPlan(['a', 'b', 'c']);
   expect(plan.take(0).address).toBe('a');
   plan.failed(broken, 0, true);
   const next = [1, 1, 1, 1].map((nowMs) => plan.take(nowMs).address);
@@ -20,7 +20,7 @@ it('skips a node that has just failed, until it may be back', () => {
 });
 
 it('returns one after the other if all have failed', () => {
-  const plan = planOf(['a', 'b']);
+  const plan = createPlan(['a', 'b']);
   for (const address of ['a', 'b', 'a', 'b']) {
     expect(plan.take(0).address).toBe(address);
     plan.failed(broken, 0);
@@ -28,7 +28,7 @@ it('returns one after the other if all have failed', () => {
 });
 
 it('knows why no node serves the session', () => {
-  const plan = planOf(['a', 'b']);
+  const plan = createPlan(['a', 'b']);
   const reasons = () => plan.reasons.map(({ address, error }) => `${address}: ${error.message}`);
   plan.take(0);
   expect(reasons()).toEqual(['a: no answer yet']);
@@ -47,7 +47,7 @@ describe('if there is no connection to the leader, the node that names it', () =
 
   /** The only known node names a leader that can't be reached, until it may be back. */
   function cutOff() {
-    const plan = planOf(['a']);
+    const plan = createPlan(['a']);
     plan.take(0);
     plan.redirected('leader', 0);
     expect(plan.take(0)).toEqual(direct('leader'));
@@ -73,7 +73,7 @@ describe('if there is no connection to the leader, the node that names it', () =
   });
 
   it('forwards it at once after a silence, because a session may end soon', () => {
-    const plan = planOf(['a']);
+    const plan = createPlan(['a']);
     plan.take(0);
     plan.redirected('leader', 0);
     plan.take(0);
@@ -100,7 +100,7 @@ describe('if there is no connection to the leader, the node that names it', () =
   });
 
   it("forwards it if the leader's address leads to this node, as through a tunnel", () => {
-    const plan = planOf(['a']);
+    const plan = createPlan(['a']);
     plan.take(0);
     // Again if the first try fails, for example during an election.
     for (const nowMs of [0, 1_000]) {
@@ -112,7 +112,7 @@ describe('if there is no connection to the leader, the node that names it', () =
   });
 
   it('is not needed if only an open connection broke', () => {
-    const plan = planOf(['leader', 'a']);
+    const plan = createPlan(['leader', 'a']);
     plan.take(0);
     plan.served();
     plan.failed(broken, 0);

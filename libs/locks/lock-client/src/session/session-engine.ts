@@ -30,11 +30,11 @@ import { noticeMs, patienceMs, renewalIntervalMs, SessionDeadline } from './sess
 import { type SessionOperation, Stage } from './session-operation.ts';
 import type { SessionPort, SessionSettings } from './session-port.ts';
 import {
-  errorOf,
+  classifyStreamEnd,
   isTransientRejection,
   type StreamEnd,
   StreamVerdict,
-  verdictOf,
+  streamEndToLockError,
 } from './stream-end.ts';
 
 /** If a timer is later than this, the process was paused. Read what is in the sockets first. */
@@ -163,7 +163,7 @@ export class SessionEngine {
   /** The stream has ended, but not because of disconnect(). */
   ended(end: StreamEnd, nowMs: number): void {
     if (this.#phase !== Phase.Connecting && this.#phase !== Phase.Open) return;
-    const verdict = verdictOf(end);
+    const verdict = classifyStreamEnd(end);
     switch (verdict) {
       case StreamVerdict.Redirect:
         this.#pause(this.#plan.redirected(end.leaderAddress, nowMs), nowMs);
@@ -171,21 +171,21 @@ export class SessionEngine {
       case StreamVerdict.Expired: {
         const wasKnown = this.#sessionId !== 0;
         if (wasKnown) this.#plan.stay();
-        const delayMs = wasKnown ? 0 : this.#plan.failed(errorOf(end), nowMs);
-        this.#lose(errorOf(end), nowMs, delayMs);
+        const delayMs = wasKnown ? 0 : this.#plan.failed(streamEndToLockError(end), nowMs);
+        this.#lose(streamEndToLockError(end), nowMs, delayMs);
         return;
       }
       case StreamVerdict.Rejected:
-        this.#giveUp(errorOf(end));
+        this.#giveUp(streamEndToLockError(end));
         return;
       case StreamVerdict.Barred:
         // The locks are kept until the deadline: certificates or a proxy may be changing right now.
-        if (this.#plan.barred() && this.#sessionId === 0) this.#giveUp(errorOf(end));
-        else this.#pause(this.#plan.failed(errorOf(end), nowMs), nowMs);
+        if (this.#plan.barred() && this.#sessionId === 0) this.#giveUp(streamEndToLockError(end));
+        else this.#pause(this.#plan.failed(streamEndToLockError(end), nowMs), nowMs);
         return;
       case StreamVerdict.Broken:
         if (this.#isClosing && end.code === null && end.isRegular) this.#finish();
-        else this.#pause(this.#plan.failed(errorOf(end), nowMs), nowMs);
+        else this.#pause(this.#plan.failed(streamEndToLockError(end), nowMs), nowMs);
         return;
       default:
         verdict satisfies never;

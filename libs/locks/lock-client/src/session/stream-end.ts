@@ -30,7 +30,7 @@ export const StreamVerdict = {
 } as const;
 export type StreamVerdict = (typeof StreamVerdict)[keyof typeof StreamVerdict];
 
-export function verdictOf({ code }: StreamEnd): StreamVerdict {
+export function classifyStreamEnd({ code }: StreamEnd): StreamVerdict {
   switch (code) {
     case 'NotLeader':
       return StreamVerdict.Redirect;
@@ -48,7 +48,7 @@ export function verdictOf({ code }: StreamEnd): StreamVerdict {
 }
 
 /** The error for calls that waited for the stream. */
-export function errorOf({ cause, code, message }: StreamEnd): LockError {
+export function streamEndToLockError({ cause, code, message }: StreamEnd): LockError {
   return new LockError(code ?? 'Unavailable', message, cause);
 }
 

@@ -19,7 +19,7 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
     acquire: async (wish): Promise<AcquireOutcome> => {
       try {
         const lock = await takeLock(client, wish);
-        return lock === null ? { kind: 'not-granted' } : { kind: 'granted', held: heldOf(lock) };
+        return lock === null ? { kind: 'not-granted' } : { kind: 'granted', held: toHeld(lock) };
       } catch (error) {
         if (!(error instanceof LockError)) throw error;
         if (notGranted.has(error.code)) return { kind: 'not-granted' };
@@ -46,7 +46,7 @@ export function takeLock(
   return waitMs === 0 ? client.tryAcquire(key, how) : client.acquire(key, { ...how, waitMs });
 }
 
-function heldOf(lock: Lock): Held {
+function toHeld(lock: Lock): Held {
   return {
     token: lock.token,
     remainingMs: () => lock.remainingMs,

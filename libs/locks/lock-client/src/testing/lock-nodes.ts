@@ -72,7 +72,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
         slowestMs = Math.max(slowestMs, performance.now() - startedMs);
         return { kind: 'answered', value, sentMs };
       } catch (error) {
-        const failure = failureOf(error);
+        const failure = toPermanentFailure(error);
         if (failure !== null) return failure;
       }
       at += 1;
@@ -115,7 +115,9 @@ export async function isValid(
 }
 
 /** Null if the call is worth a retry. */
-function failureOf(error: unknown): Exclude<LockCallResult<never>, { kind: 'answered' }> | null {
+function toPermanentFailure(
+  error: unknown,
+): Exclude<LockCallResult<never>, { kind: 'answered' }> | null {
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {

@@ -29,7 +29,7 @@ export class MachineDriver {
 
   /** Applies one operation as an entry, and returns the session's last answer. */
   operate(sessionId: number, operation: Operation): OperationResult {
-    const { results } = this.apply(operationOf(sessionId, operation));
+    const { results } = this.apply(toCommand(sessionId, operation));
     return required(
       results.findLast((each) => each.sessionId === sessionId),
       'the answer',
@@ -46,7 +46,7 @@ export class MachineDriver {
   }
 
   give(sessionId: number, key: string, token: number): ApplyOutput {
-    return this.apply(operationOf(sessionId, release({ sequence: 0, key, token })));
+    return this.apply(toCommand(sessionId, release({ sequence: 0, key, token })));
   }
 }
 
@@ -54,7 +54,7 @@ export function openSession(sessionId: number): Command {
   return { kind: 'open-session', sessionId, ttlMs: 30_000, clientName: `client-${sessionId}` };
 }
 
-export function operationOf(sessionId: number, operation: Operation): Command {
+export function toCommand(sessionId: number, operation: Operation): Command {
   return { kind: 'operation', sessionId, operation, acknowledgedSequence: 0 };
 }
 

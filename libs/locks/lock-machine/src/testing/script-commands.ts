@@ -26,11 +26,11 @@ type Words = {
 };
 
 /** Sessions are named by letters: a is 1. */
-export function sessionIdOf(name: string): number {
+export function parseSessionId(name: string): number {
   return name.charCodeAt(0) - 'a'.charCodeAt(0) + 1;
 }
 
-export function sessionNameOf(id: number): string {
+export function formatSessionName(id: number): string {
   return String.fromCharCode('a'.charCodeAt(0) + id - 1);
 }
 
@@ -38,7 +38,7 @@ export function sessionNameOf(id: number): string {
 export function readCommand(line: string): Command {
   const named = readWords(line);
   const [kind = '', target = ''] = named.words;
-  const sessionId = sessionIdOf(target);
+  const sessionId = parseSessionId(target);
   const lastIndex = () => named.number('last');
   const term = () => named.number('term', 1);
   switch (kind) {
@@ -80,13 +80,13 @@ function readOperation(named: Words): Command {
   const [session = ''] = named.words;
   return {
     kind: 'operation',
-    sessionId: sessionIdOf(session),
-    operation: operationOf(named),
+    sessionId: parseSessionId(session),
+    operation: parseOperation(named),
     acknowledgedSequence: named.number('ack', 0),
   };
 }
 
-function operationOf(named: Words): Operation {
+function parseOperation(named: Words): Operation {
   const [, kind, key = ''] = named.words;
   const sequence = named.number('seq', 0);
   const metadata = new TextEncoder().encode(named.text('metadata', ''));

@@ -8,18 +8,18 @@ import {
   LockEventKind,
   type LockView,
 } from '../types.ts';
-import { sessionIdOf, sessionNameOf } from './script-commands.ts';
+import { formatSessionName, parseSessionId } from './script-commands.ts';
 
 /** Outcomes, results, lost holds, events. */
 export function printOutput(output: ApplyOutput): readonly string[] {
   return [
     ...output.outcomes.map(printOutcome),
     ...output.results.map(
-      ({ sessionId, result }) => `${sessionNameOf(sessionId)}: ${printResult(result)}`,
+      ({ sessionId, result }) => `${formatSessionName(sessionId)}: ${printResult(result)}`,
     ),
     ...output.lost.map(
       ({ sessionId, key, token, code }) =>
-        `${sessionNameOf(sessionId)} lost ${key} token=${token} ${nameOf(LockCode, code)}`,
+        `${formatSessionName(sessionId)} lost ${key} token=${token} ${findName(LockCode, code)}`,
     ),
     ...output.events.map(printEvent),
   ];
@@ -31,23 +31,23 @@ export function printLock(lock: LockView | null, key: string): readonly string[]
     `${key}: ${printMode(lock)} last-exclusive=${lock.lastExclusiveToken}`,
     ...lock.holders.map(
       ({ sessionId, token, holdCount, permits, metadata }) =>
-        `  held by ${sessionNameOf(sessionId)} token=${token} count=${holdCount}` +
+        `  held by ${formatSessionName(sessionId)} token=${token} count=${holdCount}` +
         `${permits > 0 ? ` permits=${permits}` : ''}${printMetadata(metadata)}`,
     ),
     ...lock.waiters.map(
       (waiter, index) =>
-        `  ${index + 1}. ${sessionNameOf(waiter.sessionId)} seq=${waiter.sequence} ${printMode(waiter)}` +
+        `  ${index + 1}. ${formatSessionName(waiter.sessionId)} seq=${waiter.sequence} ${printMode(waiter)}` +
         (waiter.permits > 0 ? ` permits=${waiter.permits}` : ''),
     ),
   ];
 }
 
 function printMode({ limit, mode }: { readonly limit: number; readonly mode: LockMode }): string {
-  return nameOf(LockMode, mode) + (limit > 0 ? `(${limit})` : '');
+  return findName(LockMode, mode) + (limit > 0 ? `(${limit})` : '');
 }
 
 export function printSession(machine: LockMachine, name: string): string {
-  const session = machine.session(sessionIdOf(name));
+  const session = machine.session(parseSessionId(name));
   if (session === null) return `session ${name}: none`;
   const { ttlMs, remainingMs, lastIndex, lastSequence, holdCount, waitCount } = session;
   const silent = remainingMs === null ? '' : ` left=${remainingMs}`;
@@ -59,7 +59,7 @@ export function printSession(machine: LockMachine, name: string): string {
 
 function printResult(result: OperationResult): string {
   const { sequence, code, token, lastExclusiveToken, holdCount, position, message } = result;
-  const parts = [`seq=${sequence}`, nameOf(LockCode, code)];
+  const parts = [`seq=${sequence}`, findName(LockCode, code)];
   if (token > 0) parts.push(`token=${token}`, `last-exclusive=${lastExclusiveToken}`);
   if (holdCount > 0) parts.push(`count=${holdCount}`);
   if (position > 0) parts.push(`position=${position}`);
@@ -68,8 +68,8 @@ function printResult(result: OperationResult): string {
 }
 
 function printEvent({ kind, key, sessionId, token, metadata }: LockEvent): string {
-  const name = nameOf(LockEventKind, kind);
-  return `event ${name} ${key} ${sessionNameOf(sessionId)} token=${token}${printMetadata(metadata)}`;
+  const name = findName(LockEventKind, kind);
+  return `event ${name} ${key} ${formatSessionName(sessionId)} token=${token}${printMetadata(metadata)}`;
 }
 
 function printMetadata(metadata: Uint8Array): string {
@@ -79,12 +79,12 @@ function printMetadata(metadata: Uint8Array): string {
 function printOutcome(outcome: CommandOutcome): string {
   const { kind, ...rest } = outcome;
   const fields = Object.entries(rest).map(([name, value]) => {
-    if (name === 'sessionId') return sessionNameOf(Number(value));
-    return name === 'code' ? nameOf(LockCode, Number(value)) : `${name}=${value}`;
+    if (name === 'sessionId') return formatSessionName(Number(value));
+    return name === 'code' ? findName(LockCode, Number(value)) : `${name}=${value}`;
   });
   return [`=> ${kind}`, ...fields].join(' ');
 }
 
-function nameOf(names: Readonly<Record<string, number>>, value: number): string {
+function findName(names: Readonly<Record<string, number>>, value: number): string {
   return Object.keys(names).find((name) => names[name] === value) ?? String(value);
 }

@@ -14,7 +14,7 @@ import {
   type SessionResponseFrame,
 } from '../types.ts';
 
-type KindOf<Schema extends typeof OperationSchema | typeof CommandSchema> = NonNullable<
+type KindInit<Schema extends typeof OperationSchema | typeof CommandSchema> = NonNullable<
   MessageInitShape<Schema>['kind']
 >;
 
@@ -43,7 +43,7 @@ function generatedOperation(operation: Operation): MessageInitShape<typeof Opera
   return { sequence: BigInt(operation.sequence), kind: generatedKind(operation) };
 }
 
-function generatedKind(operation: Operation): KindOf<typeof OperationSchema> {
+function generatedKind(operation: Operation): KindInit<typeof OperationSchema> {
   const { key, mode, permits, limit, waitMs, metadata, scope } = operation;
   const token = BigInt(operation.token);
   switch (operation.kind) {
@@ -109,7 +109,7 @@ function generatedCommand(command: Command): MessageInitShape<typeof CommandSche
   };
 }
 
-function generatedCommandKind(command: Command): KindOf<typeof CommandSchema> {
+function generatedCommandKind(command: Command): KindInit<typeof CommandSchema> {
   switch (command.kind) {
     case 'operation':
       return { case: 'operation', value: generatedOperation(command.operation) } as const;

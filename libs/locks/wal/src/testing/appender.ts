@@ -6,7 +6,7 @@ import { writeSync } from 'node:fs';
 import { argv } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openWal } from '../open-wal.ts';
-import { command, identity, snapshotAt, stateOf } from './sample-data.ts';
+import { command, generateState, identity, snapshotAt } from './sample-data.ts';
 
 /** The pipe doesn't block. It is full if the test hasn't read it for a moment. */
 async function confirm(lastIndex: number): Promise<void> {
@@ -40,7 +40,7 @@ for (;;) {
     const description = snapshotAt(index - 1, 1);
     if (description.index > wal.stats().snapshotIndex) {
       saving = wal
-        .saveSnapshot(description, stateOf(description))
+        .saveSnapshot(description, generateState(description))
         .then(() => wal.compact(description.index));
     }
   }

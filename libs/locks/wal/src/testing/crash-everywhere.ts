@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { openWal } from '../open-wal.ts';
 import type { WalOptions } from '../types.ts';
 import { type CrashKind, type DiskOperation, MemoryDisk } from './memory-disk.ts';
-import { appended, expectOneOf, lastIndexOf } from './model-log.ts';
+import { appended, expectOneOf, getLastIndex } from './model-log.ts';
 import { command, identity } from './sample-data.ts';
 import { type Expectation, opened, Workload } from './workload.ts';
 
@@ -77,7 +77,7 @@ async function openCrashed(
     return;
   }
   const { hardState } = start;
-  const next = Math.max(lastIndexOf(found), start.snapshot?.index ?? 0) + 1;
+  const next = Math.max(getLastIndex(found), start.snapshot?.index ?? 0) + 1;
   const batch = { hardState, entries: [command(next, hardState.term, 700)] };
   await wal.append(batch);
   await wal.close();

@@ -2,7 +2,7 @@
 import type { Entry, HardState, SnapshotDescription } from '@windlass/raft';
 import { expect } from 'vitest';
 import type { OpenedWal, WalBatch } from '../types.ts';
-import { stateOf, textOf } from './sample-data.ts';
+import { generateState, readText } from './sample-data.ts';
 
 export type ModelLog = {
   readonly hardState: HardState;
@@ -19,7 +19,7 @@ export const emptyModel: ModelLog = {
   snapshot: null,
 };
 
-export function lastIndexOf(model: ModelLog): number {
+export function getLastIndex(model: ModelLog): number {
   return model.entries.at(-1)?.index ?? model.baseIndex;
 }
 
@@ -50,7 +50,7 @@ export function difference(opened: OpenedWal, model: ModelLog): string | null {
   const { hardState, snapshot, entries } = opened.start;
   const index = snapshot?.index ?? 0;
   const expected = model.entries.filter((entry) => entry.index > index);
-  const last = Math.max(lastIndexOf(model), index);
+  const last = Math.max(getLastIndex(model), index);
   const commit = Math.min(Math.max(model.hardState.commit, index), last);
   if (index < model.baseIndex) return `snapshot ${index} is below ${model.baseIndex}`;
   const isSame =
@@ -80,8 +80,8 @@ export async function expectOneOf(
     expect.unreachable(`${context}: another snapshot is given than the start's`);
   }
   if (snapshot !== null && stored !== null) {
-    const text = await textOf(stored.chunks);
-    if (text !== (await textOf(stateOf(snapshot)))) {
+    const text = await readText(stored.chunks);
+    if (text !== (await readText(generateState(snapshot)))) {
       expect.unreachable(`${context}: the snapshot's state is wrong`);
     }
   }

@@ -17,7 +17,7 @@ export function snapshotAt(index: number, term: number): SnapshotDescription {
 }
 
 /** The state of a snapshot in several chunks. It depends only on the index and the term. */
-export async function* stateOf(
+export async function* generateState(
   description: Pick<SnapshotDescription, 'index' | 'term'>,
 ): AsyncGenerator<Uint8Array> {
   for (let piece = 0; piece < 3; piece += 1) {
@@ -26,7 +26,7 @@ export async function* stateOf(
   }
 }
 
-export async function textOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+export async function readText(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   let text = '';
   for await (const chunk of chunks) text += Buffer.from(chunk).toString();
   return text;

@@ -4,8 +4,8 @@ import type { SnapshotDescription } from '@windlass/raft';
 import { openWal } from '../open-wal.ts';
 import type { OpenedWal, Wal, WalBatch, WalOptions } from '../types.ts';
 import type { MemoryDisk } from './memory-disk.ts';
-import { appended, emptyModel, installed, lastIndexOf, type ModelLog } from './model-log.ts';
-import { command, snapshotAt, stateOf } from './sample-data.ts';
+import { appended, emptyModel, getLastIndex, installed, type ModelLog } from './model-log.ts';
+import { command, generateState, snapshotAt } from './sample-data.ts';
 
 /** What a crash may leave, from one note in the disk's journal to the next. */
 export type Expectation = {
@@ -59,7 +59,7 @@ export class Workload {
   }
 
   async #append(): Promise<void> {
-    const batch = this.#batch(lastIndexOf(this.model), this.model.hardState.commit);
+    const batch = this.#batch(getLastIndex(this.model), this.model.hardState.commit);
     const next = appended(this.model, batch);
     this.#note([next]);
     await this.#wal.append(batch);
@@ -100,7 +100,7 @@ export class Workload {
   }
 
   async #save(description: SnapshotDescription): Promise<void> {
-    await this.#wal.saveSnapshot(description, stateOf(description));
+    await this.#wal.saveSnapshot(description, generateState(description));
     if ((this.model.snapshot?.index ?? 0) < description.index) {
       this.model = { ...this.model, snapshot: description };
     }
@@ -114,9 +114,9 @@ export class Workload {
 
   async #install(): Promise<void> {
     const { hardState } = this.model;
-    const index = lastIndexOf(this.model) + this.#random.integer(1, 5);
+    const index = getLastIndex(this.model) + this.#random.integer(1, 5);
     const snapshot = snapshotAt(index, hardState.term);
-    await this.#wal.receiveSnapshot(snapshot, stateOf(snapshot));
+    await this.#wal.receiveSnapshot(snapshot, generateState(snapshot));
     const batch = {
       hardState: { ...hardState, term: hardState.term + 1, commit: index },
       entries: this.#random.chance(0.5) ? [] : [command(index + 1, hardState.term + 1, 20)],

@@ -59,7 +59,7 @@ export function deployment(
   };
 }
 
-export function environmentOf(object: Deployment): Environment {
+export function getEnvironment(object: Deployment): Environment {
   const env = object.spec?.template?.spec?.containers[0]?.['env'];
   if (!Array.isArray(env)) return {};
   return Object.fromEntries(
@@ -68,12 +68,12 @@ export function environmentOf(object: Deployment): Environment {
 }
 
 /** The uid and version for an apply, which is then a conflict if the object has changed. */
-export function versionOf(object: KubeObject): { uid: string; resourceVersion: string } {
+export function getVersion(object: KubeObject): { uid: string; resourceVersion: string } {
   const { uid, resourceVersion } = object.metadata;
   return { uid: required(uid, 'uid'), resourceVersion: required(resourceVersion, 'version') };
 }
 
-export async function failureOf(call: Promise<unknown>): Promise<KubeError> {
+export async function catchKubeError(call: Promise<unknown>): Promise<KubeError> {
   const error: unknown = await call.then(
     () => null,
     (caught: unknown) => caught,

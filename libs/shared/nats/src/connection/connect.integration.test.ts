@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import {
   eventually,
   freePorts,
+  getServerTls,
   type RunningNats,
-  tlsOf,
   writeCertificates,
 } from '@windlass/testkit';
 import { nkeys } from 'nats';
@@ -100,7 +100,7 @@ describe('the first connection', () => {
 describe('TLS', () => {
   it('accepts a server with a certificate of the configured CA, by name and by address', async () => {
     const { ours } = await certificates();
-    const server = await ownNats({ tls: tlsOf(ours, 'server', { mutual: false }) });
+    const server = await ownNats({ tls: getServerTls(ours, 'server', { mutual: false }) });
     const tls = { ...noTls, caFile: join(ours, 'ca.crt') };
     for (const host of ['127.0.0.1', 'localhost']) {
       const bus = await openBus(`tls://${host}:${server.port}`, { tls });
@@ -110,7 +110,7 @@ describe('TLS', () => {
 
   it('refuses a server with a certificate of another CA at once', async () => {
     const { ours, theirs } = await certificates();
-    const server = await ownNats({ tls: tlsOf(theirs, 'server', { mutual: false }) });
+    const server = await ownNats({ tls: getServerTls(theirs, 'server', { mutual: false }) });
     const startedMs = performance.now();
     for (const tls of [{ ...noTls, caFile: join(ours, 'ca.crt') }, noTls, null]) {
       const url = `nats://127.0.0.1:${server.port}`;
@@ -135,7 +135,7 @@ describe('TLS', () => {
 
   it('sends its certificate if the server requests one', async () => {
     const { ours, theirs } = await certificates();
-    const server = await ownNats({ tls: tlsOf(ours, 'server', { mutual: true }) });
+    const server = await ownNats({ tls: getServerTls(ours, 'server', { mutual: true }) });
     const url = `tls://127.0.0.1:${server.port}`;
     const caFile = join(ours, 'ca.crt');
     const own = (folder: string) => ({
@@ -156,7 +156,7 @@ describe('TLS', () => {
 
   it('reconnects to a TLS server after a restart', async () => {
     const { ours } = await certificates();
-    const server = await ownNats({ tls: tlsOf(ours, 'server', { mutual: false }) });
+    const server = await ownNats({ tls: getServerTls(ours, 'server', { mutual: false }) });
     const tls = { ...noTls, caFile: join(ours, 'ca.crt') };
     const bus = await openBus(`tls://127.0.0.1:${server.port}`, { tls });
     await server.current().process.kill();

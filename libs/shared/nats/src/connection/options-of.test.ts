@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { natsOptionsOf } from './options-of.ts';
+import { toNatsOptions } from './options-of.ts';
 
 const settings = {
   natsUrl: 'nats://a:1',
@@ -12,18 +12,18 @@ const settings = {
   natsToken: null,
 };
 
-describe('natsOptionsOf', () => {
+describe('toNatsOptions', () => {
   it('uses no TLS and no credentials if none are set', () => {
-    expect(natsOptionsOf(settings)).toEqual({ url: 'nats://a:1', tls: null, credentials: null });
+    expect(toNatsOptions(settings)).toEqual({ url: 'nats://a:1', tls: null, credentials: null });
   });
 
   it('turns TLS on with any of its files', () => {
-    expect(natsOptionsOf({ ...settings, natsTlsCaFile: 'ca' }).tls).toEqual({
+    expect(toNatsOptions({ ...settings, natsTlsCaFile: 'ca' }).tls).toEqual({
       caFile: 'ca',
       certFile: null,
       keyFile: null,
     });
-    expect(natsOptionsOf({ ...settings, natsTlsCertFile: 'c', natsTlsKeyFile: 'k' }).tls).toEqual({
+    expect(toNatsOptions({ ...settings, natsTlsCertFile: 'c', natsTlsKeyFile: 'k' }).tls).toEqual({
       caFile: null,
       certFile: 'c',
       keyFile: 'k',
@@ -31,11 +31,11 @@ describe('natsOptionsOf', () => {
   });
 
   it('prefers the credentials file to the token', () => {
-    expect(natsOptionsOf({ ...settings, natsToken: 't' }).credentials).toEqual({
+    expect(toNatsOptions({ ...settings, natsToken: 't' }).credentials).toEqual({
       kind: 'token',
       token: 't',
     });
     const both = { ...settings, natsToken: 't', natsCredentialsFile: 'f' };
-    expect(natsOptionsOf(both).credentials).toEqual({ kind: 'file', path: 'f' });
+    expect(toNatsOptions(both).credentials).toEqual({ kind: 'file', path: 'f' });
   });
 });

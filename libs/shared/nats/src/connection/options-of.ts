@@ -4,7 +4,7 @@ import type { ConnectOptions } from './bus.ts';
 type NatsSettings = SettingsOfMap<typeof natsSettings>;
 
 /** Converts an app's settings to connection options. */
-export function natsOptionsOf(
+export function toNatsOptions(
   settings: NatsSettings,
 ): Pick<ConnectOptions, 'url' | 'tls' | 'credentials'> {
   const { natsTlsCaFile, natsTlsCertFile, natsTlsKeyFile } = settings;
@@ -13,11 +13,11 @@ export function natsOptionsOf(
   return {
     url: settings.natsUrl,
     tls: usesTls ? tls : null,
-    credentials: credentialsOf(settings),
+    credentials: toCredentials(settings),
   };
 }
 
-function credentialsOf(settings: NatsSettings): ConnectOptions['credentials'] {
+function toCredentials(settings: NatsSettings): ConnectOptions['credentials'] {
   if (settings.natsCredentialsFile !== null) {
     return { kind: 'file', path: settings.natsCredentialsFile };
   }

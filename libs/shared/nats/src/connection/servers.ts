@@ -51,12 +51,12 @@ export function parseNatsUrls(text: string): Result<NatsServers, string> {
     }
     addresses.push(`${url.hostname}:${url.port === '' ? defaultPort : url.port}`);
     requiresTls ||= url.protocol === 'tls:';
-    credentials ??= credentialsOf(url);
+    credentials ??= parseCredentials(url);
   }
   return ok({ addresses, credentials, requiresTls });
 }
 
-function credentialsOf(url: URL): NatsCredentials | null {
+function parseCredentials(url: URL): NatsCredentials | null {
   const user = decodeURIComponent(url.username);
   const password = decodeURIComponent(url.password);
   if (user === '') return null;
@@ -73,7 +73,7 @@ function credentialsOf(url: URL): NatsCredentials | null {
 export function serverIdentityCheck(
   addresses: readonly string[],
 ): (host: string, certificate: PeerCertificate) => Error | undefined {
-  const hosts = addresses.map(hostOf);
+  const hosts = addresses.map(getHost);
   const ips = hosts.filter((host) => isIP(host) !== 0);
   return (host, certificate) => {
     if (ips.length === 0 || (host !== 'localhost' && host !== '')) {
@@ -86,6 +86,6 @@ export function serverIdentityCheck(
 }
 
 /** The host of `host:port`. For an IPv6 address, without its brackets. */
-function hostOf(address: string): string {
+function getHost(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeMessage } from '../message.ts';
 import { StreamKind, streamName, subjects } from '../names.ts';
 import { publish } from '../publish/publish.ts';
-import { afterTest, managerOf, streamState, testStack } from '../testing/harness.ts';
+import { afterTest, getManager, streamState, testStack } from '../testing/harness.ts';
 import { type ConsumeOptions, consume } from './consume.ts';
 import { typedHandler } from './typed.ts';
 
@@ -37,7 +37,7 @@ async function setUp() {
     afterTest(() => consumption.stop(0));
   };
   const waiting = async () => (await streamState(bus, stream)).messages;
-  const info = async () => (await managerOf(bus)).consumers.info(stream, 'worker');
+  const info = async () => (await getManager(bus)).consumers.info(stream, 'worker');
   return { changed, start, waiting, info };
 }
 

@@ -10,7 +10,7 @@ import { ensureStreams } from '../streams/ensure.ts';
 import {
   afterTest,
   consumeRevisions,
-  managerOf,
+  getManager,
   openBus,
   publishMany,
   streamState,
@@ -24,7 +24,7 @@ async function setUp() {
   const { url, bus, prefix } = await testStack();
   const stream = streamName(prefix, StreamKind.Revisions);
   const waiting = async () => (await streamState(bus, stream)).messages;
-  const info = async () => (await managerOf(bus)).consumers.info(stream, 'worker');
+  const info = async () => (await getManager(bus)).consumers.info(stream, 'worker');
   return { url, bus, prefix, stream, waiting, info };
 }
 
@@ -246,7 +246,7 @@ describe('stop', () => {
     consumeRevisions(other, prefix, { ackWaitMs: 60_000, handle: async () => ({ kind: 'ack' }) });
     // No message has to wait for ack_wait.
     await eventually(async () => expect(await waiting()).toBe(0), { deadlineMs: 30_000 });
-    expect((await (await managerOf(bus)).streams.info(stream)).state.consumer_count).toBe(1);
+    expect((await (await getManager(bus)).streams.info(stream)).state.consumer_count).toBe(1);
   });
 
   it('aborts handlers at its deadline, and returns their messages', async () => {

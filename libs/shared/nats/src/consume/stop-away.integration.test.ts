@@ -5,7 +5,7 @@ import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import {
   consumeRevisions,
-  managerOf,
+  getManager,
   openBus,
   ownNats,
   publishMany,
@@ -29,7 +29,7 @@ it('stops without waiting for the server during an outage, which then delivers u
   });
   // One message is being handled, and one is waiting.
   await eventually(async () => {
-    const { consumers } = await managerOf(bus);
+    const { consumers } = await getManager(bus);
     const { num_ack_pending } = await consumers.info(
       streamName(prefix, StreamKind.Revisions),
       'worker',

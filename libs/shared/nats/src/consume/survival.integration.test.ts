@@ -7,7 +7,7 @@ import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import {
   consumeRevisions,
-  managerOf,
+  getManager,
   openBus,
   ownNats,
   publishMany,
@@ -117,7 +117,7 @@ describe('the consumer', () => {
     for (let round = 0; round < 3; round += 1) {
       await publishMany(bus, wakes(prefix, round * 100, 50));
       await eventually(() => expect(handled.size).toBe(round * 50 + 50));
-      await (await managerOf(bus)).consumers.delete(stream, 'worker');
+      await (await getManager(bus)).consumers.delete(stream, 'worker');
     }
     await publishMany(bus, wakes(prefix, 1_000, 50));
     await eventually(() => expect(handled.size).toBe(200));
@@ -151,7 +151,7 @@ describe('the consumer', () => {
       handle: ack,
     });
     const config = async () =>
-      (await (await managerOf(bus)).consumers.info(stream, 'worker')).config;
+      (await (await getManager(bus)).consumers.info(stream, 'worker')).config;
     await eventually(async () => expect((await config()).max_deliver).toBe(5));
     await first.stop();
     consumeRevisions(bus, prefix, { ackWaitMs: 3_000, deliveriesMax: 9, handle: ack });
@@ -172,7 +172,7 @@ describe('the consumer', () => {
     });
     await publishMany(bus, wakes(prefix, 0, 10));
     await eventually(() => expect(handled).toBe(10));
-    await (await managerOf(bus)).streams.delete(stream);
+    await (await getManager(bus)).streams.delete(stream);
     await eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));
     await publishMany(bus, wakes(prefix, 100, 10));
     await eventually(() => expect(handled).toBe(20));

@@ -5,11 +5,11 @@ import { currentTraceparent } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { headers as newHeaders } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { deadLetterOf, publishDeadLetter } from '../dead-letters.ts';
+import { publishDeadLetter, toDeadLetter } from '../dead-letters.ts';
 import { decodeMessage, encodeMessage, type ReceivedMessage } from '../message.ts';
 import { StreamKind, streamName, subjects } from '../names.ts';
 import { publish } from '../publish/publish.ts';
-import { consumeRevisions, managerOf, streamState, testStack, wake } from '../testing/harness.ts';
+import { consumeRevisions, getManager, streamState, testStack, wake } from '../testing/harness.ts';
 import { typedHandler } from './typed.ts';
 
 async function setUp() {
@@ -19,7 +19,7 @@ async function setUp() {
   const isEmpty = () =>
     eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));
   const letter = async (sequence: number) => {
-    const stored = await (await managerOf(bus)).streams.getMessage(deadLetters, { seq: sequence });
+    const stored = await (await getManager(bus)).streams.getMessage(deadLetters, { seq: sequence });
     const decoded = decodeMessage(DeadLetterSchema, {
       type: stored.header.get('Windlass-Type'),
       payload: stored.data,
@@ -28,7 +28,7 @@ async function setUp() {
     return decoded.value;
   };
   const bury = (message: ReceivedMessage, reason: string) =>
-    publishDeadLetter(bus, prefix, deadLetterOf(message, reason, message.deliveries));
+    publishDeadLetter(bus, prefix, toDeadLetter(message, reason, message.deliveries));
   return { bus, prefix, stream, deadLetters, isEmpty, letter, bury };
 }
 
@@ -158,7 +158,7 @@ describe('dead', () => {
       storedAtMs: 0,
     };
     for (let time = 0; time < 3; time += 1) {
-      await publishDeadLetter(bus, prefix, deadLetterOf(received, 'no', 1));
+      await publishDeadLetter(bus, prefix, toDeadLetter(received, 'no', 1));
     }
     const revision = { stream: '', identifier: 'web', revision: 4n, reason: 'no' };
     for (let time = 0; time < 3; time += 1) {

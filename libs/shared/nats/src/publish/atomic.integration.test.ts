@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { encodeMessage } from '../message.ts';
 import { type StreamDefinition, workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
-import { managerOf, openBus, ownNats, streamState, testPrefix } from '../testing/harness.ts';
+import { getManager, openBus, ownNats, streamState, testPrefix } from '../testing/harness.ts';
 import { type AtomicMessage, atomicMessagesMax, lastOnSubject, publishAtomic } from './atomic.ts';
 
 describe('publishAtomic', () => {
@@ -125,7 +125,7 @@ describe('publishAtomic', () => {
 
   it('creates a missing stream again if a writer only reads its position', async () => {
     const { bus, stream, subject } = await atomicStream();
-    await (await managerOf(bus)).streams.delete(stream);
+    await (await getManager(bus)).streams.delete(stream);
     expect(await lastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
   });
 

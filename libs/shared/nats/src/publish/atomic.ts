@@ -179,7 +179,7 @@ async function publishOnce(
       }
       if (isBatch) headers.set(Header.BatchCommit, '1');
       const response = await connection.request(subject, payload, { headers, timeout: timeoutMs });
-      return answerOf(response.string());
+      return parsePubAck(response.string());
     }
   } catch (error) {
     const { kind, message: reason } = apiFailure(error);
@@ -222,7 +222,7 @@ const kinds: ReadonlyMap<number, AtomicFailure['kind']> = new Map([
   [10210, 'unavailable'], // too many unfinished batches
 ]);
 
-function answerOf(text: string): Result<number, AtomicFailure> {
+function parsePubAck(text: string): Result<number, AtomicFailure> {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what the protocol says it is
   const { duplicate, error, seq } = JSON.parse(text) as PubAck;
   if (duplicate === true) return fail({ kind: 'duplicate', reason: 'its id', cause: null });

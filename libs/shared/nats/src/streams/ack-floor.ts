@@ -20,7 +20,7 @@ export function ackFloor(
 ): number | null {
   const readers = consumers.filter(({ config }) => reads(config, subject));
   if (!readers.some(isDurable)) return null;
-  return Math.min(...readers.map((reader) => floorOf(reader, lastSequence)));
+  return Math.min(...readers.map((reader) => getConsumerFloor(reader, lastSequence)));
 }
 
 export function isDurable({ config }: Pick<Reader, 'config'>): boolean {
@@ -41,7 +41,7 @@ function matches(filter: string, subject: string): boolean {
   return fixed.every((token, at) => token === '*' || token === tokens[at]);
 }
 
-function floorOf(consumer: Reader, lastSequence: number): number {
+function getConsumerFloor(consumer: Reader, lastSequence: number): number {
   const { ack_floor, config, delivered, num_ack_pending, num_pending } = consumer;
   const isAllAcknowledged = config.ack_policy === AckPolicy.None || num_ack_pending === 0;
   if (!isAllAcknowledged) return ack_floor.stream_seq;

@@ -36,8 +36,8 @@ export function streamConfig(definition: StreamDefinition): Partial<StreamConfig
     name: definition.name,
     description: definition.description,
     subjects: [...definition.subjects],
-    retention: retentionOf(definition),
-    discard: discardOf(definition),
+    retention: toRetentionPolicy(definition),
+    discard: toDiscardPolicy(definition),
     storage: StorageType.File,
     max_age: nanos(definition.maxAgeMs),
     max_bytes: definition.maxBytes,
@@ -107,9 +107,9 @@ function bounds(definition: StreamDefinition): readonly Bound[] {
 
 function conflicts(definition: StreamDefinition, current: StreamConfig): readonly string[] {
   const pairs: readonly (readonly [string, unknown, unknown])[] = [
-    ['retention', current.retention, retentionOf(definition)],
+    ['retention', current.retention, toRetentionPolicy(definition)],
     ['storage', current.storage, StorageType.File],
-    ['discard', current.discard, discardOf(definition)],
+    ['discard', current.discard, toDiscardPolicy(definition)],
     ['max_msgs_per_subject', current.max_msgs_per_subject, definition.messagesPerSubjectMax ?? -1],
   ];
   return pairs
@@ -117,10 +117,10 @@ function conflicts(definition: StreamDefinition, current: StreamConfig): readonl
     .map(([field, present, desired]) => `${field} is ${String(present)}, not ${String(desired)}`);
 }
 
-function retentionOf(definition: StreamDefinition): RetentionPolicy {
+function toRetentionPolicy(definition: StreamDefinition): RetentionPolicy {
   return definition.retention === 'limits' ? RetentionPolicy.Limits : RetentionPolicy.Workqueue;
 }
 
-function discardOf(definition: StreamDefinition): DiscardPolicy {
+function toDiscardPolicy(definition: StreamDefinition): DiscardPolicy {
   return definition.discard === 'old' ? DiscardPolicy.Old : DiscardPolicy.New;
 }

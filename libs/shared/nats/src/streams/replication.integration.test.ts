@@ -1,7 +1,7 @@
 import { eventually, freePorts } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { publish } from '../publish/publish.ts';
-import { consumeRevisions, managerOf, openBus, ownNats, wake } from '../testing/harness.ts';
+import { consumeRevisions, getManager, openBus, ownNats, wake } from '../testing/harness.ts';
 import { workerStreams } from './definitions.ts';
 import { ensureStreams } from './ensure.ts';
 import { readReplication } from './replication.ts';
@@ -34,7 +34,7 @@ it('warns about one replica on a cluster, adds replicas, and names a lost server
 
   await ensureStreams(bus, streams(3));
   const follower = await eventually(async () => {
-    const manager = await managerOf(bus);
+    const manager = await getManager(bus);
     const infos = [await manager.streams.info(name), await manager.consumers.info(name, 'worker')];
     for (const { cluster } of infos) {
       expect(cluster?.replicas?.map(({ current }) => current)).toEqual([true, true]);

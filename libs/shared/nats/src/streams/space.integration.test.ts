@@ -2,14 +2,14 @@
 import { eventually } from '@windlass/testkit';
 import { AckPolicy, headers } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { managerOf, openBus, testPrefix } from '../testing/harness.ts';
+import { getManager, openBus, testPrefix } from '../testing/harness.ts';
 import { purgeAcknowledged, streamSpace } from './space.ts';
 
 describe('a stream that is read', () => {
   it('frees the space of acknowledged messages, except for the newest one of each subject', async () => {
     const { prefix, url } = await testPrefix();
     const bus = await openBus(url);
-    const manager = await managerOf(bus);
+    const manager = await getManager(bus);
     const stream = `${prefix.toUpperCase()}_SPACE`;
     await manager.streams.add({ name: stream, subjects: [`${prefix}.space.*`], max_bytes: 1e6 });
     const put = async (shard: string, count: number) => {

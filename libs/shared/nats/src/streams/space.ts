@@ -23,7 +23,7 @@ export function streamSpace(bus: Bus, stream: string): Promise<Result<StreamSpac
   return catchApiFailure(async () => {
     const { manager } = attached(bus.internal.link);
     const { config, state } = await manager.streams.info(stream);
-    const consumers = await consumersOf(manager, stream);
+    const consumers = await listConsumers(manager, stream);
     return {
       bytes: state.bytes,
       bytesMax: config.max_bytes < 0 ? null : config.max_bytes,
@@ -45,7 +45,7 @@ export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<numb
   return catchApiFailure(async () => {
     const { manager } = attached(bus.internal.link);
     const { state } = await manager.streams.info(stream, { subjects_filter: '>' });
-    const consumers = await consumersOf(manager, stream);
+    const consumers = await listConsumers(manager, stream);
     let purged = 0;
     for (const subject of subjectsWithRest(state)) {
       const floor = ackFloor(subject, consumers, state.last_seq);
@@ -73,7 +73,7 @@ async function catchApiFailure<Value>(
   }
 }
 
-async function consumersOf(manager: JetStreamManager, stream: string): Promise<ConsumerInfo[]> {
+async function listConsumers(manager: JetStreamManager, stream: string): Promise<ConsumerInfo[]> {
   const consumers: ConsumerInfo[] = [];
   for await (const consumer of manager.consumers.list(stream)) consumers.push(consumer);
   return consumers;

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
-import { managerOf, openBus, streamState, testPrefix, testStack } from '../testing/harness.ts';
+import { getManager, openBus, streamState, testPrefix, testStack } from '../testing/harness.ts';
 import { workerStreams } from './definitions.ts';
 import { ensureStreams } from './ensure.ts';
 
@@ -51,7 +51,7 @@ describe('ensureStreams', () => {
   it('refuses a server without batches if the stream needs them', async () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
-    const { streams } = await managerOf(bus);
+    const { streams } = await getManager(bus);
     // Servers before 2.12 omit unknown fields.
     const add = streams.add.bind(streams);
     vi.spyOn(streams, 'add').mockImplementation((config) => {

@@ -150,14 +150,14 @@ export function consumeRevisions(
 }
 
 /** JetStream's manager, as soon as there is a connection. */
-export async function managerOf(bus: Bus): Promise<JetStreamManager> {
+export async function getManager(bus: Bus): Promise<JetStreamManager> {
   const attachment = await bus.internal.link.whenConnected(30_000);
   return required(attachment, 'a connection').manager;
 }
 
 /** Messages in a stream, and their subjects. */
 export async function streamState(bus: Bus, stream: string) {
-  const info = await (await managerOf(bus)).streams.info(stream, { subjects_filter: '>' });
+  const info = await (await getManager(bus)).streams.info(stream, { subjects_filter: '>' });
   return {
     messages: info.state.messages,
     subjects: info.state.subjects ?? {},

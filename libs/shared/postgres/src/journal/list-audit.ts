@@ -5,7 +5,7 @@ import type { Postgres } from '../connect.ts';
 import type { Page, PageInput, Role, Scope } from '../contract.ts';
 import type * as Model from '../generated/client.ts';
 import { listInScope, type ScopedList } from '../list-in-scope.ts';
-import { afterNumber, pageOf } from '../pages.ts';
+import { afterNumber, toPage } from '../pages.ts';
 import { queryOne } from '../query.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 
@@ -32,7 +32,7 @@ export async function listAudit(
     after,
     limit: page.limit + 1,
   });
-  return pageOf(
+  return toPage(
     rows,
     page,
     (row) => ({

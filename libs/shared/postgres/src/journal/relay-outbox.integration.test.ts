@@ -24,10 +24,10 @@ async function accept(identifier: string) {
 const acceptMany = (prefix: string, count: number) =>
   Promise.all(Array.from({ length: count }, (_, index) => accept(`${prefix}-${index}`)));
 
-const idsOf = (rows: readonly OutboxRow[]) => rows.map(({ id }) => id);
+const listIds = (rows: readonly OutboxRow[]) => rows.map(({ id }) => id);
 
 async function drain(): Promise<void> {
-  await db.journal.relayOutbox(1_000, async (rows) => idsOf(rows));
+  await db.journal.relayOutbox(1_000, async (rows) => listIds(rows));
 }
 
 describe('relayOutbox', () => {
@@ -39,14 +39,14 @@ describe('relayOutbox', () => {
     const published: OutboxRow[] = [];
     const result = await db.journal.relayOutbox(10, async (rows) => {
       published.push(...rows);
-      return idsOf(rows).slice(0, 1);
+      return listIds(rows).slice(0, 1);
     });
     expect(result).toEqual({ locked: 2, sent: 1 });
     expect(published).toMatchObject([
       { identifier: 'first', request: first.id, revision: 1, createdAt: first.createdAt },
       { identifier: 'second', request: second.id, revision: 1 },
     ]);
-    const rest = await db.journal.relayOutbox(10, async (rows) => idsOf(rows));
+    const rest = await db.journal.relayOutbox(10, async (rows) => listIds(rows));
     expect(rest).toEqual({ locked: 1, sent: 1 });
     const empty = await db.journal.relayOutbox(10, () => Promise.reject(new Error('not called')));
     expect(empty).toEqual({ locked: 0, sent: 0 });
@@ -70,7 +70,7 @@ describe('relayOutbox', () => {
       expect(ended).toHaveLength(1);
       // The client notices this a moment later, while it is idle.
       await delay(50);
-      return idsOf(rows);
+      return listIds(rows);
     });
     await expect(relaying).rejects.toMatchObject({ code: 'unavailable' });
     expect(await db.journal.outboxLag()).toMatchObject({ unsent: 3 });
@@ -97,8 +97,8 @@ describe('relayOutbox', () => {
         const { locked } = await store.relayOutbox(16, async (rows) => {
           // The others look for rows while this one holds its own.
           await delay(2);
-          published.push(...idsOf(rows));
-          return idsOf(rows);
+          published.push(...listIds(rows));
+          return listIds(rows);
         });
         if (locked === 0) return;
       }

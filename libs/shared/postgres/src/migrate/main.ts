@@ -11,7 +11,7 @@ import {
   setting,
   telemetrySettings,
 } from '@windlass/config';
-import { ExitCode, exitCodeOf } from '@windlass/errors';
+import { ExitCode, toExitCode } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { migrate, postgresTls } from './index.ts';
 
@@ -58,7 +58,7 @@ try {
 } catch (error) {
   log.error('migration_failed', { error });
   // Wrong settings have one code, whether we or the server noticed them. The Job doesn't retry it.
-  const exitCode = exitCodeOf(error);
+  const exitCode = toExitCode(error);
   process.exitCode = exitCode === ExitCode.Usage ? ExitCode.Failure : exitCode;
 }
 log.flush();

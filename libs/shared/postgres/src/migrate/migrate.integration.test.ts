@@ -210,7 +210,7 @@ $$;
   });
 });
 
-const exitOf = async (args: readonly string[], env: Readonly<Record<string, string>>) => {
+const runForExitCode = async (args: readonly string[], env: Readonly<Record<string, string>>) => {
   try {
     await promisify(execFile)(process.execPath, [command, ...args], {
       env: { ...plainEnv(), ...env },
@@ -228,14 +228,14 @@ describe('the command', { timeout }, () => {
       '20260101000000_first': '-- destructive: a test\nTRUNCATE nothing;\n',
     });
     const env = { DATABASE_URL: database.url, MIGRATIONS_DIR: path, LOG_FORMAT: 'json' };
-    expect((await exitOf(['--help'], {})).code).toBe(0);
-    expect((await exitOf([], {})).code).toBe(1);
-    expect((await exitOf(['--unknown'], env)).code).toBe(1);
-    expect((await exitOf([], env)).code).toBe(3);
-    const failed = await exitOf(['--allow-destructive'], env);
+    expect((await runForExitCode(['--help'], {})).code).toBe(0);
+    expect((await runForExitCode([], {})).code).toBe(1);
+    expect((await runForExitCode(['--unknown'], env)).code).toBe(1);
+    expect((await runForExitCode([], env)).code).toBe(3);
+    const failed = await runForExitCode(['--allow-destructive'], env);
     expect(failed).toMatchObject({ code: 3, output: expect.stringContaining('nothing') });
     const unreachableEnv = { ...env, DATABASE_URL: 'postgres://user:hidden@127.0.0.1:1/x' };
-    const unreachable = await exitOf([], unreachableEnv);
+    const unreachable = await runForExitCode([], unreachableEnv);
     expect(unreachable.code).toBe(4);
     expect(unreachable.output).not.toContain('hidden');
   });

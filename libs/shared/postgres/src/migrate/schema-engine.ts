@@ -64,7 +64,9 @@ export async function applyMigrations(
     const converted = convertError(cause);
     // In a script, a missing table is a mistake of the script.
     if (converted !== cause && findProblem(cause) !== problems.notMigrated) throw converted;
-    throw new WindlassError('conflict', `a migration failed: ${textOf(cause)}`, { cause });
+    throw new WindlassError('conflict', `a migration failed: ${getEngineMessage(cause)}`, {
+      cause,
+    });
   }
 }
 
@@ -105,7 +107,7 @@ function adapterFactory(
 }
 
 /** The engine's message ends with an internal stack trace. People only need the first part. */
-function textOf(error: unknown): string {
+function getEngineMessage(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text.split('\n   0: ')[0]?.trim() ?? text;
 }

@@ -47,13 +47,13 @@ export async function startBroker(): Promise<Broker> {
   const starts: Promise<Stoppable>[] = [];
   const start = async <Server extends Stoppable>(
     name: string,
-    launch: (options: ReturnType<typeof optionsOf>) => Promise<Server>,
+    launch: (options: ReturnType<typeof buildServerOptions>) => Promise<Server>,
   ): Promise<Server> => {
-    const server = launch(optionsOf(folder.path, name, stopping.signal));
+    const server = launch(buildServerOptions(folder.path, name, stopping.signal));
     starts.push(server);
     return server;
   };
-  const providers = answersOf(start);
+  const providers = createProviders(start);
   const token = randomBytes(16).toString('hex');
   const server = createServer((request, response) => {
     const [, given, question = ''] = (request.url ?? '').split('/');
@@ -65,7 +65,7 @@ export async function startBroker(): Promise<Broker> {
     server.listen({ host: '127.0.0.1', port: 0 }, resolve);
   });
   return {
-    url: `http://127.0.0.1:${portOf(server)}/${token}`,
+    url: `http://127.0.0.1:${getPort(server)}/${token}`,
     close: async () => {
       server.closeAllConnections();
       await new Promise((resolve) => {
@@ -85,10 +85,10 @@ export async function startBroker(): Promise<Broker> {
 }
 
 /** Each server is started only once, at the first question. A failed start isn't repeated. */
-function answersOf(
+function createProviders(
   start: <Server extends Stoppable>(
     name: string,
-    launch: (options: ReturnType<typeof optionsOf>) => Promise<Server>,
+    launch: (options: ReturnType<typeof buildServerOptions>) => Promise<Server>,
   ) => Promise<Server>,
 ): ReadonlyMap<string, () => Promise<unknown>> {
   const postgres = once(async () => ({ url: (await start('postgres', startPostgres)).url }));
@@ -107,7 +107,7 @@ function answersOf(
     debian,
     pgbouncer: once(async () => {
       const { url: serverUrl } = await debian();
-      const launch = (options: ReturnType<typeof optionsOf>) =>
+      const launch = (options: ReturnType<typeof buildServerOptions>) =>
         startPgBouncer({ ...options, serverUrl, poolMode: 'transaction' });
       return { url: (await start('pgbouncer', launch)).url };
     }),
@@ -115,7 +115,7 @@ function answersOf(
     kubernetes,
     kubedb: once(async () => {
       const { kubeconfigPath } = await kubernetes();
-      const launch = (options: ReturnType<typeof optionsOf>) =>
+      const launch = (options: ReturnType<typeof buildServerOptions>) =>
         startKubeDbStandIn({ ...options, kubeconfigPath, stepMs: kubeDbStepMs });
       await start('kubedb', launch);
       return { kubeconfigPath };
@@ -136,7 +136,7 @@ async function reply(response: ServerResponse, provide: () => Promise<unknown>):
   }
 }
 
-function portOf(server: Server): number {
+function getPort(server: Server): number {
   const address = server.address();
   assert(typeof address === 'object' && address !== null, 'the broker listens on a port');
   return address.port;
@@ -147,7 +147,7 @@ function once<Value>(make: () => Promise<Value>): () => Promise<Value> {
   return () => (made ??= make());
 }
 
-function optionsOf(folder: string, name: string, signal: AbortSignal) {
+function buildServerOptions(folder: string, name: string, signal: AbortSignal) {
   return {
     dataDir: join(folder, name),
     port: 0,

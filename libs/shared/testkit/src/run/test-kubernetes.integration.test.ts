@@ -38,7 +38,7 @@ async function deploy(name: string, labels: Record<string, string> = {}): Promis
   expect(response).toMatchObject({ status: 201 });
 }
 
-async function podsOf(name: string): Promise<WithFields<Pod, 'status'>[]> {
+async function listPods(name: string): Promise<WithFields<Pod, 'status'>[]> {
   const response = await requester.send(
     'GET',
     `/api/v1/namespaces/${kubernetes.namespace}/pods?labelSelector=app%3D${name}`,
@@ -50,7 +50,7 @@ async function podsOf(name: string): Promise<WithFields<Pod, 'status'>[]> {
 function untilContainer(name: string, expected: object): Promise<void> {
   return eventually(
     async () => {
-      const containers = (await podsOf(name)).map((pod) => pod.status.containerStatuses?.[0]);
+      const containers = (await listPods(name)).map((pod) => pod.status.containerStatuses?.[0]);
       expect(containers).toContainEqual(expect.objectContaining(expected));
     },
     { deadlineMs: rolloutDeadlineMs },
@@ -61,7 +61,7 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
   it('runs pods until they are ready, and serves their logs', async () => {
     await deploy('web');
     await untilContainer('web', { ready: true });
-    const [pod] = await podsOf('web');
+    const [pod] = await listPods('web');
     const logs = await requester.send(
       'GET',
       `/api/v1/namespaces/${kubernetes.namespace}/pods/${pod?.metadata.name}/log`,
@@ -78,7 +78,7 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
       state: { waiting: expect.objectContaining({ reason: 'CrashLoopBackOff' }) },
       lastState: { terminated: expect.objectContaining({ exitCode: 1 }) },
     });
-    expect(await podsOf('looping')).toHaveLength(1);
+    expect(await listPods('looping')).toHaveLength(1);
   });
 
   it("fails pods by KWOK's own stage", async () => {
@@ -112,7 +112,7 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
     await untilContainer('gone', { ready: true });
     const path = `/apis/apps/v1/namespaces/${kubernetes.namespace}/deployments/gone`;
     await requester.send('DELETE', path);
-    await eventually(async () => expect(await podsOf('gone')).toEqual([]), {
+    await eventually(async () => expect(await listPods('gone')).toEqual([]), {
       deadlineMs: rolloutDeadlineMs,
     });
     expect((await requester.send('GET', path)).status).toBe(404);

@@ -64,10 +64,10 @@ export async function testPostgres({
 
 async function findOpenSessions(url: string, name: string): Promise<readonly Session[]> {
   const deadline = performance.now() + sessionsCloseDeadlineMs;
-  let sessions = await sessionsOf(url, name);
+  let sessions = await listSessions(url, name);
   while (sessions.length > 0 && performance.now() < deadline) {
     await sleep(pollMs);
-    sessions = await sessionsOf(url, name);
+    sessions = await listSessions(url, name);
   }
   return sessions;
 }
@@ -88,7 +88,7 @@ type Session = {
   readonly query: string;
 };
 
-function sessionsOf(url: string, name: string): Promise<Session[]> {
+function listSessions(url: string, name: string): Promise<Session[]> {
   return queryOnce<Session>(
     url,
     `SELECT application_name, state, left(query, 200) AS query FROM pg_stat_activity

@@ -13,12 +13,12 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import {
   condaMarker,
   condaPrefix,
+  getInfraPart,
   type InfraPart,
   infraDir,
   infraModuleDir,
   listPrograms,
   type ProgramName,
-  partOf,
   pinnedParts,
 } from './pins.ts';
 import { errorCode } from './system-error.ts';
@@ -47,7 +47,7 @@ export function locateServers(env: NodeJS.ProcessEnv = process.env): ServerBinar
     throw new ServersMissingError(`WINDLASS_INFRA is "${source}"; it must be auto, path or built`);
   }
   const find = (name: ProgramName): string | null => {
-    const part = partOf(name);
+    const part = getInfraPart(name);
     const { conda } = pinnedParts[part];
     if (source === 'auto' && conda !== undefined) {
       const prefix = condaPrefix(conda, env);
@@ -76,7 +76,7 @@ export function locateServers(env: NodeJS.ProcessEnv = process.env): ServerBinar
 }
 
 function describeMissing(name: ProgramName, source: string): string {
-  const part = partOf(name);
+  const part = getInfraPart(name);
   if (part === 'postgres')
     return `PostgreSQL isn't installed: ${npmPackage} is missing; run npm ci`;
   if (source === 'path') return `WINDLASS_INFRA=path, but the PATH has no ${name}`;

@@ -66,7 +66,7 @@ export async function writeCertificates(dir: string, request: CertificateRequest
  * TLS options for a server, with a certificate from a folder. If mutual, clients need a certificate
  * too.
  */
-export function tlsOf(dir: string, name: string, options: { mutual: boolean }): ServerTls {
+export function getServerTls(dir: string, name: string, options: { mutual: boolean }): ServerTls {
   return {
     certificateFile: join(dir, `${name}.crt`),
     privateKeyFile: join(dir, `${name}.key`),

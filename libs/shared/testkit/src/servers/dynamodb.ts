@@ -52,7 +52,7 @@ async function startOnce(options: DynamodbOptions): Promise<RunningDynamodb> {
   const server = await startProcess({
     name: 'dynalite',
     command: process.execPath,
-    args: [program, ...argumentsOf(options, port)],
+    args: [program, ...buildArguments(options, port)],
     env: plainEnv(),
     workDir: options.dataDir,
     logFile: options.logFile,
@@ -71,7 +71,7 @@ async function startOnce(options: DynamodbOptions): Promise<RunningDynamodb> {
   return { url, port, process: server, stop: async () => void (await server.stop()) };
 }
 
-function argumentsOf(options: DynamodbOptions, port: number): string[] {
+function buildArguments(options: DynamodbOptions, port: number): string[] {
   const stepMs = String(options.tableStepMs ?? 0);
   const steps = ['createTableMs', 'updateTableMs', 'deleteTableMs'];
   const args = ['--host', '127.0.0.1', '--port', String(port)];

@@ -33,7 +33,7 @@ async function startOwner(): Promise<{ owner: ChildProcess; server: OwnedServer 
   return { owner, server };
 }
 
-function parentOf(pid: number): number {
+function getParentPid(pid: number): number {
   const parent = processParents().get(pid);
   if (parent === undefined) throw new Error(`process ${pid} has ended`);
   return parent;
@@ -53,7 +53,7 @@ describe('a keeper', { timeout }, () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     expect(tree.length).toBeGreaterThan(3);
-    const keeper = parentOf(server.pid);
+    const keeper = getParentPid(server.pid);
     owner.kill('SIGKILL');
     await expectGone([...tree, keeper]);
     expect(existsSync(server.folder)).toBe(false);
@@ -78,7 +78,7 @@ describe('a keeper', { timeout }, () => {
       durable: false,
     });
     const tree = processTree(server.process.pid);
-    const keeper = parentOf(server.process.pid);
+    const keeper = getParentPid(server.process.pid);
     process.kill(keeper, 'SIGTERM');
     process.kill(keeper, 'SIGINT');
     expect(await isFree(server.port)).toBe(false);
@@ -92,7 +92,7 @@ describe('a keeper', { timeout }, () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     await expect(killLeftovers(join(server.folder, 'data'))).rejects.toThrow(/is still in use/);
-    const keeper = parentOf(server.pid);
+    const keeper = getParentPid(server.pid);
     process.kill(keeper, 'SIGSTOP');
     owner.kill('SIGKILL');
     process.kill(keeper, 'SIGKILL');

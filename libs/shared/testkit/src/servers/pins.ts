@@ -94,7 +94,7 @@ export function listPrograms(part: InfraPart): readonly ProgramName[] {
   return programs[part];
 }
 
-export function partOf(program: ProgramName): InfraPart {
+export function getInfraPart(program: ProgramName): InfraPart {
   return required(
     infraParts.find((part) => listPrograms(part).includes(program)),
     `the part of ${program}`,

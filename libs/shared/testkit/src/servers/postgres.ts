@@ -70,17 +70,17 @@ async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
     ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
   ]);
   const password = readFileSync(passwordFile, 'utf8').trim();
-  const urlOf = (database: string) =>
+  const buildUrl = (database: string) =>
     `postgres://${postgresUserName}:${password}@127.0.0.1:${port}/${database}`;
   await whenReady({
     process: server,
     logOffset,
     deadlineMs: startDeadlineMs,
     signal: options.signal,
-    check: () => ensureDatabase(urlOf('postgres')),
+    check: () => ensureDatabase(buildUrl('postgres')),
   });
   const stop = async () => void (await server.stop());
-  return { url: urlOf(postgresDatabaseName), port, process: server, stop };
+  return { url: buildUrl(postgresDatabaseName), port, process: server, stop };
 }
 
 function baseSettings(port: number, walLevel = 'minimal'): Record<string, string | number> {

@@ -5,7 +5,7 @@ import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type TemporaryFolder, temporaryFolder } from '../run/folder.ts';
 import { ownServer } from '../run/own-server.ts';
-import { tlsOf, writeCertificates } from './certificates.ts';
+import { getServerTls, writeCertificates } from './certificates.ts';
 import { startNats } from './nats.ts';
 import { startPostgres } from './postgres.ts';
 
@@ -24,7 +24,7 @@ const pem = (name: string) => readFileSync(join(dir, name), 'utf8');
 
 describe('mutual TLS', () => {
   it('is required by NATS', async () => {
-    const own = await ownServer(startNats, { tls: tlsOf(dir, 'server', { mutual: true }) });
+    const own = await ownServer(startNats, { tls: getServerTls(dir, 'server', { mutual: true }) });
     const { url } = own.current();
     const tls = { caFile: join(dir, 'ca.crt') };
     // It closes the connection immediately, so the reason may get lost.
@@ -39,7 +39,9 @@ describe('mutual TLS', () => {
   });
 
   it('is supported by PostgreSQL', async () => {
-    const own = await ownServer(startPostgres, { tls: tlsOf(dir, 'server', { mutual: true }) });
+    const own = await ownServer(startPostgres, {
+      tls: getServerTls(dir, 'server', { mutual: true }),
+    });
     const client = new Client({
       connectionString: own.current().url,
       ssl: { ca: pem('ca.crt'), cert: pem('app.crt'), key: pem('app.key') },

@@ -14,6 +14,6 @@ export {
   openRecordLog,
   type RecordLog,
   type StoredRecord,
-  storedRecordOf,
+  toStoredRecord,
 } from './stored-records.ts';
 export { streamMessages } from './stream-messages.ts';

@@ -71,7 +71,7 @@ export async function startLeaseConsumer({
       // The last line may be incomplete.
       .slice(0, -1)
       .filter((line) => line.includes(`"${message}"`))
-      .map(entryOf);
+      .map(parseLogEntry);
   const get = async (path: string) => {
     const url: unknown = entries('listening')[0]?.['url'];
     assert(typeof url === 'string', `${worker} does not listen yet: ${output()}`);
@@ -94,17 +94,17 @@ export async function startLeaseConsumer({
         // Rejects before it listens.
         check: () => isReady().catch(() => false),
       }),
-    metric: async (name, labels = {}) => sumOf(await metrics(), `windlass_${name}`, labels),
+    metric: async (name, labels = {}) => sumMetric(await metrics(), `windlass_${name}`, labels),
     metrics,
   };
 }
 
-function entryOf(line: string): Readonly<Record<string, unknown>> {
+function parseLogEntry(line: string): Readonly<Record<string, unknown>> {
   const parsed: Readonly<Record<string, unknown>> = JSON.parse(line);
   return parsed;
 }
 
-function sumOf(metrics: string, name: string, labels: Labels): number {
+function sumMetric(metrics: string, name: string, labels: Labels): number {
   const matchers = Object.entries(labels).map(([label, value]) => `${label}="${value}"`);
   return metrics
     .split('\n')

@@ -61,7 +61,7 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
     const stored: StoredRecord[] = [];
     if (total === 0) return stored;
     for await (const message of streamMessages(connection, stream)) {
-      stored.push(storedRecordOf(message));
+      stored.push(toStoredRecord(message));
       if (stored.length >= total) break;
     }
     assert(stored.length >= total, `read only ${stored.length} of ${total} records`);
@@ -79,7 +79,7 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
   };
 }
 
-export function storedRecordOf(message: JsMsg): StoredRecord {
+export function toStoredRecord(message: JsMsg): StoredRecord {
   const headers = Object.fromEntries(
     (message.headers?.keys() ?? []).map((name) => [name, message.headers?.get(name) ?? '']),
   );

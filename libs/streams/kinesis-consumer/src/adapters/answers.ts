@@ -8,7 +8,7 @@ export async function catchFailures<Outcome extends { readonly kind: string }>(
 ): Promise<Outcome | Unavailable> {
   const outcome = await caught(call);
   if (!isFailure(outcome)) return outcome;
-  const reason = `${outcome.tableName}: ${problemOf(outcome)}`;
+  const reason = `${outcome.tableName}: ${describeDynamodbFailure(outcome)}`;
   const isMissing = outcome.kind === 'table-missing';
   return { kind: 'unavailable', reason, ...(isMissing ? { isMissing } : {}) };
 }
@@ -26,7 +26,7 @@ export async function caught<Outcome>(
 }
 
 /** What went wrong, including the missing permission if that is the reason. */
-export function problemOf(failure: DynamodbFailure): string {
+export function describeDynamodbFailure(failure: DynamodbFailure): string {
   return failure.kind === 'access-denied' ? `${failure.kind}, ${failure.reason}` : failure.kind;
 }
 

@@ -30,7 +30,7 @@ function claimed(
   const reported: string[] = [];
   const claim = tableClaim({
     directory: { streamName: 'orders', describe: () => Promise.resolve(described) },
-    leases: { tableName: 'app', scan: () => Promise.resolve(scanOf(leaseKeys)) },
+    leases: { tableName: 'app', scan: () => Promise.resolve(fakeScan(leaseKeys)) },
     leasesSince: new Date(leasesSince),
     metadata: {
       tableName: 'app-metadata',
@@ -46,7 +46,7 @@ function claimed(
   return { respond: claim(), onRetention: reported, written };
 }
 
-function scanOf(leaseKeys: readonly string[]) {
+function fakeScan(leaseKeys: readonly string[]) {
   const fields = { checkpoint: trimHorizon, parentShardIds: [] };
   const range = { startingHashKey: '0', endingHashKey: '1' };
   const leases: readonly Lease[] = leaseKeys.map((leaseKey) =>

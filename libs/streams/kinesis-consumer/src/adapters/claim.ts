@@ -41,7 +41,8 @@ export function tableClaim(deps: ClaimDeps): Claim {
     const createdAt = scanned.leases.length > 0 ? (leasesSince?.toISOString() ?? null) : null;
     const claimed = await catchFailures(() => metadata.claim({ ...own.value, createdAt }));
     if (claimed.kind === 'done') return ok(null);
-    if (claimed.kind === 'conflict') return ok(problemOf(metadata, claimed.current, own.value));
+    if (claimed.kind === 'conflict')
+      return ok(describeMismatch(metadata, claimed.current, own.value));
     return fail(claimed);
   };
 }
@@ -61,13 +62,13 @@ async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavail
   return ok({ stream: directory.streamName, streamCreatedAt: null });
 }
 
-function problemOf(
+function describeMismatch(
   { tableName }: Pick<MetadataTable, 'tableName'>,
   theirs: StreamIdentity,
   own: StreamIdentity,
 ): string | null {
   const isSame =
-    isArn(theirs) === isArn(own) ? theirs.stream === own.stream : nameOf(theirs) === nameOf(own);
+    isArn(theirs) === isArn(own) ? theirs.stream === own.stream : getName(theirs) === getName(own);
   if (!isSame)
     return `the table ${tableName} is for ${theirs.stream}, not for ${own.stream}: ${otherName}`;
   const [before, now] = [theirs.streamCreatedAt, own.streamCreatedAt];
@@ -80,6 +81,6 @@ function isArn({ stream }: StreamIdentity): boolean {
   return stream.startsWith('arn:');
 }
 
-function nameOf({ stream }: StreamIdentity): string {
+function getName({ stream }: StreamIdentity): string {
   return stream.slice(stream.lastIndexOf('/') + 1);
 }

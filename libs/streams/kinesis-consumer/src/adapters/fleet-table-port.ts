@@ -1,7 +1,7 @@
 /** Adapts the metadata table of @windlass/lease-table to the port of the worker. */
 import { fail, ok } from '@windlass/base';
 import type { MetadataTable } from '@windlass/lease-table';
-import { ordinalOf, type WorkerStatus } from '@windlass/stream-model';
+import { parseOrdinal, type WorkerStatus } from '@windlass/stream-model';
 import type { FleetTable } from '../ports/index.ts';
 import { catchFailures, caught } from './answers.ts';
 
@@ -58,7 +58,7 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
       const other = sent.kind === 'conflict' ? sent.current : null;
       if (other !== null && other.instanceId >= instanceId) return ok('replaced');
     }
-    const info = { updatedBy: workerId, ordinal: ordinalOf(workerId), version };
+    const info = { updatedBy: workerId, ordinal: parseOrdinal(workerId), version };
     const row = { ...status, ...info, updatedAt: timestamp(options) };
     const written = await caught(() => table.saveWorker(row));
     if (written.kind === 'unavailable') return fail(written);

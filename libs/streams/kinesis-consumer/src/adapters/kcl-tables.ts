@@ -5,13 +5,13 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 import {
+  buildKclLayout,
   type Dynamodb,
   type DynamodbFailure,
   detectKclLayout,
   type KclLayout,
   type LeaderWritten,
   type LeaseTableView,
-  layoutOf,
   openLeaderLock,
   removeSilentWorkerMetrics,
   removeWorkerMetrics,
@@ -61,7 +61,7 @@ type Found = Pick<LeaseTableView, 'kclClientVersion' | 'leader' | 'workerMetrics
 /** Resolves when the layout is known, or the check has failed. */
 export async function openKclTables(options: KclTablesOptions): Promise<KclTables> {
   const { application, dynamodb, failed, time } = options;
-  let layout = layoutOf(application, 'complete');
+  let layout = buildKclLayout(application, 'complete');
   let layoutCheckedMs = 0;
   let older: Found = nothing;
   let olderReadMs: number | null = null;
@@ -87,10 +87,10 @@ export async function openKclTables(options: KclTablesOptions): Promise<KclTable
     rows: async (view) => {
       const nowMs = time.monotonicMs();
       if (nowMs - layoutCheckedMs >= layoutMs) await detect();
-      if (layout.kind === 'single-table') return rowsOf(view, false);
+      if (layout.kind === 'single-table') return toKclRows(view, false);
       if (olderReadMs === null || nowMs - olderReadMs >= olderRowsMs) await readOlder();
       const isMoving = layout.leaderPlaces.length > 1;
-      return rowsOf(isMoving ? together(view, older) : older, true);
+      return toKclRows(isMoving ? together(view, older) : older, true);
     },
   };
 }
@@ -119,7 +119,10 @@ function together(view: Found, older: Found): Found {
   };
 }
 
-function rowsOf({ kclClientVersion, leader, workerMetrics }: Found, hasTables: boolean): KclRows {
+function toKclRows(
+  { kclClientVersion, leader, workerMetrics }: Found,
+  hasTables: boolean,
+): KclRows {
   const hasRows = kclClientVersion !== null || leader !== null || workerMetrics.length > 0;
   return {
     workers: workerMetrics,

@@ -18,13 +18,17 @@ const [grandparent, parent, child] = ['shardId-00', 'shardId-01', 'shardId-02'] 
 
 it('an unreadable row counts as an unfinished shard: its children wait, and no lease is created again', async () => {
   const reported: string[] = [];
-  const leases = await scanned([leaseOf(child, parent)], reported, [
+  const leases = await scanned([buildLease(child, parent)], reported, [
     { rowKey: parent, attribute: 'checkpoint', message: 'must be a string' },
     { rowKey: 'Leader', attribute: 'leaseDuration', message: 'is missing' },
   ]);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([parent, child]);
   expect(runnable(leases)).toEqual([]);
-  const shards = [shardOf(grandparent, null, '9'), shardOf(parent, grandparent, '9'), openChild];
+  const shards = [
+    buildShard(grandparent, null, '9'),
+    buildShard(parent, grandparent, '9'),
+    openChild,
+  ];
   const missing = leasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
   expect(missing).toEqual({ ok: true, value: [] });
   expect(reported).toEqual([
@@ -36,7 +40,7 @@ it('an unreadable row counts as an unfinished shard: its children wait, and no l
 it('an unreadable row is not deleted after the retention period, and does not block others', async () => {
   const problem = { rowKey: grandparent, attribute: 'checkpoint', message: 'must be a string' };
   const leases = await scanned(
-    [leaseOf(parent, grandparent), leaseOf(child, parent)],
+    [buildLease(parent, grandparent), buildLease(child, parent)],
     [],
     [problem],
   );
@@ -44,15 +48,15 @@ it('an unreadable row is not deleted after the retention period, and does not bl
 });
 
 it('if all rows are readable, a child is read when its parent is finished', async () => {
-  const finished = { ...leaseOf(parent, grandparent), checkpoint: shardEnd };
-  const leases = await scanned([finished, leaseOf(child, parent)], [], []);
+  const finished = { ...buildLease(parent, grandparent), checkpoint: shardEnd };
+  const leases = await scanned([finished, buildLease(child, parent)], [], []);
   expect(runnable(leases).map(({ leaseKey }) => leaseKey)).toEqual([child]);
 });
 
 it('leases of a KCL application with several streams are ignored, and not deleted', async () => {
   const reported: string[] = [];
-  const alien = leaseOf(`123456789012:orders:1700000000:${parent}`, grandparent);
-  const leases = await scanned([alien, leaseOf(child, parent)], reported, []);
+  const alien = buildLease(`123456789012:orders:1700000000:${parent}`, grandparent);
+  const leases = await scanned([alien, buildLease(child, parent)], reported, []);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([child]);
   expect(reported).toHaveLength(1);
 });
@@ -73,7 +77,7 @@ async function scanned(
   return scan.value.leases;
 }
 
-function leaseOf(leaseKey: string, parentShardId: string): Lease {
+function buildLease(leaseKey: string, parentShardId: string): Lease {
   const range = { startingHashKey: '0', endingHashKey: `${2n ** 128n - 1n}` };
   return unownedLease({
     leaseKey,
@@ -83,7 +87,7 @@ function leaseOf(leaseKey: string, parentShardId: string): Lease {
   });
 }
 
-function shardOf(shardId: string, parentShardId: string | null, end: string | null): Shard {
+function buildShard(shardId: string, parentShardId: string | null, end: string | null): Shard {
   return {
     shardId,
     parentShardId,
@@ -95,4 +99,4 @@ function shardOf(shardId: string, parentShardId: string | null, end: string | nu
   };
 }
 
-const openChild = shardOf(child, parent, null);
+const openChild = buildShard(child, parent, null);

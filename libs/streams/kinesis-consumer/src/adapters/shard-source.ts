@@ -49,7 +49,7 @@ export function shardSource(
 ): ShardSource {
   const { signal } = deps;
   return {
-    ...readersOf(connection, directory, deps),
+    ...createReaders(connection, directory, deps),
     serviceMs: connection.serviceMs,
     list: oneAtATime(async () => {
       const listed = await directory.listShards({ deadlineMs: listDeadlineMs, signal });
@@ -61,7 +61,7 @@ export function shardSource(
   };
 }
 
-function readersOf(
+function createReaders(
   connection: KinesisConnection,
   directory: StreamDirectory,
   { application, retrieval, signal }: RetrievalDeps,

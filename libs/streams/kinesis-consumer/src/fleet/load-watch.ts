@@ -75,7 +75,7 @@ export class LoadWatch {
     return nowMs - this.#calmSinceMs >= restAfterMs;
   }
 
-  viewOf(leaseKey: string): Pick<LeaseView, 'isRested' | 'settledOwner' | 'throughputKBps'> {
+  getLoad(leaseKey: string): Pick<LeaseView, 'isRested' | 'settledOwner' | 'throughputKBps'> {
     const watched = this.#leases.get(leaseKey);
     return {
       throughputKBps: watched?.kbps ?? null,

@@ -21,9 +21,9 @@ import { ShardSync } from './shard-sync.ts';
 describe('a view of the fleet', () => {
   it('decides about expiry by the time of the read, not by the current time', () => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
-    const owned = leaseOf('shardId-000000000000', { owner: 'other' });
+    const owned = buildLease('shardId-000000000000', { owner: 'other' });
     view.sawLeases([owned], 1_000);
-    view.sawWorkers([rowOf('other')], 1_000);
+    view.sawWorkers([buildWorkerRow('other')], 1_000);
     expect(view.isExpired(owned, 5_000)).toBe(false);
     expect(view.isExpired(owned, 11_000)).toBe(true);
   });
@@ -31,9 +31,9 @@ describe('a view of the fleet', () => {
   it('gives a live worker time if its row is suddenly missing, but not one that was stopping', () => {
     const isExpired = (state: WorkerStatus['state'], readMs: number) => {
       const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
-      const owned = leaseOf('shardId-000000000000', { owner: 'other' });
+      const owned = buildLease('shardId-000000000000', { owner: 'other' });
       view.sawLeases([owned], 0);
-      view.sawWorkers([{ ...rowOf('other'), heartbeat: 8, state }], 20_000);
+      view.sawWorkers([{ ...buildWorkerRow('other'), heartbeat: 8, state }], 20_000);
       view.sawWorkers([], 21_000);
       return view.isExpired(owned, readMs);
     };
@@ -47,13 +47,13 @@ describe('a view of the fleet', () => {
     [shardEnd, false],
   ])('expects renewals of a lease with the checkpoint %j: %s', (checkpoint, isLate) => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'lease' });
-    view.sawLeases([leaseOf('shardId-000000000000', { owner: 'other', checkpoint })], 0);
+    view.sawLeases([buildLease('shardId-000000000000', { owner: 'other', checkpoint })], 0);
     expect(view.isAnybodyLate(9_000)).toBe(isLate);
   });
 
   it('counts a worker as long dead after ten failover times, but never itself', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
-    view.sawWorkers([rowOf('me'), rowOf('other')], 0);
+    view.sawWorkers([buildWorkerRow('me'), buildWorkerRow('other')], 0);
     expect(view.listAbandonedWorkers(9_999)).toEqual([]);
     expect(view.listAbandonedWorkers(10_000).map(({ workerId }) => workerId)).toEqual(['other']);
   });
@@ -75,7 +75,7 @@ describe('a coordinator', () => {
       new Coordinator({
         worker,
         time: time.process().time,
-        table: { ...new FleetModel(1, 1).tables.fleetTable(linkOf()), ...table },
+        table: { ...new FleetModel(1, 1).tables.fleetTable(createLink()), ...table },
         maxLeases: 'dynamic',
         serviceMs,
       });
@@ -94,7 +94,7 @@ describe('a fixed maximum', () => {
   it('is written again if it has changed, even if shards and workers have not', async () => {
     const time = new VirtualTime();
     const coordinate: FleetTable['coordinate'] = (_before, after) => Promise.resolve(ok(after));
-    const table = { ...new FleetModel(1, 1).tables.fleetTable(linkOf()), coordinate };
+    const table = { ...new FleetModel(1, 1).tables.fleetTable(createLink()), coordinate };
     const started = (maxLeases: number) =>
       new Coordinator({ worker: 'me', time: time.process().time, table, maxLeases, serviceMs });
     const before = await started(20).agree(null, 30, 3, true);
@@ -110,7 +110,7 @@ describe('a deleted coordinator row', () => {
     const self = { worker: 'me', maxLeases: 'dynamic' } as const;
     const deps = { ...self, time: time.process().time, serviceMs };
     const coordinate: FleetTable['coordinate'] = (_before, after) => Promise.resolve(ok(after));
-    const table = { ...new FleetModel(1, 1).tables.fleetTable(linkOf()), coordinate };
+    const table = { ...new FleetModel(1, 1).tables.fleetTable(createLink()), coordinate };
     const coordinator = new Coordinator({ ...deps, table });
     const first = await coordinator.agree(null, 30, 3, true);
     await time.pass(60_000);
@@ -121,7 +121,7 @@ describe('a deleted coordinator row', () => {
 describe('a new coordinator row', () => {
   it('has the time of Kinesis, because the clock of a worker may be ahead', async () => {
     const { time } = new VirtualTime().process();
-    const table = new FleetModel(1, 1).tables.fleetTable(linkOf());
+    const table = new FleetModel(1, 1).tables.fleetTable(createLink());
     const coordinate: FleetTable['coordinate'] = (_before, after) => Promise.resolve(ok(after));
     const coordinator = new Coordinator({
       worker: 'me',
@@ -144,10 +144,10 @@ describe('shard sync', () => {
     fleet.stream.split(open?.shardId ?? '');
     // The split shard is finished and its lease deleted, but the list still shows it as open.
     const leases = fleet.stream.open.map(({ shardId, parentShardId }) =>
-      leaseOf(shardId, { parentShardIds: parentShardId === null ? [] : [parentShardId] }),
+      buildLease(shardId, { parentShardIds: parentShardId === null ? [] : [parentShardId] }),
     );
     const time = fleet.time.process().time;
-    const table = fleet.tables.leaseTable(linkOf(), 'me');
+    const table = fleet.tables.leaseTable(createLink(), 'me');
     const sync = new ShardSync({
       ports: {
         time,
@@ -181,8 +181,8 @@ describe('missing leases', () => {
 
   it('of parents: a child without its parent only counts from the second scan on', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
-    const child = leaseOf('child', { parentShardIds: ['parent'] });
-    const parent = leaseOf('parent', {});
+    const child = buildLease('child', { parentShardIds: ['parent'] });
+    const parent = buildLease('parent', {});
     view.sawLeases([child], 0);
     expect(view.readable).toEqual([]);
     view.sawLeases([child, parent], 1_000);
@@ -203,11 +203,11 @@ describe('a finished lease that is no longer needed', () => {
     fleet.stream.split(open?.shardId ?? '');
     // The split shard has expired, and its children are being read.
     const shards = fleet.stream.shards.filter(({ shardId }) => shardId !== open?.shardId);
-    const parent = leaseOf(open?.shardId ?? '', { checkpoint: shardEnd });
+    const parent = buildLease(open?.shardId ?? '', { checkpoint: shardEnd });
     const leases = [
       parent,
       ...shards.map(({ parentShardId, shardId }) =>
-        leaseOf(shardId, {
+        buildLease(shardId, {
           checkpoint: { sequenceNumber: '5000', subSequenceNumber: 0 },
           parentShardIds: parentShardId === null ? [] : [parentShardId],
         }),
@@ -238,7 +238,7 @@ describe('a finished lease that is no longer needed', () => {
   });
 });
 
-function linkOf() {
+function createLink() {
   return new FleetModel(1, 1).start('any').links.tables;
 }
 
@@ -248,12 +248,12 @@ function never(): never {
   throw new Error('not in this test');
 }
 
-function rowOf(workerId: string): WorkerStatus {
+function buildWorkerRow(workerId: string): WorkerStatus {
   const counts = { shardCount: 1, workerCount: 1, maxLeasesPerWorker: 1, leasesHeld: 0 };
   return { workerId, heartbeat: 1, state: 'live', instanceId: '1', ...counts };
 }
 
-function leaseOf(leaseKey: string, fields: Partial<Lease>): Lease {
+function buildLease(leaseKey: string, fields: Partial<Lease>): Lease {
   return {
     leaseKey,
     owner: null,

@@ -23,7 +23,7 @@ async function halfEach() {
 
 describe('a fleet without KCL', () => {
   it('writes nothing for KCL, and scans the leases only once per read', async () => {
-    const fleet = fleetOf(6, 2);
+    const fleet = startFleet(6, 2);
     await fleet.time.pass(10_000);
     fleet.tables.scans = 0;
     await fleet.time.pass(60_000);
@@ -43,7 +43,7 @@ describe('our workers next to KCL 3.x', () => {
     const fleet = new FleetModel(12, 2);
     const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
     await fleet.time.pass(60_000);
-    expect(ownersOf(fleet)).toEqual({ 'kcl-a': 6, 'kcl-b': 6 });
+    expect(countByOwner(fleet)).toEqual({ 'kcl-a': 6, 'kcl-b': 6 });
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => fleet.tables.kcl.metrics.size === 4, 40_000);
     await fleet.time.until(() => isBalanced(fleet, 3), 120_000);
@@ -54,7 +54,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('keep more than their share until its leader moves leases', async () => {
-    const fleet = fleetOf(12, 1);
+    const fleet = startFleet(12, 1);
     await fleet.time.until(() => isBalanced(fleet, 12), 10_000);
     const kcl = fleet.startKcl('kcl-a', '3.x');
     await fleet.time.until(() => fleet.tables.kcl.metrics.has('worker-0'), 10_000);
@@ -79,7 +79,7 @@ describe('our workers next to KCL 3.x', () => {
       await fleet.time.pass(30_000);
     }
     await fleet.time.pass(deadMs);
-    expect(ownersOf(fleet)).toEqual({ 'worker-0': 6, 'worker-1': 6 });
+    expect(countByOwner(fleet)).toEqual({ 'worker-0': 6, 'worker-1': 6 });
     expect(fleet.tables.kcl.lock?.ownerName).toBe('worker-0');
     expect([...fleet.tables.kcl.metrics.keys()]).toEqual([]);
     await put(fleet, 200);
@@ -101,7 +101,7 @@ describe('our workers next to KCL 3.x', () => {
     await fleet.time.pass(firstRenewalMs);
     for (const each of kcl) each.pauseLeading();
     kcl[0]?.kill();
-    await fleet.time.until(() => !('kcl-a' in ownersOf(fleet)), 15_000);
+    await fleet.time.until(() => !('kcl-a' in countByOwner(fleet)), 15_000);
     const [one = 0, other = 0] = Object.values(fleet.counts());
     expect([Math.min(one, other), Math.max(one, other)]).toEqual([4, 5]);
   });
@@ -179,7 +179,7 @@ describe('our workers next to KCL 3.x', () => {
     dead?.stop();
     await fleet.time.until(() => !fleet.tables.kcl.metrics.has(dead?.name ?? ''), 20_000);
     await fleet.time.pass(60_000);
-    expect(Object.keys(ownersOf(fleet))).not.toContain(dead?.name);
+    expect(Object.keys(countByOwner(fleet))).not.toContain(dead?.name);
     expect(fleet.tables.kcl.metrics.has(other?.name ?? '')).toBe(true);
   });
 
@@ -230,9 +230,9 @@ describe('our workers next to KCL 3.x', () => {
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => isBalanced(fleet, 4), 120_000);
     await stopped(fleet, fleet.workers.get('worker-0'));
-    expect(ownersOf(fleet)).toMatchObject({ 'kcl-a': 4, 'worker-1': 8 });
+    expect(countByOwner(fleet)).toMatchObject({ 'kcl-a': 4, 'worker-1': 8 });
     await stopped(fleet, fleet.workers.get('worker-1'));
-    expect(ownersOf(fleet)).toEqual({ 'kcl-a': 12 });
+    expect(countByOwner(fleet)).toEqual({ 'kcl-a': 12 });
     await fleet.time.until(() => kcl.holdings === 12, 5_000);
     expect([...fleet.tables.kcl.metrics.keys()]).toEqual(['kcl-a']);
     await put(fleet, 100);
@@ -241,7 +241,7 @@ describe('our workers next to KCL 3.x', () => {
 
 describe('our workers next to KCL 2.x', () => {
   it('let it steal its share, and take all leases back when it is gone', async () => {
-    const fleet = fleetOf(12, 2);
+    const fleet = startFleet(12, 2);
     await fleet.time.pass(5_000);
     const kcl = fleet.startKcl('old', '2.x');
     await fleet.time.until(() => kcl.holdings === 4, 240_000);
@@ -265,7 +265,7 @@ describe('our workers next to KCL 2.x', () => {
     await fleet.time.until(() => later.holdings > 0, 120_000);
     await fleet.time.pass(10_000);
     await stopped(fleet, ours);
-    const owners = Object.keys(ownersOf(fleet)).toSorted();
+    const owners = Object.keys(countByOwner(fleet)).toSorted();
     expect(owners).toEqual(['newer', 'nobody']);
     await fleet.time.until(() => later.holdings === 6, 25_000);
   });
@@ -273,14 +273,14 @@ describe('our workers next to KCL 2.x', () => {
 
 describe('renewal by heartbeats', () => {
   it('changes to separate renewals as soon as there is a KCL worker, and reports it', async () => {
-    const fleet = fleetOf(4, 1, { renewal: 'worker' });
+    const fleet = startFleet(4, 1, { renewal: 'worker' });
     const old = fleet.startKcl('kcl-a', '3.x');
     await fleet.time.pass(30_000);
     const before = fleet.tables.leaseWrites.get('shardId-000000000000') ?? 0;
     await fleet.time.pass(20_000);
     const writes = (fleet.tables.leaseWrites.get('shardId-000000000000') ?? 0) - before;
     expect(writes).toBeGreaterThanOrEqual(5);
-    const reported = eventsOf(fleet).findLast(({ kind }) => kind === 'kcl-workers-changed');
+    const reported = listEvents(fleet).findLast(({ kind }) => kind === 'kcl-workers-changed');
     expect(reported).toMatchObject({ workers: ['kcl-a'], isRenewalUnfit: true });
     old.kill();
     await fleet.time.pass(deadMs);
@@ -290,7 +290,7 @@ describe('renewal by heartbeats', () => {
   });
 });
 
-function fleetOf(
+function startFleet(
   shards: number,
   workers: number,
   settings: Partial<ConsumerSettings> = {},
@@ -315,7 +315,7 @@ async function put(fleet: FleetModel, count: number): Promise<void> {
   await fleet.time.until(() => fleet.stored().length === before + count, 30_000);
 }
 
-function ownersOf(fleet: FleetModel): Readonly<Record<string, number>> {
+function countByOwner(fleet: FleetModel): Readonly<Record<string, number>> {
   const counts = new Map<string, number>();
   for (const lease of fleet.tables.leases.values()) {
     const owner = currentOwner(lease) ?? 'nobody';
@@ -328,17 +328,17 @@ function isBalanced(fleet: FleetModel, each: number): boolean {
   return Object.values(fleet.counts()).every((count) => count === each);
 }
 
-function eventsOf(fleet: FleetModel) {
+function listEvents(fleet: FleetModel) {
   return [...fleet.workers.values()].flatMap(({ events }) => events);
 }
 
 function kinds(fleet: FleetModel, kind: string): number {
-  return eventsOf(fleet).filter((event) => event.kind === kind).length;
+  return listEvents(fleet).filter((event) => event.kind === kind).length;
 }
 
 /** Handovers that our workers started, to balance the leases. */
 function balances(fleet: FleetModel): number {
-  return eventsOf(fleet).filter(
+  return listEvents(fleet).filter(
     (event) => event.kind === 'lease-handed-over' && event.reason !== 'asked',
   ).length;
 }

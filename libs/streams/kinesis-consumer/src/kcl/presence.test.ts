@@ -73,7 +73,7 @@ describe('worker metrics', () => {
 });
 
 describe('leases', () => {
-  const leaseOf = (owner: string, counter: number, more: Partial<Lease> = {}): Lease => ({
+  const buildLease = (owner: string, counter: number, more: Partial<Lease> = {}): Lease => ({
     ...unownedLease({
       leaseKey: 'shardId-000000000000',
       checkpoint: trimHorizon,
@@ -88,29 +88,29 @@ describe('leases', () => {
 
   it('whose counters change in two scans have a live owner; one change is not enough', () => {
     const { reconcile } = presence();
-    reconcile(0, {}, [leaseOf('kcl', 5)]);
-    expect(reconcile(1_000, {}, [leaseOf('kcl', 6)])).toEqual([]);
-    expect(reconcile(2_000, {}, [leaseOf('kcl', 6)])).toEqual([]);
-    expect(reconcile(4_000, {}, [leaseOf('kcl', 7)])).toEqual(['kcl']);
-    expect(reconcile(33_999, {}, [leaseOf('kcl', 7)])).toEqual(['kcl']);
-    expect(reconcile(34_000, {}, [leaseOf('kcl', 7)])).toEqual([]);
+    reconcile(0, {}, [buildLease('kcl', 5)]);
+    expect(reconcile(1_000, {}, [buildLease('kcl', 6)])).toEqual([]);
+    expect(reconcile(2_000, {}, [buildLease('kcl', 6)])).toEqual([]);
+    expect(reconcile(4_000, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
+    expect(reconcile(33_999, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
+    expect(reconcile(34_000, {}, [buildLease('kcl', 7)])).toEqual([]);
   });
 
   it('that get a new owner, or belong to our own workers, do not count', () => {
     const { reconcile } = presence();
     for (let at = 0; at < 20; at += 1) {
-      const leases = [leaseOf(at % 2 === 0 ? 'one' : 'other', at)];
+      const leases = [buildLease(at % 2 === 0 ? 'one' : 'other', at)];
       expect(reconcile(at * 1_000, {}, leases)).toEqual([]);
     }
     for (let at = 20; at < 40; at += 1) {
-      expect(reconcile(at * 1_000, {}, [leaseOf('ours-2', at)])).toEqual([]);
+      expect(reconcile(at * 1_000, {}, [buildLease('ours-2', at)])).toEqual([]);
     }
   });
 
   it('count for their old owner during a handover', () => {
     const { reconcile } = presence();
     for (let at = 0; at < 3; at += 1) {
-      reconcile(at * 1_000, {}, [leaseOf('next', at, { checkpointOwner: 'old' })]);
+      reconcile(at * 1_000, {}, [buildLease('next', at, { checkpointOwner: 'old' })]);
     }
     expect(reconcile(3_000, {}, [])).toEqual(['old']);
   });

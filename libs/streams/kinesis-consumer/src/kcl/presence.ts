@@ -94,7 +94,7 @@ export class KclPresence {
   }
 
   /** Who gets the lease number `at` of a worker that can't keep its leases. null if nobody does. */
-  receiverOf(at: number): string | null {
+  pickReceiver(at: number): string | null {
     const { receivers } = this;
     return receivers[at % Math.max(1, receivers.length)] ?? null;
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { positionOf, readUntilOf } from './positions.ts';
+import { computeReadUntil, computeStartPosition } from './positions.ts';
 
-const placeOf = (sequenceNumber: string) => ({ sequenceNumber, subSequenceNumber: 0 });
+const toPosition = (sequenceNumber: string) => ({ sequenceNumber, subSequenceNumber: 0 });
 const hourMs = 3_600_000;
 const beginnings = {
   initial: { kind: 'trim-horizon' },
@@ -10,24 +10,24 @@ const beginnings = {
 } as const;
 
 describe('the position where reading continues', () => {
-  const readUntil = { checkpoint: placeOf('42'), ms: hourMs };
+  const readUntil = { checkpoint: toPosition('42'), ms: hourMs };
 
   it('is a minute before the time until which there were no records', () => {
-    const position = positionOf({ checkpoint: placeOf('42'), readUntil }, beginnings);
+    const position = computeStartPosition({ checkpoint: toPosition('42'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-timestamp', timestampMs: hourMs - 60_000 });
   });
 
   it('is the checkpoint if somebody else has written it, such as KCL or an operator', () => {
-    const position = positionOf({ checkpoint: placeOf('7'), readUntil }, beginnings);
+    const position = computeStartPosition({ checkpoint: toPosition('7'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-sequence', sequenceNumber: '7' });
   });
 
   it('is never before the start of the application, with LATEST', () => {
     const lease = {
-      checkpoint: placeOf('LATEST'),
-      readUntil: { ...readUntil, checkpoint: placeOf('LATEST') },
+      checkpoint: toPosition('LATEST'),
+      readUntil: { ...readUntil, checkpoint: toPosition('LATEST') },
     };
-    const position = positionOf(lease, { ...beginnings, beganMs: hourMs - 10_000 });
+    const position = computeStartPosition(lease, { ...beginnings, beganMs: hourMs - 10_000 });
     expect(position).toEqual({ kind: 'at-timestamp', timestampMs: hourMs - 10_000 });
   });
 });
@@ -36,24 +36,24 @@ describe('a time in the future', () => {
   const [ms, serviceMs] = [3 * hourMs, 2 * hourMs];
 
   it('is ignored as the time until which a shard was quiet', () => {
-    const readUntil = { checkpoint: placeOf('42'), ms };
-    const position = positionOf({ checkpoint: placeOf('42'), readUntil }, beginnings);
+    const readUntil = { checkpoint: toPosition('42'), ms };
+    const position = computeStartPosition({ checkpoint: toPosition('42'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-sequence', sequenceNumber: '42' });
   });
 
   it('is ignored as the start of the application: the clock of a worker was ahead', () => {
-    const lease = { checkpoint: placeOf('LATEST'), readUntil: null };
-    const position = positionOf(lease, { ...beginnings, beganMs: ms });
+    const lease = { checkpoint: toPosition('LATEST'), readUntil: null };
+    const position = computeStartPosition(lease, { ...beginnings, beganMs: ms });
     expect(position).toEqual({ kind: 'at-timestamp', timestampMs: serviceMs });
   });
 });
 
 describe('the time until which a shard was quiet', () => {
   it.each([
-    ['a record has just arrived', placeOf('42'), hourMs, hourMs - 59_000],
-    ['Kinesis has not returned a time', placeOf('42'), null, 0],
-    ['it starts at a time from the settings', placeOf('AT_TIMESTAMP'), hourMs, 0],
+    ['a record has just arrived', toPosition('42'), hourMs, hourMs - 59_000],
+    ['Kinesis has not returned a time', toPosition('42'), null, 0],
+    ['it starts at a time from the settings', toPosition('AT_TIMESTAMP'), hourMs, 0],
   ])('is unknown if %s', (_, checkpoint, ms, lastArrivalMs) => {
-    expect(readUntilOf(checkpoint, ms, lastArrivalMs)).toBeNull();
+    expect(computeReadUntil(checkpoint, ms, lastArrivalMs)).toBeNull();
   });
 });

@@ -40,7 +40,7 @@ type Beginnings = {
  * last owner found no records. Times in the future are ignored: Kinesis rejects them, and records
  * that arrive before that time would be skipped.
  */
-export function positionOf(
+export function computeStartPosition(
   { checkpoint, readUntil }: Pick<Lease, 'checkpoint' | 'readUntil'>,
   { beganMs, initial, serviceMs }: Beginnings,
 ): Position {
@@ -71,7 +71,7 @@ export function positionOf(
  *
  * @param lastArrivalMs of the latest record that this owner has read; 0 if there was none
  */
-export function readUntilOf(
+export function computeReadUntil(
   checkpoint: Checkpoint,
   ms: number | null,
   lastArrivalMs: number,

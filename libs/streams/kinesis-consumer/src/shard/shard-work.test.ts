@@ -39,7 +39,7 @@ describe('a processor that computes without waiting', () => {
     const { time } = workOn({
       time: { monotonicMs: () => nowMs, nowMs: () => nowMs, sleep },
       batchRecordsMax: 1,
-      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => createReader(records) },
       processorOf: () => ({ process: async () => void (nowMs += 1_000) }),
     });
     await time.pass(1);
@@ -58,7 +58,7 @@ describe('a stuck shard that keeps another one waiting', () => {
     let kept = 0;
     const { time, work } = workOn({
       budget,
-      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => createReader(records) },
       processorOf: () => ({ process: ({ length }) => new Promise(() => (kept = length)) }),
     });
     await time.pass(1);
@@ -96,7 +96,7 @@ describe('small records', () => {
     });
     const { time } = workOn({
       budget,
-      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => readerOf(records) },
+      shards: { list: notCalled, serviceMs, firstReadBytes, open: () => createReader(records) },
       processorOf: () => ({ ...idle, process: () => new Promise(() => undefined) }),
     });
     await time.pass(1_000);
@@ -154,7 +154,7 @@ function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined a
       list: notCalled,
       serviceMs,
       firstReadBytes,
-      open: () => readerOf([largeAggregate()]),
+      open: () => createReader([largeAggregate()]),
     },
     observe: () => undefined,
     budget: newBudget(),
@@ -176,7 +176,7 @@ function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined a
 }
 
 /** Returns the records at once, and then nothing more. */
-function readerOf(given: readonly ShardRecord[]) {
+function createReader(given: readonly ShardRecord[]) {
   let records = given;
   return {
     next: (signal: AbortSignal) => {

@@ -10,7 +10,7 @@ import type { ConsumedRecord, ConsumerPorts } from '../ports/index.ts';
 import type { ConsumerSettings } from '../settings.ts';
 import { type BytesBudget, weigh } from './bytes-budget.ts';
 import type { HeldLease } from './held-lease.ts';
-import { positionOf, readUntilOf } from './positions.ts';
+import { computeReadUntil, computeStartPosition } from './positions.ts';
 import { ProcessorCalls, type ProcessorCallsDeps } from './processor-calls.ts';
 import { type BufferedRead, ShardBuffer } from './shard-buffer.ts';
 import { splitRecords } from './split-records.ts';
@@ -152,7 +152,7 @@ export class ShardWork {
   async #read(): Promise<BufferedRead | null> {
     const { beganMs, held, initialPosition, shards } = this.#deps;
     if (this.#stopping.signal.aborted) return null;
-    const from = positionOf(
+    const from = computeStartPosition(
       { checkpoint: this.#calls.handed, readUntil: held.row.readUntil },
       { initial: initialPosition, beganMs, serviceMs: shards.serviceMs() },
     );
@@ -193,7 +193,7 @@ export class ShardWork {
     }
     this.#lastArrivalMs = read.lastArrivalMs ?? this.#lastArrivalMs;
     if (read.isEmpty) {
-      this.#readUntil = readUntilOf(this.#calls.handed, read.readUntilMs, this.#lastArrivalMs);
+      this.#readUntil = computeReadUntil(this.#calls.handed, read.readUntilMs, this.#lastArrivalMs);
       observe({ kind: 'processed', shardId, records: 0, bytes: 0, behindMs });
     }
     return true;

@@ -24,7 +24,7 @@ export function* splitRecords(
   dropped: (records: number) => void,
 ): Generator<ConsumedRecord | 'working', undefined> {
   const { leaseKey: shardId } = lease;
-  const range = rangeOf(lease);
+  const range = getHashRange(lease);
   for (const { approximateArrivalMs: arrivalMs, data, partitionKey, sequenceNumber } of records) {
     const origin = { shardId, sequenceNumber, arrivalMs };
     const isNew = (subSequenceNumber: number) =>
@@ -55,7 +55,7 @@ export function* splitRecords(
 }
 
 /** Old rows don't have the range. Then no record is outside. */
-function rangeOf({ endingHashKey, startingHashKey }: Lease): ShardHashRange {
+function getHashRange({ endingHashKey, startingHashKey }: Lease): ShardHashRange {
   return { start: BigInt(startingHashKey ?? 0), end: BigInt(endingHashKey ?? hashKeyMax) };
 }
 

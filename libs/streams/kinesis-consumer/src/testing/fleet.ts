@@ -158,7 +158,7 @@ export class FleetModel {
   /** The stored records, shard by shard, in the order in which they were stored. */
   stored(): readonly string[] {
     return this.stream.shards.flatMap(({ shardId }) =>
-      this.output.entriesOf(shardId).map(({ record }) => textOf(record)),
+      this.output.entriesOf(shardId).map(({ record }) => decodeUtf8(record)),
     );
   }
 
@@ -232,7 +232,7 @@ const noMetrics: OutputMeters = {
   overtaken: () => undefined,
 };
 
-export function textOf({ data }: Pick<ConsumedRecord, 'data'>): string {
+export function decodeUtf8({ data }: Pick<ConsumedRecord, 'data'>): string {
   return new TextDecoder().decode(data);
 }
 

@@ -7,7 +7,7 @@ export function isOwnedAs(lease: Lease): (now: Lease) => boolean {
 }
 
 /** Number of leases of each live worker. */
-export function countsOf(leases: readonly Lease[], free: readonly Lease[]): Map<string, number> {
+export function countLeases(leases: readonly Lease[], free: readonly Lease[]): Map<string, number> {
   const isFree = new Set(free.map(({ leaseKey }) => leaseKey));
   const counts = new Map<string, number>();
   for (const { leaseKey, owner } of leases) {
@@ -16,7 +16,7 @@ export function countsOf(leases: readonly Lease[], free: readonly Lease[]): Map<
   return counts;
 }
 
-export function leastOf(load: ReadonlyMap<string, number>): string | null {
+export function findLeastLoaded(load: ReadonlyMap<string, number>): string | null {
   const [least] = [...load].toSorted(([a, one], [b, other]) => one - other || (a < b ? -1 : 1));
   return least?.[0] ?? null;
 }

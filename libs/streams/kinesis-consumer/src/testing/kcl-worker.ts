@@ -25,7 +25,7 @@ import {
 } from '@windlass/stream-model';
 import { splitRecords } from '../shard/split-records.ts';
 import type { KclRowsModel } from './kcl-rows.ts';
-import { countsOf, isOwnedAs, leastOf } from './kcl-shares.ts';
+import { countLeases, findLeastLoaded, isOwnedAs } from './kcl-shares.ts';
 import type { OutputModel } from './output.ts';
 import type { StreamModel } from './stream.ts';
 import type { TablesModel } from './tables.ts';
@@ -233,7 +233,7 @@ export class KclWorkerModel {
     const free = this.#findFreeLeases();
     this.#sync();
     const leases = runnable([...tables.leases.values()]);
-    const counts = countsOf(leases, free);
+    const counts = countLeases(leases, free);
     const share = Math.ceil(
       leases.length / Math.max(1, new Set([...counts.keys(), this.name]).size),
     );
@@ -279,11 +279,11 @@ export class KclWorkerModel {
     const free = this.#findFreeLeases();
     this.#sync();
     const leases = runnable([...tables.leases.values()]);
-    const counts = countsOf(leases, free);
+    const counts = countLeases(leases, free);
     const load = new Map(live.map(([worker]) => [worker, counts.get(worker) ?? 0]));
     const isFree = new Set(free.map(({ leaseKey }) => leaseKey));
     for (const lease of leases) {
-      if (isFree.has(lease.leaseKey)) this.#give(lease, leastOf(load), load);
+      if (isFree.has(lease.leaseKey)) this.#give(lease, findLeastLoaded(load), load);
       else this.#force(lease);
     }
     this.#balance(
@@ -325,7 +325,7 @@ export class KclWorkerModel {
   #balance(leases: readonly Lease[], load: Map<string, number>): void {
     for (const lease of leases) {
       const { checkpointOwner, leaseKey, owner } = lease;
-      const [least, most] = [leastOf(load), owner === null ? 0 : (load.get(owner) ?? 0)];
+      const [least, most] = [findLeastLoaded(load), owner === null ? 0 : (load.get(owner) ?? 0)];
       if (owner === null || least === null || checkpointOwner !== null) continue;
       if (most - (load.get(least) ?? 0) < 2) continue;
       load.set(owner, most - 1);

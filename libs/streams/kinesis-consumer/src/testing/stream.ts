@@ -182,7 +182,7 @@ export class StreamModel {
   ): { readonly result: Records; readonly next: Place } {
     const { isGone, records, shard } = required(this.#shards.get(shardId), shardId);
     const all = isGone ? [] : records;
-    const { at, ms } = place ?? placeOf(all, from);
+    const { at, ms } = place ?? toCursor(all, from);
     const nowMs = beginningMs + this.#time.nowMs;
     const untilMs = Math.min(nowMs, ms + this.stretchMs);
     if (untilMs < nowMs && (all[at]?.approximateArrivalMs ?? nowMs) > untilMs) {
@@ -265,8 +265,8 @@ function failedRead(message: string): ShardRead {
 /** The next record, and until when there was none before it. */
 type Place = { readonly at: number; readonly ms: number };
 
-function placeOf(records: readonly ShardRecord[], from: Position): Place {
-  const at = indexOf(records, from);
+function toCursor(records: readonly ShardRecord[], from: Position): Place {
+  const at = findStartIndex(records, from);
   const ms =
     from.kind === 'at-timestamp'
       ? from.timestampMs
@@ -274,7 +274,7 @@ function placeOf(records: readonly ShardRecord[], from: Position): Place {
   return { at, ms };
 }
 
-function indexOf(records: readonly ShardRecord[], from: Position): number {
+function findStartIndex(records: readonly ShardRecord[], from: Position): number {
   switch (from.kind) {
     case 'trim-horizon':
       return 0;

@@ -8,11 +8,11 @@ function buildError(name: string): Error {
 it('refreshes outdated credentials once for all refused calls, and retries these calls', async () => {
   const provider = vi.fn<CredentialsProvider>(() => Promise.resolve({}));
   const fresh = withFreshCredentials(provider);
-  const callOf = () => {
+  const mockCall = () => {
     const call = vi.fn<() => Promise<string>>(() => Promise.resolve('done'));
     return call.mockRejectedValueOnce(buildError('ExpiredTokenException'));
   };
-  expect(await Promise.all([fresh(callOf()), fresh(callOf())])).toEqual(['done', 'done']);
+  expect(await Promise.all([fresh(mockCall()), fresh(mockCall())])).toEqual(['done', 'done']);
   expect(provider.mock.calls).toEqual([[{ forceRefresh: true }]]);
 });
 

@@ -1,6 +1,6 @@
 /** Single calls to Kinesis, and calls with retries. The SDK itself never retries. */
 import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
-import { failureOf, type KinesisFailure } from './failure.ts';
+import { type KinesisFailure, toKinesisFailure } from './failure.ts';
 import type { Timing } from './timing.ts';
 
 /** Options for the SDK. */
@@ -40,7 +40,7 @@ export async function callOnce<Output>(
     try {
       ended.resolve(ok(await send({ abortSignal: controller.signal })));
     } catch (error) {
-      ended.resolve(fail(failureOf(error)));
+      ended.resolve(fail(toKinesisFailure(error)));
     }
   };
   void request();

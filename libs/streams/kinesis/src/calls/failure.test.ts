@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failureOf } from './failure.ts';
+import { toKinesisFailure } from './failure.ts';
 
 function named(name: string, status?: number): Error {
   const error = new Error('no');
@@ -8,7 +8,7 @@ function named(name: string, status?: number): Error {
   return Object.assign(error, { $metadata: metadata });
 }
 
-describe('failureOf', () => {
+describe('toKinesisFailure', () => {
   it.each([
     ['ProvisionedThroughputExceededException', 400, 'throttled'],
     ['LimitExceededException', 400, 'throttled'],
@@ -27,10 +27,10 @@ describe('failureOf', () => {
     ['Error', undefined, 'unavailable'],
     ['SyntaxError', 200, 'unavailable'],
   ] as const)('%s with status %s is %s', (name, status, kind) => {
-    expect(failureOf(named(name, status))).toEqual({ kind, message: `${name}: no` });
+    expect(toKinesisFailure(named(name, status))).toEqual({ kind, message: `${name}: no` });
   });
 
   it('handles values that are not errors', () => {
-    expect(failureOf('gone')).toEqual({ kind: 'unavailable', message: 'gone' });
+    expect(toKinesisFailure('gone')).toEqual({ kind: 'unavailable', message: 'gone' });
   });
 });

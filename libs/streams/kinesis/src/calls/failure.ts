@@ -65,19 +65,19 @@ const kinds: ReadonlyMap<string, KinesisFailureKind> = new Map([
  * Unknown exceptions are classified by their HTTP status: 429 is throttled, other 4xx are refused.
  * All others are unavailable, including errors without a response.
  */
-export function failureOf(error: unknown): KinesisFailure {
+export function toKinesisFailure(error: unknown): KinesisFailure {
   if (!(error instanceof Error)) return { kind: 'unavailable', message: String(error) };
   const message = `${error.name}: ${error.message}`;
   const known = kinds.get(error.name);
   if (known !== undefined) return { kind: known, message };
-  const status = statusOf(error);
+  const status = getHttpStatus(error);
   if (status === 429) return { kind: 'throttled', message };
   if (status >= 400 && status < 500) return { kind: 'refused', message };
   return { kind: 'unavailable', message };
 }
 
 /** Errors of the SDK have `$metadata.httpStatusCode`. Returns 0 if there was no response. */
-function statusOf(error: Error): number {
+function getHttpStatus(error: Error): number {
   const metadata: unknown = Reflect.get(error, '$metadata');
   if (typeof metadata !== 'object' || metadata === null) return 0;
   const status: unknown = Reflect.get(metadata, 'httpStatusCode');

@@ -3,7 +3,7 @@ import { required } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 
 /** If Kinesis leaves a field out, the stand-in may return null instead. */
-export function shardOf(given: SdkShard): Shard {
+export function toShard(given: SdkShard): Shard {
   return {
     shardId: required(given.ShardId, 'ShardId'),
     parentShardId: given.ParentShardId ?? null,

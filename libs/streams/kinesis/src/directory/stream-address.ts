@@ -14,16 +14,16 @@ export function streamAddress(stream: string): StreamAddress {
 }
 
 /** Returns the name from an ARN. A name is returned unchanged. */
-export function streamNameOf(stream: string): string {
-  return stream.startsWith('arn:') ? partsOf(stream).name : stream;
+export function getStreamName(stream: string): string {
+  return stream.startsWith('arn:') ? parseArn(stream).name : stream;
 }
 
 /** Returns the region from an ARN, or null for a name. */
-export function streamRegionOf(stream: string): string | null {
-  return stream.startsWith('arn:') ? partsOf(stream).region : null;
+export function findStreamRegion(stream: string): string | null {
+  return stream.startsWith('arn:') ? parseArn(stream).region : null;
 }
 
-function partsOf(arn: string): { readonly name: string; readonly region: string } {
+function parseArn(arn: string): { readonly name: string; readonly region: string } {
   const [, region, name] = arnPattern.exec(arn) ?? [];
   assert(region !== undefined && name !== undefined, `${arn} is not the ARN of a stream`);
   return { name, region };

@@ -13,8 +13,8 @@ import { callRepeatedly, type RetryOptions, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
-import { shardOf } from './shard-of.ts';
-import { type StreamAddress, streamAddress, streamNameOf } from './stream-address.ts';
+import { toShard } from './shard-of.ts';
+import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
 import type {
   ShardListFilter,
   StreamDirectory,
@@ -56,7 +56,7 @@ export function streamDirectory(
   const directory: Directory = { client, address, timing, pageSize };
   return {
     address,
-    streamName: streamNameOf(streamName),
+    streamName: getStreamName(streamName),
     listShards: (wait) => listShards(directory, wait),
     ensure: (shardCount, wait) => ensure(directory, shardCount, wait),
     describe: (wait) => describe(directory, wait),
@@ -88,7 +88,7 @@ async function listShards(
   const first: ListShardsCommandInput = {
     ...address,
     MaxResults: pageSize,
-    ...(filter === undefined ? {} : { ShardFilter: shardFilterOf(filter) }),
+    ...(filter === undefined ? {} : { ShardFilter: toShardFilter(filter) }),
   };
   const shards = new Map<string, Shard>();
   let input = first;
@@ -103,7 +103,7 @@ async function listShards(
     }
     if (!page.ok) return page;
     for (const given of page.value.Shards ?? []) {
-      const shard = shardOf(given);
+      const shard = toShard(given);
       shards.set(shard.shardId, shard);
     }
     const { NextToken } = page.value;
@@ -141,7 +141,9 @@ async function describe(
   const { call } = callsUntil(directory, options);
   const response = await call((how) => client.send(command, how));
   if (!response.ok) return response;
-  return ok(summaryOf(required(response.value.StreamDescriptionSummary, 'the stream summary')));
+  return ok(
+    toStreamSummary(required(response.value.StreamDescriptionSummary, 'the stream summary')),
+  );
 }
 
 async function whenActive(
@@ -161,7 +163,7 @@ async function whenActive(
   return fail(late('waiting for ACTIVE'));
 }
 
-function shardFilterOf(filter: ShardListFilter): ShardFilter {
+function toShardFilter(filter: ShardListFilter): ShardFilter {
   switch (filter.kind) {
     case 'at-latest':
       return { Type: 'AT_LATEST' };
@@ -180,11 +182,11 @@ function shardFilterOf(filter: ShardListFilter): ShardFilter {
   }
 }
 
-function summaryOf(given: StreamDescriptionSummary): StreamSummary {
+function toStreamSummary(given: StreamDescriptionSummary): StreamSummary {
   return {
     streamName: required(given.StreamName, 'StreamName'),
     streamArn: required(given.StreamARN, 'StreamARN'),
-    status: statusOf(required(given.StreamStatus, 'StreamStatus')),
+    status: parseStreamStatus(required(given.StreamStatus, 'StreamStatus')),
     openShardCount: required(given.OpenShardCount, 'OpenShardCount'),
     retentionHours: required(given.RetentionPeriodHours, 'RetentionPeriodHours'),
     createdMs: given.StreamCreationTimestamp?.getTime() ?? 0,
@@ -193,7 +195,7 @@ function summaryOf(given: StreamDescriptionSummary): StreamSummary {
 
 const statuses: readonly StreamStatus[] = ['CREATING', 'DELETING', 'ACTIVE', 'UPDATING'];
 
-function statusOf(text: string): StreamStatus {
+function parseStreamStatus(text: string): StreamStatus {
   const status = statuses.find((each) => each === text);
   assert(status !== undefined, `a stream's status is ${text}`);
   return status;

@@ -5,7 +5,7 @@
 import type { Clock } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import type { StreamDirectory } from '../directory/types.ts';
-import { childrenOf } from '../reader/missing-shard.ts';
+import { findChildShards } from '../reader/missing-shard.ts';
 import type { ChildShard } from '../reader/types.ts';
 
 /** A closed shard never opens again, so an old list isn't wrong, only late. */
@@ -35,7 +35,7 @@ export class ClosedShards {
     if (ageMs > listAgeMaxMs && !this.#isListing) void this.#list();
     const shard = this.#shards.find((each) => each.shardId === shardId);
     if (shard === undefined || shard.endingSequenceNumber === null) return null;
-    return childrenOf(shardId, this.#shards);
+    return findChildShards(shardId, this.#shards);
   }
 
   async #list(): Promise<void> {

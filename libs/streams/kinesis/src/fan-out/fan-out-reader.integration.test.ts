@@ -22,7 +22,7 @@ import {
   trimHorizon,
 } from '../testing/fan-out.ts';
 import { startFaultProxy } from '../testing/fault-proxy.ts';
-import { putNumbered, textsOf, wait } from '../testing/harness.ts';
+import { decodeTexts, putNumbered, wait } from '../testing/harness.ts';
 import { fanOutSource } from './fan-out-reader.ts';
 
 // The stand-in sends one event per second, and keeps a broken subscription for some seconds.
@@ -44,7 +44,7 @@ describe('reading', () => {
       ids.map(async (shardId) => {
         const reader = source.open({ shardId, from: trimHorizon });
         for (let events = 0; events < 2; events += 1) {
-          found.push(...textsOf((await nextEvent(reader)).records));
+          found.push(...decodeTexts((await nextEvent(reader)).records));
         }
         reader.close();
       }),
@@ -66,13 +66,13 @@ describe('reading', () => {
     const reader = (name: string, from: OpenShard['from']) =>
       openReader(directory, shardId, { consumer: { kind: 'named', name }, from });
     const first = await nextEvent(reader('all', trimHorizon));
-    expect(textsOf(first.records)).toEqual(texts(5));
+    expect(decodeTexts(first.records)).toEqual(texts(5));
     const { sequenceNumber = '' } = first.records[2] ?? {};
     const at = reader('at', { kind: 'at-sequence', sequenceNumber });
     const after = reader('after', { kind: 'after-sequence', sequenceNumber });
     const latest = reader('latest', { kind: 'latest' });
-    expect(textsOf((await nextEvent(at)).records)).toEqual(texts(3, 2));
-    expect(textsOf((await nextEvent(after)).records)).toEqual(texts(2, 3));
+    expect(decodeTexts((await nextEvent(at)).records)).toEqual(texts(3, 2));
+    expect(decodeTexts((await nextEvent(after)).records)).toEqual(texts(2, 3));
     expect(await nextEvent(latest)).toMatchObject({ records: [], millisBehindLatest: 0 });
     await put(5, 3);
     expect(await readTexts(latest, 3)).toEqual(texts(3, 5));
@@ -110,7 +110,7 @@ describe('reading', () => {
       connection.close();
       await proxy.close();
     });
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(3));
     await put(3, 3);
     expect(await readTexts(reader, 3)).toEqual(texts(3, 3));
     await put(6, 3);
@@ -157,7 +157,7 @@ describe('a subscription that ends too early', () => {
     );
     const silence = then === 'silence' ? { silenceMs: 2_500 } : {};
     const reader = openReader(directory, shardId, silence);
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(10));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(10));
     await put(10, 10);
     expect(await readTexts(reader, 10)).toEqual(texts(10, 10));
     const last = subscriptions().at(-1);
@@ -197,7 +197,7 @@ describe("a shard's end", () => {
     const end = { Records: [], MillisBehindLatest: 0, ChildShards: [child(2), child(1)] };
     harness().proxy.setRule(inTurn(streamFault(1, { frame: eventFrame(end) })));
     const reader = openReader(directory, shardId);
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(3));
     const childShards = [
       expect.objectContaining({ shardId: 'shardId-000000000001', parentShardIds: [shardId] }),
       expect.objectContaining({ shardId: 'shardId-000000000002' }),
@@ -222,13 +222,13 @@ describe("a shard's end", () => {
   it('is found in the list of shards if Kinesis does not report it', async () => {
     const { directory, put, shardId } = await filledShard(3);
     const reader = openReader(directory, shardId);
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(3));
     await put(3, 3);
     await split(directory, shardId);
     const found: string[] = [];
     let read = await nextEvent(reader);
     for (let events = 1; !read.isEnd && events < 60; events += 1) {
-      found.push(...textsOf(read.records));
+      found.push(...decodeTexts(read.records));
       read = await nextEvent(reader);
     }
     expect(found).toEqual(texts(3, 3));
@@ -251,7 +251,7 @@ describe("a shard's end", () => {
     const reader = openReader(directory, shardId);
     const found: string[] = [];
     let read = await nextEvent(reader);
-    for (; !read.isEnd; read = await nextEvent(reader)) found.push(...textsOf(read.records));
+    for (; !read.isEnd; read = await nextEvent(reader)) found.push(...decodeTexts(read.records));
     // For the stand-in, an unknown sequence number means the start of the shard.
     expect(found).toEqual(texts(3));
   });
@@ -282,7 +282,7 @@ describe('an abort', () => {
     inCall.abort();
     expect(await called).toEqual({ kind: 'aborted' });
 
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(3));
     const inEvent = new AbortController();
     const waiting = reader.next(inEvent.signal);
     inEvent.abort();
@@ -297,7 +297,7 @@ describe('an abort', () => {
     let texts3: string[] = [];
     while (texts3.length === 0) {
       const read = await reader.next(between.signal);
-      if (read.kind === 'records') texts3 = textsOf(read.records);
+      if (read.kind === 'records') texts3 = decodeTexts(read.records);
     }
     expect(texts3).toEqual(texts(3, 3));
     expect(subscriptions().at(-1)?.isOver).toBe(false);
@@ -331,7 +331,7 @@ describe('a reader that is slow', () => {
     const eventsMax = 150;
     harness().proxy.setRule(inTurn(streamFault(1, { flood: events(eventsMax) })));
     const reader = openReader(directory, shardId);
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(1));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(1));
     const [subscription] = subscriptions();
     const sentBytes = () => subscription?.responseBytes ?? 0;
     await eventually(() => expect(sentBytes()).toBeGreaterThan(0), patience);
@@ -343,7 +343,7 @@ describe('a reader that is slow', () => {
     expect(sentBytes()).toBeLessThan(eventsMax * 500_000);
     const stoppedBytes = sentBytes();
     for (let n = 1; n <= 20; n += 1) {
-      const [text] = textsOf((await nextEvent(reader)).records);
+      const [text] = decodeTexts((await nextEvent(reader)).records);
       expect(text?.trimEnd()).toBe(`key/${n}`);
     }
     await eventually(() => expect(sentBytes()).toBeGreaterThan(stoppedBytes), patience);

@@ -17,7 +17,13 @@ import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
-import { childShardsOf, endRead, notEnded, recordOf, type ShardEnd } from '../reader/answers.ts';
+import {
+  endRead,
+  notEnded,
+  type ShardEnd,
+  toChildShards,
+  toShardRecord,
+} from '../reader/answers.ts';
 import { judgeMissing } from '../reader/missing-shard.ts';
 import { OneRead } from '../reader/one-read.ts';
 import { positionAfterRejection, positionAfterRequest } from '../reader/place.ts';
@@ -201,7 +207,7 @@ class FanOutReader implements ShardReader {
       this.#unsubscribe();
       return this.#onFailure(leadsNowhere, null, signal);
     }
-    const records = (event.Records ?? []).map(recordOf);
+    const records = (event.Records ?? []).map(toShardRecord);
     const lastSequenceNumber = records.at(-1)?.sequenceNumber ?? null;
     // Prefer the number of a returned record. The number from Kinesis also skips empty parts.
     const sequenceNumber = lastSequenceNumber ?? continuation;
@@ -224,7 +230,7 @@ class FanOutReader implements ShardReader {
    * Without a next position, an event is the last one if there are child shards or a closed shard.
    */
   #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
-    const result = childShardsOf(ChildShards ?? []);
+    const result = toChildShards(ChildShards ?? []);
     return result.length > 0 ? result : this.#source.closedShards.childrenIfClosed(this.shardId);
   }
 

@@ -13,7 +13,7 @@ import {
   texts,
 } from '../testing/fan-out.ts';
 import type { Fault } from '../testing/fault-proxy.ts';
-import { textsOf, wait } from '../testing/harness.ts';
+import { decodeTexts, wait } from '../testing/harness.ts';
 
 // The stand-in sends one event per second, and keeps a broken subscription for some seconds.
 vi.setConfig({ testTimeout: 300_000 });
@@ -24,7 +24,7 @@ describe('a call that is refused', () => {
   it('is repeated while another owner has the shard', async () => {
     const { directory, shardId } = await filledShard(3);
     const owner = openReader(directory, shardId);
-    expect(textsOf((await nextEvent(owner)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(owner)).records)).toEqual(texts(3));
     const next = openReader(directory, shardId);
     for (let times = 0; times < 2; times += 1) {
       const read = await next.next(wait.signal);
@@ -63,7 +63,7 @@ describe('the consumer', () => {
     const { directory, shardId } = await filledShard(3);
     harness().proxy.setRule(inTurn(streamFault(1, 'end')));
     const reader = openReader(directory, shardId);
-    expect(textsOf((await nextEvent(reader)).records)).toEqual(texts(3));
+    expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(3));
     // Like Kinesis after a deregistration. In the stand-in, it doesn't always complete.
     const gone = { ...inUse, exception: 'ResourceNotFoundException' };
     const left = new Map<string, Fault>([

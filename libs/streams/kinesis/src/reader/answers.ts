@@ -3,7 +3,7 @@ import type { ChildShard as SdkChildShard, _Record as SdkRecord } from '@aws-sdk
 import { required } from '@windlass/base';
 import type { ChildShard, ShardRead, ShardRecord } from './types.ts';
 
-export function recordOf(given: SdkRecord): ShardRecord {
+export function toShardRecord(given: SdkRecord): ShardRecord {
   return {
     sequenceNumber: required(given.SequenceNumber, 'SequenceNumber'),
     approximateArrivalMs: given.ApproximateArrivalTimestamp?.getTime() ?? 0,
@@ -12,7 +12,7 @@ export function recordOf(given: SdkRecord): ShardRecord {
   };
 }
 
-export function childShardsOf(given: readonly SdkChildShard[]): readonly ChildShard[] {
+export function toChildShards(given: readonly SdkChildShard[]): readonly ChildShard[] {
   return given
     .map((child) => ({
       shardId: required(child.ShardId, 'ShardId'),
@@ -34,7 +34,7 @@ export function endRead({ childShards, isExpired }: ShardEnd): ShardRead {
 }
 
 /** Size of data and partition keys. Assumes ASCII keys, which is almost always true. */
-export function weightOf(records: readonly ShardRecord[]): number {
+export function countBytes(records: readonly ShardRecord[]): number {
   return records.reduce(
     (sum, { data, partitionKey }) => sum + data.length + partitionKey.length,
     0,

@@ -28,21 +28,21 @@ export async function judgeMissing(
   if (signal.aborted) return { kind: 'aborted' };
   if (!listed.ok) return { kind: 'failed', failure: listed.error };
   if (listed.value.some((shard) => shard.shardId === shardId)) return { kind: 'failed', failure };
-  return { kind: 'end', childShards: childrenOf(shardId, listed.value), isExpired: true };
+  return { kind: 'end', childShards: findChildShards(shardId, listed.value), isExpired: true };
 }
 
 /** In the order of the list. */
-export function childrenOf(shardId: string, shards: readonly Shard[]): readonly ChildShard[] {
+export function findChildShards(shardId: string, shards: readonly Shard[]): readonly ChildShard[] {
   return shards
-    .filter((shard) => parentsOf(shard).includes(shardId))
+    .filter((shard) => listParentIds(shard).includes(shardId))
     .map((shard) => ({
       shardId: shard.shardId,
-      parentShardIds: parentsOf(shard),
+      parentShardIds: listParentIds(shard),
       startingHashKey: shard.startingHashKey,
       endingHashKey: shard.endingHashKey,
     }));
 }
 
-function parentsOf({ adjacentParentShardId, parentShardId }: Shard): readonly string[] {
+function listParentIds({ adjacentParentShardId, parentShardId }: Shard): readonly string[] {
   return [parentShardId, adjacentParentShardId].filter((id) => id !== null).toSorted();
 }

@@ -7,11 +7,11 @@ import type { StreamDirectory } from '../directory/types.ts';
 import { mergeShards, must, splitShard } from '../testing/change-shards.ts';
 import type { FaultRule } from '../testing/fault-proxy.ts';
 import {
+  decodeTexts,
   type Harness,
   putNumbered,
   readAll,
   startHarness,
-  textsOf,
   wait,
 } from '../testing/harness.ts';
 import { pollingSource } from './polling-reader.ts';
@@ -80,7 +80,7 @@ describe('reading', () => {
     const read = await Promise.all(
       ids.map((shardId) => readAll(source.open({ shardId, from: trimHorizon }))),
     );
-    const texts = read.flatMap(textsOf);
+    const texts = read.flatMap(decodeTexts);
     expect(texts).toHaveLength(500);
     for (const key of many) {
       const ofKey = texts.filter((text) => text.startsWith(`${key}/`));
@@ -94,7 +94,7 @@ describe('reading', () => {
     const all = await readAll(source.open({ shardId, from: trimHorizon }));
     const sequenceNumber = all[2]?.sequenceNumber ?? '';
     const from = async (position: Parameters<ShardSource['open']>[0]['from']) =>
-      textsOf(await readAll(source.open({ shardId, from: position })));
+      decodeTexts(await readAll(source.open({ shardId, from: position })));
     expect(await from({ kind: 'at-sequence', sequenceNumber })).toEqual([
       'key/2',
       'key/3',
@@ -119,7 +119,7 @@ describe('reading', () => {
     expect(byArn.streamName).toBe(directory.streamName);
     expect(must(await byArn.listShards(wait))).toHaveLength(1);
     const reader = pollingSource(harness.proxied, byArn).open({ shardId, from: trimHorizon });
-    expect(textsOf(await readAll(reader))).toEqual(expected);
+    expect(decodeTexts(await readAll(reader))).toEqual(expected);
     const named = harness.proxy.calls.slice(callsBefore).map(({ body }) => body['StreamARN']);
     expect(new Set(named)).toEqual(new Set([streamArn]));
   });
@@ -176,10 +176,10 @@ describe('a reader during errors', () => {
     const fault = { kind: 'refuse', status: 400, exception: 'ExpiredIteratorException' } as const;
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     const [first] = await firstRecords(reader);
-    expect(first?.kind === 'records' && textsOf(first.records)).toEqual(expected);
+    expect(first?.kind === 'records' && decodeTexts(first.records)).toEqual(expected);
     await putNumbered(harness, directory.streamName, ['key'], 3, 2);
     harness.proxy.setRule(once('GetRecords', fault));
-    expect(textsOf(await readAll(reader))).toEqual(['key/3', 'key/4']);
+    expect(decodeTexts(await readAll(reader))).toEqual(['key/3', 'key/4']);
     const renewed = harness.proxy.calls.findLast(({ action }) => action === 'GetShardIterator');
     expect(renewed?.body).toMatchObject({ ShardIteratorType: 'AFTER_SEQUENCE_NUMBER' });
   });
@@ -192,7 +192,7 @@ describe('a reader during errors', () => {
     await putNumbered(harness, directory.streamName, ['key'], 0, 2);
     const fault = { kind: 'refuse', status: 400, exception: 'ExpiredIteratorException' } as const;
     harness.proxy.setRule(once('GetRecords', fault));
-    expect(textsOf(await readAll(reader))).toEqual(['key/0', 'key/1']);
+    expect(decodeTexts(await readAll(reader))).toEqual(['key/0', 'key/1']);
   });
 
   it.each([
@@ -212,7 +212,7 @@ describe('a reader during errors', () => {
     expect(reads.map(({ kind }) => kind)).toEqual(['throttled', 'throttled', 'records']);
     expect(reads[1]).toMatchObject({ rejections: 2 });
     const last = reads.at(-1);
-    expect(last?.kind === 'records' && textsOf(last.records)).toEqual(expected);
+    expect(last?.kind === 'records' && decodeTexts(last.records)).toEqual(expected);
   });
 
   it.each([
@@ -227,7 +227,7 @@ describe('a reader during errors', () => {
     const reads = await firstRecords(reader);
     expect(reads.map(({ kind }) => kind)).toEqual(['records']);
     const [read] = reads;
-    expect(read?.kind === 'records' && textsOf(read.records)).toEqual(expected);
+    expect(read?.kind === 'records' && decodeTexts(read.records)).toEqual(expected);
   });
 
   it('reports an outage after some tries, and returns the records afterwards', async () => {
@@ -237,7 +237,7 @@ describe('a reader during errors', () => {
     const read = await reader.next(wait.signal);
     expect(read).toMatchObject({ kind: 'failed', failure: { kind: 'unavailable' } });
     harness.proxy.setRule(() => null);
-    expect(textsOf(await readAll(reader))).toEqual(expected);
+    expect(decodeTexts(await readAll(reader))).toEqual(expected);
   });
 
   it('stops when it is aborted during a call, and then continues from the same position', async () => {
@@ -253,7 +253,7 @@ describe('a reader during errors', () => {
     controller.abort();
     expect(await reading).toEqual({ kind: 'aborted' });
     expect(calls().filter((action) => action === 'GetRecords')).toHaveLength(1);
-    expect(textsOf(await readAll(reader))).toEqual(expected);
+    expect(decodeTexts(await readAll(reader))).toEqual(expected);
   });
 });
 
@@ -269,7 +269,7 @@ describe('a position that Kinesis rejects', () => {
     });
     const reader = proxiedSource(directory).open({ shardId, from: expired });
     expect(await reader.next(wait.signal)).toMatchObject({ kind: 'failed' });
-    expect(textsOf(await readAll(reader))).toEqual(expected);
+    expect(decodeTexts(await readAll(reader))).toEqual(expected);
   });
 });
 
@@ -304,7 +304,7 @@ describe('a missing shard', () => {
       kind: 'failed',
       failure: { kind: 'not-found' },
     });
-    expect(textsOf(await readAll(reader))).toEqual(expected);
+    expect(decodeTexts(await readAll(reader))).toEqual(expected);
   });
 
   it('has not ended if the whole stream is gone', async () => {
@@ -325,7 +325,7 @@ async function readFamily(source: ShardSource, root: string): Promise<string[]> 
   for (let shard = waiting.shift(); shard !== undefined; shard = waiting.shift()) {
     if (read.has(shard.shardId) || !shard.parentShardIds.every((id) => read.has(id))) continue;
     const reader = source.open({ shardId: shard.shardId, from: trimHorizon });
-    texts.push(...textsOf(await readAll(reader)));
+    texts.push(...decodeTexts(await readAll(reader)));
     read.add(shard.shardId);
     const last = await reader.next(wait.signal);
     if (last.kind === 'records') waiting.push(...last.childShards);

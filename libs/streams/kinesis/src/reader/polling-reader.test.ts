@@ -12,20 +12,28 @@ const iterator = { ShardIterator: 'first' };
 
 it('keeps its position after an error that says nothing about it', async () => {
   const blocked = Object.assign(new Error('blocked'), { $metadata: { httpStatusCode: 403 } });
-  const { inputs, reader } = readerOf(checkpoint, [blocked, iterator, { NextShardIterator: 'b' }]);
+  const { inputs, reader } = createReader(checkpoint, [
+    blocked,
+    iterator,
+    { NextShardIterator: 'b' },
+  ]);
   expect(await reader.next(signal)).toMatchObject({ kind: 'failed', failure: { kind: 'refused' } });
   expect(await reader.next(signal)).toMatchObject({ kind: 'records' });
   expect(inputs[1]).toMatchObject({ StartingSequenceNumber: '42' });
 });
 
 it('does not take an incomplete answer for the end of the shard', async () => {
-  const { inputs, reader } = readerOf(checkpoint, [iterator, {}, { NextShardIterator: 'second' }]);
+  const { inputs, reader } = createReader(checkpoint, [
+    iterator,
+    {},
+    { NextShardIterator: 'second' },
+  ]);
   expect(await reader.next(signal)).toMatchObject({ kind: 'records', isEnd: false });
   expect(inputs.slice(1)).toMatchObject([{ ShardIterator: 'first' }, { ShardIterator: 'first' }]);
 });
 
 /** A reader that gets these answers, and doesn't wait between its calls. */
-function readerOf(from: Position, responses: readonly object[]) {
+function createReader(from: Position, responses: readonly object[]) {
   const left = [...responses];
   const inputs: object[] = [];
   const client = Object.assign(new KinesisClient({ region: 'eu-west-1' }), {

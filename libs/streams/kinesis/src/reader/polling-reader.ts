@@ -15,7 +15,14 @@ import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
-import { childShardsOf, endRead, notEnded, recordOf, type ShardEnd, weightOf } from './answers.ts';
+import {
+  countBytes,
+  endRead,
+  notEnded,
+  type ShardEnd,
+  toChildShards,
+  toShardRecord,
+} from './answers.ts';
 import { judgeMissing } from './missing-shard.ts';
 import { OneRead } from './one-read.ts';
 import { iteratorInput, Place } from './place.ts';
@@ -168,13 +175,13 @@ class PollingReader implements ShardReader {
     const response = await callOnce((how) => client.send(command, how), attemptTimeoutMs, signal);
     if (!response.ok) return response;
     const nextIterator = response.value.NextShardIterator ?? null;
-    const childShards = childShardsOf(response.value.ChildShards ?? []);
+    const childShards = toChildShards(response.value.ChildShards ?? []);
     // The end of a shard has child shards. The call is repeated with the same iterator, as in KCL.
     if (nextIterator === null && childShards.length === 0) return fail(incomplete);
-    const records = (response.value.Records ?? []).map(recordOf);
+    const records = (response.value.Records ?? []).map(toShardRecord);
     const millisBehindLatest = response.value.MillisBehindLatest ?? 0;
     const nowMs = this.#nowMs();
-    const bytes = weightOf(records);
+    const bytes = countBytes(records);
     const recordsCount = records.length;
     this.#pacing.onResponse({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
     const readUntilMs = millisBehindLatest === 0 ? requestedAtMs : null;

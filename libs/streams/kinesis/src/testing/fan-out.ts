@@ -6,7 +6,7 @@ import { type FanOutOptions, fanOutSource } from '../fan-out/fan-out-reader.ts';
 import type { OpenShard, ShardRead, ShardReader } from '../reader/types.ts';
 import { must } from './change-shards.ts';
 import type { Fault, FaultRule, ProxyCall, StreamEnd } from './fault-proxy.ts';
-import { type Harness, putNumbered, startHarness, textsOf, wait } from './harness.ts';
+import { decodeTexts, type Harness, putNumbered, startHarness, wait } from './harness.ts';
 
 export const trimHorizon = { kind: 'trim-horizon' } as const;
 /** The stand-in allows a new subscription when it notices that the old one broke, not after 5 s. */
@@ -100,10 +100,10 @@ export async function readTexts(reader: ShardReader, count: number): Promise<str
   const found: string[] = [];
   for (let reads = 1; found.length < count; reads += 1) {
     const read = await reader.next(wait.signal);
-    if (read.kind === 'records') found.push(...textsOf(read.records));
+    if (read.kind === 'records') found.push(...decodeTexts(read.records));
     if (reads > readsMax) throw new Error(`only ${found.length}: ${JSON.stringify(read)}`);
   }
-  return [...found, ...textsOf((await nextEvent(reader)).records)];
+  return [...found, ...decodeTexts((await nextEvent(reader)).records)];
 }
 
 /** Returns the next event, and ignores errors before it. */

@@ -91,6 +91,6 @@ export async function readAll(reader: ShardReader): Promise<ShardRecord[]> {
   }
 }
 
-export function textsOf(records: readonly ShardRecord[]): string[] {
+export function decodeTexts(records: readonly ShardRecord[]): string[] {
   return records.map(({ data }) => Buffer.from(data).toString('utf8'));
 }

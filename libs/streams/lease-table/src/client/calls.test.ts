@@ -3,7 +3,7 @@ import { seededRandom } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { describe, expect, it } from 'vitest';
 import { type CallReport, newCaller } from './calls.ts';
-import { troubleOf } from './failures.ts';
+import { classifyError } from './failures.ts';
 
 const spec = { operation: 'renew', tableName: 'app', access: 'write' } as const;
 
@@ -117,7 +117,7 @@ describe('call', () => {
   });
 });
 
-describe('troubleOf', () => {
+describe('classifyError', () => {
   it.each([
     [named('ThrottlingException'), 'throttled'],
     [named('RequestLimitExceeded'), 'throttled'],
@@ -129,11 +129,11 @@ describe('troubleOf', () => {
     [named('ValidationException'), 'refused'],
     [new TypeError('a bug'), 'refused'],
     ['text', 'refused'],
-  ])('sorts %s as %s', (error, kind) => expect(troubleOf(error)).toMatchObject({ kind }));
+  ])('sorts %s as %s', (error, kind) => expect(classifyError(error)).toMatchObject({ kind }));
 
   it('allows a retry after the SDK has corrected its clock', () => {
     const error = named('RequestTimeTooSkewed', 403);
     Object.assign(error, { $metadata: { httpStatusCode: 403, clockSkewCorrected: true } });
-    expect(troubleOf(error)).toEqual({ kind: 'clock-corrected' });
+    expect(classifyError(error)).toEqual({ kind: 'clock-corrected' });
   });
 });

@@ -11,11 +11,11 @@
 import { fullJitterMs, pause, type Random, systemRandom, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import {
+  classifyError,
   type DynamodbFailure,
   type DynamodbRow,
   deniedReason,
   type ErrorClass,
-  troubleOf,
 } from './failures.ts';
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
@@ -111,16 +111,16 @@ export function newCaller(options: CallerOptions): Caller {
         outcome: failed ? result.outcome : result.kind,
         tries,
         durationMs: performance.now() - startedMs,
-        units: result.kind === 'done' ? unitsOf(result.output) : null,
+        units: result.kind === 'done' ? getConsumedUnits(result.output) : null,
       });
-      if (failed) throw errorOf(spec, result, signal);
+      if (failed) throw toError(spec, result, signal);
       return withTable(result, spec.tableName, tries.length);
     },
   };
 }
 
 /** Also works for scans. */
-function unitsOf(output: object): number | null {
+function getConsumedUnits(output: object): number | null {
   const capacity: unknown = 'ConsumedCapacity' in output ? output.ConsumedCapacity : null;
   if (typeof capacity !== 'object' || capacity === null) return null;
   const units: unknown = 'CapacityUnits' in capacity ? capacity.CapacityUnits : null;
@@ -166,10 +166,10 @@ async function sendWithRetries<Output>(
       attempts.push('deadline');
       return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
-    const classified = troubleOf(cause);
+    const classified = classifyError(cause);
     attempts.push(classified.kind);
     if (!isWorthATry(classified)) {
-      return { tries: attempts, result: answerOf(classified, cause, mayHaveHappened) };
+      return { tries: attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
@@ -194,7 +194,7 @@ function isWorthATry(classified: ErrorClass): classified is TransientError {
   return ['throttled', 'clock-corrected', 'unavailable'].includes(classified.kind);
 }
 
-function answerOf(
+function toFinalResult(
   classified: Exclude<ErrorClass, TransientError>,
   cause: unknown,
   mayHaveHappened: boolean,
@@ -236,7 +236,7 @@ function withTable<Output>(
   }
 }
 
-function errorOf(spec: CallSpec, failed: Failed, signal: AbortSignal | undefined): WindlassError {
+function toError(spec: CallSpec, failed: Failed, signal: AbortSignal | undefined): WindlassError {
   const what = `${spec.operation} of the table ${spec.tableName}`;
   const { cause } = failed;
   if (failed.outcome === 'refused') {

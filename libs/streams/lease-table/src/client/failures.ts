@@ -60,12 +60,12 @@ const unavailableNames: ReadonlySet<string> = new Set([
   'TransactionConflictException',
 ]);
 
-export function troubleOf(error: unknown): ErrorClass {
+export function classifyError(error: unknown): ErrorClass {
   if (!(error instanceof Error)) return { kind: 'refused' };
   if (error instanceof ConditionalCheckFailedException) {
     return { kind: 'condition-failed', item: error.Item ?? null };
   }
-  const { httpStatusCode, clockSkewCorrected } = metadataOf(error);
+  const { httpStatusCode, clockSkewCorrected } = getResponseMetadata(error);
   if (clockSkewCorrected) return { kind: 'clock-corrected' };
   if (throttledNames.has(error.name) || httpStatusCode === 429) return { kind: 'throttled' };
   if (error.name === 'ResourceNotFoundException') return { kind: 'table-missing' };
@@ -82,7 +82,10 @@ export function deniedReason(error: unknown): string {
   return right === undefined ? error.name : `${error.name}: no permission for ${right}`;
 }
 
-function metadataOf(error: Error): { httpStatusCode: number; clockSkewCorrected: boolean } {
+function getResponseMetadata(error: Error): {
+  httpStatusCode: number;
+  clockSkewCorrected: boolean;
+} {
   const metadata: unknown = '$metadata' in error ? error.$metadata : null;
   if (typeof metadata !== 'object' || metadata === null) {
     return { httpStatusCode: 0, clockSkewCorrected: false };

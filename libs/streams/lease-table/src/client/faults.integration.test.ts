@@ -76,7 +76,7 @@ describe('a lost answer', () => {
 
   it('of a completed handover, or of a deletion, causes no conflict', async () => {
     const { direct, table, lease, faults } = await setUp();
-    const during = await leaderOf(table).requestHandover(lease, 'next');
+    const during = await createKclLeader(table).requestHandover(lease, 'next');
     faults.push(lost);
     const completed = await table.completeHandover(during);
     expect(completed).toMatchObject({ lease: { counter: lease.counter + 1, owner: 'next' } });
@@ -228,6 +228,6 @@ function endPlan(leases: readonly NewLease[]): ShardEndPlan {
   return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
 }
 
-function leaderOf({ tableName }: Pick<LeaseTable, 'tableName'>) {
+function createKclLeader({ tableName }: Pick<LeaseTable, 'tableName'>) {
   return kclWriter(server.dynamodb(), tableName, 'leader');
 }

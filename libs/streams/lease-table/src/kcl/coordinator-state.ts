@@ -8,7 +8,7 @@ import type { RowProblem } from '../rows/attributes.ts';
 import { scanRows } from '../rows/row-store.ts';
 import type { KclPlace } from './layout.ts';
 import { decodeLeader, leaderKey } from './leader-row.ts';
-import { clientVersionOf } from './migration-rows.ts';
+import { findClientVersion } from './migration-rows.ts';
 
 export type CoordinatorState =
   | {
@@ -35,7 +35,7 @@ export async function scanCoordinatorState(
   let leader: LeaderLock | null = null;
   let kclClientVersion: string | null = null;
   for (const row of result.rows) {
-    kclClientVersion ??= clientVersionOf(row, place.keyName);
+    kclClientVersion ??= findClientVersion(row, place.keyName);
     if (row[place.keyName]?.S !== leaderKey) continue;
     const lock = decodeLeader(row);
     if (lock.ok) leader = lock.value;

@@ -6,7 +6,7 @@ import { leaseTableForm } from '../tables/forms.ts';
 import { kclRequest, rowsOfFile } from '../testing/golden.ts';
 import { newName, newTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import { scanCoordinatorState } from './coordinator-state.ts';
-import { detectKclLayout, type KclLayout, type KclPlace, layoutOf } from './layout.ts';
+import { buildKclLayout, detectKclLayout, type KclLayout, type KclPlace } from './layout.ts';
 import { openLeaderLock } from './leader-lock.ts';
 import { removeWorkerMetrics, scanWorkerMetrics, writeWorkerMetrics } from './worker-metrics.ts';
 
@@ -21,7 +21,7 @@ async function place(keyName = 'leaseKey', marksEntityType = true): Promise<KclP
 async function olderTables(): Promise<string> {
   const application = newName();
   await newTable(server.dynamodb(), leaseTableForm(application));
-  const { leaderPlaces, metricsPlace } = layoutOf(application, 'none');
+  const { leaderPlaces, metricsPlace } = buildKclLayout(application, 'none');
   for (const { tableName, keyName } of [...leaderPlaces, metricsPlace]) {
     await newTable(server.dynamodb(), { tableName, keyName, index: null });
   }
@@ -137,7 +137,7 @@ describe('the leader lock', () => {
 
 describe('worker metrics', () => {
   it('are the same as those of a KCL worker without metrics', async () => {
-    const layout = layoutOf(newName(), 'complete');
+    const layout = buildKclLayout(newName(), 'complete');
     const theirs = await place();
     await newTable(server.dynamodb(), leaseTableForm(layout.metricsPlace.tableName));
     const { request } = kclRequest('UpdateItem', 'Update SET #AMZN_MAPPED_opr  IF');
@@ -186,7 +186,7 @@ describe('detectKclLayout', () => {
   it('finds a single table if there are no others', async () => {
     const application = newName();
     await newTable(server.dynamodb(), leaseTableForm(application));
-    expect(await layoutNow(application)).toEqual(layoutOf(application, 'complete'));
+    expect(await layoutNow(application)).toEqual(buildKclLayout(application, 'complete'));
   });
 
   it.each([
@@ -197,7 +197,7 @@ describe('detectKclLayout', () => {
     for (const row of rowsOfFile(file)) {
       await putRow(server.dynamodb(), `${application}-CoordinatorState`, row);
     }
-    expect(await layoutNow(application)).toEqual(layoutOf(application, step));
+    expect(await layoutNow(application)).toEqual(buildKclLayout(application, step));
   });
 
   it('follows the migration, no matter which table has its row', async () => {
@@ -208,20 +208,20 @@ describe('detectKclLayout', () => {
         tm: { S: `TABLE_MIGRATION_STATUS_${status}` },
       });
     await older('PENDING');
-    expect(await layoutNow(application)).toEqual(layoutOf(application, 'pending'));
+    expect(await layoutNow(application)).toEqual(buildKclLayout(application, 'pending'));
     await putRow(server.dynamodb(), application, {
       leaseKey: { S: 'TableMigration3.5' },
       entityType: { S: 'TABLE_MIGRATION' },
       tm: { S: 'TABLE_MIGRATION_STATUS_COMPLETE' },
     });
-    expect(await layoutNow(application)).toEqual(layoutOf(application, 'complete'));
+    expect(await layoutNow(application)).toEqual(buildKclLayout(application, 'complete'));
   });
 });
 
 describe('scanCoordinatorState', () => {
   it('returns the leader and the client version of KCL 3.4', async () => {
     const application = await olderTables();
-    const [at] = layoutOf(application, 'none').leaderPlaces;
+    const [at] = buildKclLayout(application, 'none').leaderPlaces;
     if (at === undefined) throw new Error('no place');
     const nobody = { leader: null, kclClientVersion: null, problems: [] };
     expect(await scanCoordinatorState(server.dynamodb(), at)).toEqual({ kind: 'read', ...nobody });

@@ -10,7 +10,7 @@ import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure } from '../client/failures.ts';
 import { leaseKeyName } from '../lease/codec.ts';
 import { readRow } from '../rows/row-store.ts';
-import { type TableMigration, tableMigrationKey, tableMigrationOf } from './migration-rows.ts';
+import { decodeTableMigration, type TableMigration, tableMigrationKey } from './migration-rows.ts';
 
 export type KclPlace = {
   readonly tableName: string;
@@ -41,7 +41,7 @@ export async function detectKclLayout(
   application: string,
   options?: CallOptions,
 ): Promise<DetectedLayout> {
-  const places = placesOf(application);
+  const places = listLocations(application);
   const command = new DescribeTableCommand({ TableName: places.olderLeader.tableName });
   const described = await dynamodb.call(
     { operation: 'detect-layout', tableName: places.olderLeader.tableName, access: 'table' },
@@ -71,16 +71,16 @@ async function readMigration(
   const address = { tableName, keyName, key: tableMigrationKey };
   const result = await readRow(dynamodb, 'detect-layout', address, options);
   if (result.kind !== 'read') return result;
-  return { kind: 'read', migration: tableMigrationOf(result.row) };
+  return { kind: 'read', migration: decodeTableMigration(result.row) };
 }
 
 function detected(application: string, tableMigration: TableMigration): DetectedLayout {
-  return { kind: 'detected', layout: layoutOf(application, tableMigration) };
+  return { kind: 'detected', layout: buildKclLayout(application, tableMigration) };
 }
 
 /** The layout at a step of the migration. `complete` also means: KCL started with 3.5 or later. */
-export function layoutOf(application: string, tableMigration: TableMigration): KclLayout {
-  const { leaseTable, olderLeader, olderMetrics } = placesOf(application);
+export function buildKclLayout(application: string, tableMigration: TableMigration): KclLayout {
+  const { leaseTable, olderLeader, olderMetrics } = listLocations(application);
   if (tableMigration === 'complete') {
     return {
       kind: 'single-table',
@@ -100,7 +100,7 @@ export function layoutOf(application: string, tableMigration: TableMigration): K
   };
 }
 
-function placesOf(application: string) {
+function listLocations(application: string) {
   return {
     leaseTable: { tableName: application, keyName: leaseKeyName, marksEntityType: true },
     olderLeader: {

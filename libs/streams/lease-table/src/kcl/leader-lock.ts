@@ -55,7 +55,7 @@ export function openLeaderLock(
         remove: ['isReleased'],
         when: seen === null ? [absent(place.keyName)] : [exists, versionUnchanged(seen)],
       };
-      return writtenOf(await updateRow(dynamodb, 'take-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update, options));
     },
     renew: async (lock, options) => {
       const { leaseDuration, recordVersionNumber } = encodeLeader({
@@ -69,12 +69,12 @@ export function openLeaderLock(
         },
         when: [exists, versionUnchanged(lock), ownerUnchanged(lock)],
       };
-      return writtenOf(await updateRow(dynamodb, 'renew-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update, options));
     },
     release: async (lock, options) => {
       const when = [exists, versionUnchanged(lock), ownerUnchanged(lock)];
       const result = await deleteRow(dynamodb, 'release-leader', address, when, options);
-      return result.kind === 'conflict' ? conflictOf(result.row) : result;
+      return result.kind === 'conflict' ? toConflict(result.row) : result;
     },
   };
 }
@@ -92,17 +92,17 @@ function ownerUnchanged(lock: LeaderLock): Condition {
   return { attribute: 'ownerName', is: 'equal', value: ofText(lock.ownerName) };
 }
 
-function writtenOf(result: WrittenRow): LeaderWritten {
-  const outcome = written(result, lockOf);
+function toLeaderWritten(result: WrittenRow): LeaderWritten {
+  const outcome = written(result, decodeLockOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', lock: outcome.value } : outcome;
 }
 
-function conflictOf(row: DynamodbRow | null): LeaderConflict {
-  return { kind: 'conflict', current: row === null ? null : lockOf(row) };
+function toConflict(row: DynamodbRow | null): LeaderConflict {
+  return { kind: 'conflict', current: row === null ? null : decodeLockOrThrow(row) };
 }
 
 /** @throws WindlassError `conflict` for a row that can't be read */
-function lockOf(row: DynamodbRow): LeaderLock {
+function decodeLockOrThrow(row: DynamodbRow): LeaderLock {
   const lock = decodeLeader(row);
   if (lock.ok) return lock.value;
   throw new WindlassError('conflict', `the leader lock can't be read: ${problemText(lock.error)}`);

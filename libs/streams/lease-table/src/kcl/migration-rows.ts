@@ -5,7 +5,7 @@ const clientVersionKey = 'Migration3.0';
 export const tableMigrationKey = 'TableMigration3.5';
 
 /** `cv` in the row about the migration from 2.x. null for all other rows. */
-export function clientVersionOf(row: DynamodbRow, keyName: string): string | null {
+export function findClientVersion(row: DynamodbRow, keyName: string): string | null {
   return row[keyName]?.S === clientVersionKey ? (row['cv']?.S ?? null) : null;
 }
 
@@ -24,7 +24,7 @@ const migrations: ReadonlyMap<string, TableMigration> = new Map([
   ['TABLE_MIGRATION_STATUS_COMPLETE', 'complete'],
 ]);
 
-export function tableMigrationOf(row: DynamodbRow | null): TableMigration {
+export function decodeTableMigration(row: DynamodbRow | null): TableMigration {
   const status = row?.['tm']?.S;
   return status === undefined ? 'none' : (migrations.get(status) ?? 'unknown');
 }

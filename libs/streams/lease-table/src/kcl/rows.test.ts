@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { goldenRows } from '../testing/golden.ts';
-import { layoutOf } from './layout.ts';
+import { buildKclLayout } from './layout.ts';
 import { decodeLeader, encodeLeader } from './leader-row.ts';
-import { clientVersionOf, tableMigrationOf } from './migration-rows.ts';
+import { decodeTableMigration, findClientVersion } from './migration-rows.ts';
 import { decodeWorkerMetrics, encodeWorkerMetrics } from './worker-metrics-row.ts';
 
-const keyNameOf = (file: string) =>
+const getKeyName = (file: string) =>
   file.endsWith('CoordinatorState.json') ? 'key' : file.endsWith('Stats.json') ? 'wid' : 'leaseKey';
 
 const golden = goldenRows().map(({ file, row }) => {
-  const keyName = keyNameOf(file);
+  const keyName = getKeyName(file);
   return { file, row, keyName, key: row[keyName]?.S };
 });
 
@@ -38,20 +38,20 @@ describe('rows of KCL that are not leases', () => {
   });
 
   it('reads the client version, and the step of the migration', () => {
-    const versions = golden.map(({ row, keyName }) => clientVersionOf(row, keyName));
+    const versions = golden.map(({ row, keyName }) => findClientVersion(row, keyName));
     expect(new Set(versions)).toEqual(
       new Set([null, 'CLIENT_VERSION_3X', 'CLIENT_VERSION_UPGRADE_FROM_2X']),
     );
     const migration = golden.find(({ key }) => key === 'TableMigration3.5')?.row ?? null;
-    expect(tableMigrationOf(migration)).toBe('init');
-    expect(tableMigrationOf(null)).toBe('none');
-    expect(tableMigrationOf({ tm: { S: 'TABLE_MIGRATION_STATUS_OTHER' } })).toBe('unknown');
+    expect(decodeTableMigration(migration)).toBe('init');
+    expect(decodeTableMigration(null)).toBe('none');
+    expect(decodeTableMigration({ tm: { S: 'TABLE_MIGRATION_STATUS_OTHER' } })).toBe('unknown');
   });
 });
 
-describe('layoutOf', () => {
+describe('buildKclLayout', () => {
   it('uses only the lease table after the migration', () => {
-    const layout = layoutOf('app', 'complete');
+    const layout = buildKclLayout('app', 'complete');
     expect(layout.kind).toBe('single-table');
     expect(layout.leaderPlaces.map(({ tableName }) => tableName)).toEqual(['app']);
     expect(layout.metricsPlace).toMatchObject({ tableName: 'app', keyName: 'leaseKey' });
@@ -60,7 +60,7 @@ describe('layoutOf', () => {
   it.each(['none', 'init', 'deployed', 'unknown'] as const)(
     'uses the older tables at %s',
     (step) => {
-      const layout = layoutOf('app', step);
+      const layout = buildKclLayout('app', step);
       expect(layout.kind).toBe('three-tables');
       expect(layout.leaderPlaces).toEqual([
         { tableName: 'app-CoordinatorState', keyName: 'key', marksEntityType: false },
@@ -70,7 +70,7 @@ describe('layoutOf', () => {
   );
 
   it('during the migration, needs both locks, writes to the lease table and reads both', () => {
-    const layout = layoutOf('app', 'pending');
+    const layout = buildKclLayout('app', 'pending');
     const names = layout.leaderPlaces.map(({ tableName }) => tableName);
     expect(names).toEqual(['app', 'app-CoordinatorState']);
     expect(layout.metricsPlace.tableName).toBe('app');

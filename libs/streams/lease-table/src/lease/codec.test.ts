@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { goldenRows, rowsOfFile } from '../testing/golden.ts';
 import { withSortedSets } from '../testing/rows.ts';
 import { decodeLease, encodeLease, isLeaseRow } from './codec.ts';
-import { viewOf } from './table-view.ts';
+import { toLeaseTableView } from './table-view.ts';
 
 const golden = goldenRows().filter(
   ({ file, row }) => isLeaseRow(row) && !/CoordinatorState|WorkerMetricStats/.test(file),
@@ -120,9 +120,9 @@ describe('decodeLease and encodeLease', () => {
   });
 });
 
-describe('viewOf', () => {
+describe('toLeaseTableView', () => {
   it('recognizes leases, and all other rows of a table of KCL 3.5', () => {
-    const view = viewOf(rowsOfFile('kcl351-3workers-lease.json'));
+    const view = toLeaseTableView(rowsOfFile('kcl351-3workers-lease.json'));
     expect(view.leases).toHaveLength(30);
     expect(view.problems).toEqual([]);
     expect(view.leader).toMatchObject({ ownerName: 'A', leaseDurationMs: 120_000 });
@@ -135,13 +135,13 @@ describe('viewOf', () => {
       ...rowsOfFile('kcl342-lease.json'),
       { entityType: { S: 'NEW' }, leaseKey: { S: 'x' } },
     ];
-    const view = viewOf(rows);
+    const view = toLeaseTableView(rows);
     expect(view.leases).toHaveLength(3);
     expect(view.problems).toEqual([]);
   });
 
   it('reports an unreadable row, and reads the others', () => {
-    const view = viewOf([{ ...plain, leaseCounter: { N: '9007199254740993' } }, plain]);
+    const view = toLeaseTableView([{ ...plain, leaseCounter: { N: '9007199254740993' } }, plain]);
     expect(view.leases).toHaveLength(1);
     expect(view.problems).toMatchObject([{ attribute: 'leaseCounter' }]);
   });

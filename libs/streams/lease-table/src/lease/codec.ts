@@ -54,15 +54,15 @@ export function decodeLease(row: DynamodbRow): Result<Lease, RowProblem> {
     owner: optionalText(row, 'leaseOwner'),
     checkpointOwner: optionalText(row, 'checkpointOwner'),
     counter: integer(row, 'leaseCounter'),
-    checkpoint: checkpointOf(row),
-    pendingCheckpoint: pendingCheckpointOf(row),
+    checkpoint: decodeCheckpoint(row),
+    pendingCheckpoint: decodePendingCheckpoint(row),
     pendingCheckpointState: optionalBytes(row, 'pendingCheckpointState'),
     ownerSwitchesSinceCheckpoint: optionalInteger(row, 'ownerSwitchesSinceCheckpoint') ?? 0,
     parentShardIds: texts(row, 'parentShardId'),
     childShardIds: texts(row, 'childShardIds'),
-    ...hashKeysOf(row),
+    ...decodeHashKeys(row),
     throughputKBps: optionalNumber(row, 'throughputKBps'),
-    readUntil: readUntilOf(row),
+    readUntil: decodeReadUntil(row),
   }));
 }
 
@@ -75,7 +75,7 @@ export function decodeLease(row: DynamodbRow): Result<Lease, RowProblem> {
  */
 const readUntilPattern = /^(\d{1,129}|TRIM_HORIZON|LATEST):(\d{1,9}):(\d{1,15})$/;
 
-function readUntilOf(row: DynamodbRow): ReadUntil | null {
+function decodeReadUntil(row: DynamodbRow): ReadUntil | null {
   const [, sequenceNumber, sub, ms] = readUntilPattern.exec(row['readUntil']?.S ?? '') ?? [];
   if (sequenceNumber === undefined) return null;
   return { checkpoint: { sequenceNumber, subSequenceNumber: Number(sub) }, ms: Number(ms) };
@@ -86,7 +86,7 @@ function ofReadUntil({ checkpoint, ms }: ReadUntil) {
 }
 
 /** Anybody can write to the table, but the planner compares checkpoints and hash keys by value. */
-function checkpointOf(row: DynamodbRow): Checkpoint {
+function decodeCheckpoint(row: DynamodbRow): Checkpoint {
   const sequenceNumber = text(row, 'checkpoint');
   const isPlace = isSequenceNumber(sequenceNumber) || isSentinel(sequenceNumber);
   demand(isPlace, 'checkpoint', 'must be a sequence number or a value such as LATEST');
@@ -94,7 +94,7 @@ function checkpointOf(row: DynamodbRow): Checkpoint {
   return { sequenceNumber, subSequenceNumber };
 }
 
-function hashKeysOf(row: DynamodbRow): Pick<Lease, 'endingHashKey' | 'startingHashKey'> {
+function decodeHashKeys(row: DynamodbRow): Pick<Lease, 'endingHashKey' | 'startingHashKey'> {
   const startingHashKey = optionalText(row, 'startingHashKey');
   const endingHashKey = optionalText(row, 'endingHashKey');
   demand(isHashKey(startingHashKey ?? '0'), 'startingHashKey', 'must be a hash key');
@@ -104,7 +104,7 @@ function hashKeysOf(row: DynamodbRow): Pick<Lease, 'endingHashKey' | 'startingHa
   return { startingHashKey, endingHashKey };
 }
 
-function pendingCheckpointOf(row: DynamodbRow): Checkpoint | null {
+function decodePendingCheckpoint(row: DynamodbRow): Checkpoint | null {
   const sequenceNumber = optionalText(row, 'pendingCheckpoint');
   const subSequenceNumber = optionalInteger(row, 'pendingCheckpointSubSequenceNumber') ?? 0;
   return sequenceNumber === null ? null : { sequenceNumber, subSequenceNumber };

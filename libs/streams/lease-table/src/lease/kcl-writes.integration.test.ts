@@ -109,7 +109,7 @@ async function setUp(row: DynamodbRow) {
   return { theirs, ours };
 }
 
-function leaseOf(row: DynamodbRow): Lease {
+function decodeLeaseOrThrow(row: DynamodbRow): Lease {
   const lease = decodeLease(row);
   if (!lease.ok) throw new Error(JSON.stringify(lease.error));
   return lease.value;
@@ -128,7 +128,7 @@ describe('our write has the same effect as that of KCL', () => {
         TableName: theirs.tableName,
       }),
     );
-    expect(await write(ours, leaseOf(before), request)).toMatchObject({ kind: 'done' });
+    expect(await write(ours, decodeLeaseOrThrow(before), request)).toMatchObject({ kind: 'done' });
     const expected = await rawRow(server.dynamodb(), theirs.tableName, leaseKey);
     expect(expected).not.toEqual(before);
     expect(await rawRow(server.dynamodb(), ours.tableName, leaseKey)).toEqual(expected);
@@ -150,7 +150,7 @@ describe('our write has the same effect as that of KCL', () => {
       tableName,
       marksEntityType: () => marksEntityType,
     });
-    const lease = leaseOf(item);
+    const lease = decodeLeaseOrThrow(item);
     const inserted = await ours.insert({
       leaseKey: lease.leaseKey,
       checkpoint: lease.checkpoint,

@@ -86,7 +86,7 @@ describe('take', () => {
 
   it('works during a handover whose two owners are dead', async () => {
     const { table, lease } = await setUp('A');
-    const during = await leaderOf(table).requestHandover(lease, 'B');
+    const during = await createKclLeader(table).requestHandover(lease, 'B');
     const taken = await done(table.take(during, 'C'));
     expect(taken).toMatchObject({ owner: 'C', checkpointOwner: null, counter: 2 });
   });
@@ -121,7 +121,7 @@ describe('checkpoint', () => {
 describe('a handover that a leader starts, as in KCL', () => {
   it('makes a renewal fail, lets the old owner continue by the counter, and ends with the next owner', async () => {
     const { table, lease } = await setUp('A');
-    const during = await leaderOf(table).requestHandover(lease, 'B');
+    const during = await createKclLeader(table).requestHandover(lease, 'B');
     expect(during).toMatchObject({ owner: 'B', checkpointOwner: 'A', counter: lease.counter });
     const rejected = await table.renew(lease);
     expect(rejected).toEqual({ kind: 'conflict', current: during });
@@ -150,7 +150,7 @@ describe('handOver', () => {
 
   it('fails if a leader has started a handover in between', async () => {
     const { table, lease } = await setUp('A');
-    const during = await leaderOf(table).requestHandover(lease, 'C');
+    const during = await createKclLeader(table).requestHandover(lease, 'C');
     const rejected = await table.handOver(lease, { nextOwner: 'B', checkpoint: at('5') });
     expect(rejected).toEqual({ kind: 'conflict', current: during });
   });
@@ -242,7 +242,7 @@ describe('every write', () => {
       (from) => table.renewDuringHandover(from),
       (from) => table.checkpoint(from, at('2')),
       (from) =>
-        leaderOf(table)
+        createKclLeader(table)
           .requestHandover(from, 'B')
           .then((lease) => ({
             kind: 'done',
@@ -291,6 +291,6 @@ function endPlan(leases: readonly NewLease[]): ShardEndPlan {
   return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
 }
 
-function leaderOf({ tableName }: Pick<LeaseTable, 'tableName'>) {
+function createKclLeader({ tableName }: Pick<LeaseTable, 'tableName'>) {
   return kclWriter(server.dynamodb(), tableName, 'leader');
 }

@@ -31,7 +31,7 @@ import {
   takeUpdate,
   unassignUpdate,
 } from './lease-updates.ts';
-import { type LeaseTableView, viewOf } from './table-view.ts';
+import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
 
 /** Has the current lease. null: the row doesn't exist. */
 type LeaseConflict = Extract<Written<Lease>, { readonly kind: 'conflict' }>;
@@ -116,7 +116,7 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     callOptions?: CallOptions,
   ): Promise<LeaseWritten> => {
     const result = await updateRow(dynamodb, operation, address(leaseKey), update, callOptions);
-    const outcome = written(result, leaseOf);
+    const outcome = written(result, decodeLeaseOrThrow);
     return outcome.kind === 'done' ? { kind: 'done', lease: outcome.value } : outcome;
   };
   const insert: LeaseTable['insert'] = (lease, to) =>
@@ -154,7 +154,7 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     delete: async (lease, to) => {
       const when = deleteConditions(lease);
       const result = await deleteRow(dynamodb, 'delete', address(lease.leaseKey), when, to);
-      return result.kind === 'conflict' ? conflictOf(result.row) : result;
+      return result.kind === 'conflict' ? toConflict(result.row) : result;
     },
   };
 }
@@ -166,15 +166,15 @@ async function scanLeases(
 ): Promise<LeasesScanned> {
   const table = { tableName, keyName: leaseKeyName };
   const result = await scanRows(dynamodb, 'scan-leases', table, options);
-  return result.kind === 'read' ? { kind: 'read', ...viewOf(result.rows) } : result;
+  return result.kind === 'read' ? { kind: 'read', ...toLeaseTableView(result.rows) } : result;
 }
 
-function conflictOf(row: DynamodbRow | null): LeaseConflict {
-  return { kind: 'conflict', current: row === null ? null : leaseOf(row) };
+function toConflict(row: DynamodbRow | null): LeaseConflict {
+  return { kind: 'conflict', current: row === null ? null : decodeLeaseOrThrow(row) };
 }
 
 /** @throws WindlassError `conflict` if the row can't be read: somebody else has damaged it */
-function leaseOf(row: DynamodbRow): Lease {
+function decodeLeaseOrThrow(row: DynamodbRow): Lease {
   assert(isLeaseRow(row), `row ${row[leaseKeyName]?.S} is not a lease`);
   const lease = decodeLease(row);
   if (!lease.ok) throw unreadable(lease.error);

@@ -2,7 +2,7 @@
 import type { LeaderLock, Lease, WorkerMetrics } from '@windlass/stream-model';
 import type { DynamodbRow } from '../client/failures.ts';
 import { decodeLeader, leaderEntityType, leaderKey } from '../kcl/leader-row.ts';
-import { clientVersionOf } from '../kcl/migration-rows.ts';
+import { findClientVersion } from '../kcl/migration-rows.ts';
 import { decodeWorkerMetrics, workerMetricsEntityType } from '../kcl/worker-metrics-row.ts';
 import type { RowProblem } from '../rows/attributes.ts';
 import { decodeLease, entityTypeName, isLeaseRow, leaseKeyName } from './codec.ts';
@@ -21,7 +21,7 @@ export type LeaseTableView = {
 };
 
 /** @param rows sorted by key */
-export function viewOf(rows: readonly DynamodbRow[]): LeaseTableView {
+export function toLeaseTableView(rows: readonly DynamodbRow[]): LeaseTableView {
   const leases: Lease[] = [];
   const problems: RowProblem[] = [];
   const workerMetrics: WorkerMetrics[] = [];
@@ -41,7 +41,7 @@ export function viewOf(rows: readonly DynamodbRow[]): LeaseTableView {
       if (lock.ok) leader = lock.value;
       else problems.push(lock.error);
     } else {
-      kclClientVersion ??= clientVersionOf(row, leaseKeyName);
+      kclClientVersion ??= findClientVersion(row, leaseKeyName);
     }
   }
   return { leases, problems, leader, workerMetrics, kclClientVersion };

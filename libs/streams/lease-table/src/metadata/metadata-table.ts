@@ -167,7 +167,10 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       const at = address(seen.workerId);
       const result = await deleteRow(dynamodb, 'delete-worker', at, when, options);
       if (result.kind !== 'conflict') return result;
-      return { kind: 'conflict', current: result.row === null ? null : workerOf(result.row) };
+      return {
+        kind: 'conflict',
+        current: result.row === null ? null : decodeWorkerOrThrow(result.row),
+      };
     },
   };
 }
@@ -224,20 +227,20 @@ function equalText(attribute: string, value: string): Condition {
 }
 
 function coordinatorWritten(result: WrittenRow): CoordinatorWritten {
-  const outcome = written(result, coordinatorOf);
+  const outcome = written(result, decodeCoordinatorOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
 }
 
 function workerWritten(result: WrittenRow): WorkerWritten {
-  const outcome = written(result, workerOf);
+  const outcome = written(result, decodeWorkerOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', worker: outcome.value } : outcome;
 }
 
-function coordinatorOf(row: DynamodbRow): CoordinatorRow {
+function decodeCoordinatorOrThrow(row: DynamodbRow): CoordinatorRow {
   return readable(decodeCoordinator(row));
 }
 
-function workerOf(row: DynamodbRow): WorkerRow {
+function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
   return readable(decodeWorker(row));
 }
 

@@ -56,7 +56,7 @@ export function demand(holds: boolean, attribute: string, message: string): void
 export function optionalNumber(row: DynamodbRow, attribute: string): number | null {
   const value = row[attribute];
   if (value === undefined) return null;
-  return numberOf(value, attribute);
+  return decodeNumber(value, attribute);
 }
 
 /** A whole number that a double can represent exactly. */
@@ -100,12 +100,12 @@ export function numberLists(
   const lists = Object.entries(value.M).map(([name, list]): [string, number[]] => {
     const path = `${attribute}.${name}`;
     if (list.L === undefined) throw new UnreadableAttribute(path, 'must be a list');
-    return [name, list.L.map((item) => numberOf(item, path))];
+    return [name, list.L.map((item) => decodeNumber(item, path))];
   });
   return Object.fromEntries(lists.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function numberOf(value: AttributeValue, attribute: string): number {
+function decodeNumber(value: AttributeValue, attribute: string): number {
   const number = value.N === undefined ? Number.NaN : Number(value.N);
   if (!Number.isFinite(number)) throw new UnreadableAttribute(attribute, 'must be a number');
   return number;

@@ -154,8 +154,8 @@ export async function scanRows(
     rows.push(...(result.output.Items ?? []));
     start = result.output.LastEvaluatedKey;
     if (start === undefined) {
-      const keyOf = (row: DynamodbRow) => row[keyName]?.S ?? '';
-      return { kind: 'read', rows: rows.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
+      const getKey = (row: DynamodbRow) => row[keyName]?.S ?? '';
+      return { kind: 'read', rows: rows.toSorted((a, b) => (getKey(a) < getKey(b) ? -1 : 1)) };
     }
   }
   throw new WindlassError('internal', `the table ${tableName} has more than ${pagesMax} pages`);

@@ -60,7 +60,7 @@ export async function ensureTable(
     const seen = await describe(dynamodb, form.tableName, { signal });
     const status = seen.kind === 'described' ? seen.description.TableStatus : undefined;
     if (seen.kind === 'described' && isUsable(status)) {
-      const keyNames = keyNamesOf(seen.description);
+      const keyNames = listKeyNames(seen.description);
       if (keyNames.length !== 1 || keyNames[0] !== form.keyName) {
         return { kind: 'other-keys', tableName: form.tableName, keyNames };
       }
@@ -147,6 +147,6 @@ function creation({ tableName, keyName, index }: TableForm): CreateTableCommandI
   };
 }
 
-function keyNamesOf(description: TableDescription): readonly string[] {
+function listKeyNames(description: TableDescription): readonly string[] {
   return (description.KeySchema ?? []).map((key) => key.AttributeName ?? '').toSorted();
 }

@@ -10,11 +10,11 @@ export type GoldenRow = { readonly file: string; readonly row: DynamodbRow };
 /** All rows of all files. Those of a handover are in their order. */
 export function goldenRows(): readonly GoldenRow[] {
   const files = readdirSync(folder).filter((file) => file !== 'kcl351-write-requests.json');
-  return files.toSorted().flatMap((file) => rowsOf(parse(file)).map((row) => ({ file, row })));
+  return files.toSorted().flatMap((file) => extractRows(parse(file)).map((row) => ({ file, row })));
 }
 
 export function rowsOfFile(file: string): readonly DynamodbRow[] {
-  return rowsOf(parse(file));
+  return extractRows(parse(file));
 }
 
 export type KclRequest = {
@@ -40,7 +40,7 @@ function parse(file: string): unknown {
   return JSON.parse(readFileSync(new URL(file, folder), 'utf8'));
 }
 
-function rowsOf(content: unknown): readonly DynamodbRow[] {
+function extractRows(content: unknown): readonly DynamodbRow[] {
   if (Array.isArray(content)) return content.filter(isRow);
   if (typeof content === 'object' && content !== null && 'versions' in content) {
     const versions: unknown = content.versions;

@@ -47,7 +47,7 @@ export function kclWriter(dynamodb: Dynamodb, tableName: string, worker: string)
       const now = { N: String(Math.floor(nowMs / 1_000)) };
       await update(kind, worker, {
         ExpressionAttributeValues: {
-          ...valuesOf(kclRequest('UpdateItem', kind)),
+          ...getAttributeValues(kclRequest('UpdateItem', kind)),
           ':AMZN_MAPPED_opr': { M: {} },
           ':AMZN_MAPPED_sts': { M: {} },
           ':AMZN_MAPPED_lut': now,
@@ -88,7 +88,7 @@ type Change = Pick<
   'AttributeUpdates' | 'Expected' | 'ExpressionAttributeValues'
 >;
 
-function valuesOf({ request }: KclRequest): object {
+function getAttributeValues({ request }: KclRequest): object {
   const values = request['ExpressionAttributeValues'];
   return typeof values === 'object' && values !== null ? values : {};
 }

@@ -5,7 +5,7 @@
  */
 import { assert, type Random, required, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { countsOf, coverage, owned, pods, worker } from './fleet.test-support.ts';
+import { countLeases, coverage, owned, pods, worker } from './fleet.test-support.ts';
 import { planLeases } from './plan.ts';
 import type { LeaseView, PlanView, WorkerView } from './types.ts';
 
@@ -55,7 +55,7 @@ describe.each(changes)('views of different age when $name', ({ before, after }) 
       const most = Math.max(0, ...movesByLease.values());
       assert(most <= 1, `seed ${seed}: a lease was moved ${most} times`);
       const staying = end.workers.filter(({ ordinal }) => (ordinal ?? 0) < end.replicas);
-      const counts = staying.map(({ workerId }) => countsOf(end).get(workerId) ?? 0);
+      const counts = staying.map(({ workerId }) => countLeases(end).get(workerId) ?? 0);
       const context = `seed ${seed}: ${counts.join(' ')}`;
       assert(Math.max(...counts) - Math.min(...counts) <= 1, context);
       const read = counts.reduce((sum, count) => sum + count, 0);
@@ -79,7 +79,7 @@ function settle(before: PlanView, changed: PlanView, random: Random) {
     const oldest = Math.max(seen.get(actor) ?? 0, history.length - 1 - lagStepsMax);
     const at = random.integer(oldest, history.length - 1);
     seen.set(actor, at);
-    const view = viewOf(required(history[at], 'state'), actor, changed.workers);
+    const view = buildView(required(history[at], 'state'), actor, changed.workers);
     const due = planLeases(view, coverage).moves.filter(({ reason, from, to }) =>
       reason === 'unowned' || reason === 'expired' ? to === actor : from === actor,
     );
@@ -94,7 +94,7 @@ function settle(before: PlanView, changed: PlanView, random: Random) {
 }
 
 /** A worker always sees itself. */
-function viewOf(state: PlanView, actor: string, workers: readonly WorkerView[]): PlanView {
+function buildView(state: PlanView, actor: string, workers: readonly WorkerView[]): PlanView {
   const itself = required(
     workers.find(({ workerId }) => workerId === actor),
     actor,

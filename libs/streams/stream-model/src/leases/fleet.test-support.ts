@@ -1,13 +1,13 @@
 /** Views for tests: creates random views, and applies plans to views. */
 import type { Random } from '@windlass/base';
 import type { LeasePlan, LeaseView, PlanPolicy, PlanView, WorkerView } from './types.ts';
-import { ordinalOf } from './workers.ts';
+import { parseOrdinal } from './workers.ts';
 
 export const coverage: PlanPolicy = { mode: 'coverage', leasesPerWorkerMax: 80, hotShards: null };
 export const strict: PlanPolicy = { ...coverage, mode: 'strict' };
 
 export function worker(name: string): WorkerView {
-  return { workerId: name, ordinal: ordinalOf(name), isAble: true };
+  return { workerId: name, ordinal: parseOrdinal(name), isAble: true };
 }
 
 export function pods(count: number): readonly WorkerView[] {
@@ -40,7 +40,7 @@ export function carriedOut(view: PlanView, plan: LeasePlan): PlanView {
   return { ...view, leases };
 }
 
-export function countsOf(view: PlanView): ReadonlyMap<string, number> {
+export function countLeases(view: PlanView): ReadonlyMap<string, number> {
   const counts = new Map<string, number>(view.workers.map(({ workerId }) => [workerId, 0]));
   for (const { owner, nextOwner } of view.leases) {
     const holder = nextOwner ?? owner;

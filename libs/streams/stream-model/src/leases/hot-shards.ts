@@ -25,7 +25,7 @@ type Load = {
 export function swapFor(slots: readonly Slot[], policy: HotShardPolicy): readonly Move[] {
   const loads = slots
     .filter(({ worker }) => !worker.isSurplus)
-    .map(({ worker, movable }) => loadOf(worker.workerId, movable))
+    .map(({ worker, movable }) => computeLoad(worker.workerId, movable))
     .toSorted(byLoad);
   const [busiest, idlest] = [loads[0], loads.at(-1)];
   if (busiest === undefined || idlest === undefined || loads.length === 1) return [];
@@ -45,13 +45,13 @@ export function settledLoads(leases: readonly LeaseView[]): ReadonlyMap<string, 
   const loads = new Map<string, number>();
   for (const lease of leases) {
     const owner = lease.settledOwner;
-    if (owner !== null) loads.set(owner, (loads.get(owner) ?? 0) + heatOf(lease));
+    if (owner !== null) loads.set(owner, (loads.get(owner) ?? 0) + getThroughput(lease));
   }
   return loads;
 }
 
 /** The leases that a worker with too many of them gives back for those that it got in a swap. */
-export function answersOf(
+export function pickLeasesToReturn(
   workerId: string,
   leases: readonly LeaseView[],
   settled: ReadonlyMap<string, number>,
@@ -63,11 +63,11 @@ export function answersOf(
     const { settledOwner } = arrival;
     if (settledOwner === null || settledOwner === workerId) continue;
     const difference = (settled.get(settledOwner) ?? 0) - (settled.get(workerId) ?? 0);
-    const restOf = (lease: LeaseView) => restAfter(difference, arrival, lease);
+    const getImbalance = (lease: LeaseView) => restAfter(difference, arrival, lease);
     const [first, ...others] = own;
     if (first === undefined) break;
     const closest = others.reduce(
-      (best, lease) => (restOf(lease) < restOf(best) ? lease : best),
+      (best, lease) => (getImbalance(lease) < getImbalance(best) ? lease : best),
       first,
     );
     returned.push(closest);
@@ -94,18 +94,18 @@ function bestPair(busiest: Load, idlest: Load, gainMin: number): Pair | null {
 
 /** The difference between the loads of two workers after they have swapped these leases. */
 function restAfter(difference: number, one: LeaseView, other: LeaseView): number {
-  return Math.abs(difference - 2 * (heatOf(one) - heatOf(other)));
+  return Math.abs(difference - 2 * (getThroughput(one) - getThroughput(other)));
 }
 
 function byLoad(left: Load, right: Load): number {
   return right.totalKBps - left.totalKBps || (left.workerId < right.workerId ? -1 : 1);
 }
 
-function loadOf(workerId: string, leases: readonly LeaseView[]): Load {
-  const totalKBps = leases.reduce((total, lease) => total + heatOf(lease), 0);
+function computeLoad(workerId: string, leases: readonly LeaseView[]): Load {
+  const totalKBps = leases.reduce((total, lease) => total + getThroughput(lease), 0);
   return { workerId, leases, totalKBps };
 }
 
-function heatOf(lease: LeaseView): number {
+function getThroughput(lease: LeaseView): number {
   return lease.throughputKBps ?? 0;
 }

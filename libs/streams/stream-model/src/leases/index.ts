@@ -17,4 +17,4 @@ export type {
   PlanPolicy,
   PlanView,
 } from './types.ts';
-export { ordinalOf } from './workers.ts';
+export { parseOrdinal } from './workers.ts';

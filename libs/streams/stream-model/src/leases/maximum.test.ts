@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { currentOwner, nextOwner } from './lease.ts';
 import { maxLeasesPerWorker, recommendedReplicas } from './maximum.ts';
-import { ordinalOf } from './workers.ts';
+import { parseOrdinal } from './workers.ts';
 
 describe('maxLeasesPerWorker', () => {
   it.each([
@@ -43,9 +43,9 @@ describe('the owner of a lease', () => {
   });
 });
 
-describe('ordinalOf', () => {
+describe('parseOrdinal', () => {
   it('is the number at the end of a name', () => {
     const names = ['kds-consumer-12', 'kds-consumer-0', 'host', 'a-1-b', 'kds-consumer-007'];
-    expect(names.map(ordinalOf)).toEqual([12, 0, null, null, 7]);
+    expect(names.map(parseOrdinal)).toEqual([12, 0, null, null, 7]);
   });
 });

@@ -2,7 +2,7 @@ import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import {
   carriedOut,
-  countsOf,
+  countLeases,
   coverage,
   lease,
   owned,
@@ -13,10 +13,10 @@ import { hotShardPolicy } from './hot-shards.ts';
 import { planLeases } from './plan.ts';
 import type { LeasePlan, PlanView } from './types.ts';
 
-const reasonsOf = (plan: LeasePlan) => [...new Set(plan.moves.map(({ reason }) => reason))];
+const listReasons = (plan: LeasePlan) => [...new Set(plan.moves.map(({ reason }) => reason))];
 
 function after(view: PlanView, policy = coverage): readonly number[] {
-  const counts = countsOf(carriedOut(view, planLeases(view, policy)));
+  const counts = countLeases(carriedOut(view, planLeases(view, policy)));
   return view.workers.map(({ workerId }) => counts.get(workerId) ?? 0);
 }
 
@@ -28,7 +28,7 @@ describe("the leases of a worker that can't read", () => {
   it('move to the other workers, and back later', () => {
     const view = { leases, workers: unable(['kds-1']), replicas: 3 };
     expect(after(view)).toEqual([15, 0, 15]);
-    expect(reasonsOf(planLeases(view, coverage))).toEqual(['unable']);
+    expect(listReasons(planLeases(view, coverage))).toEqual(['unable']);
     const later = carriedOut(view, planLeases(view, coverage));
     expect(planLeases(later, coverage).moves).toEqual([]);
     expect(after({ ...later, workers: pods(3) })).toEqual([10, 10, 10]);
@@ -55,7 +55,7 @@ describe('leases without a reader', () => {
   it('are distributed evenly', () => {
     const view = { leases: owned(31, null), workers: pods(3), replicas: 3 };
     expect(after(view)).toEqual([11, 10, 10]);
-    expect(reasonsOf(planLeases(view, coverage))).toEqual(['unowned']);
+    expect(listReasons(planLeases(view, coverage))).toEqual(['unowned']);
   });
 
   it('are taken by the other workers if their owner is dead, and nothing else moves', () => {
@@ -103,7 +103,7 @@ describe('scaling', () => {
     const leases = pods(5).flatMap(({ workerId }, index) => owned(6, workerId, 6 * index));
     const view = { leases, workers: pods(5), replicas: 2 };
     const plan = planLeases(view, coverage);
-    expect(reasonsOf(plan)).toEqual(['scale-down']);
+    expect(listReasons(plan)).toEqual(['scale-down']);
     expect(after(view)).toEqual([15, 15, 0, 0, 0]);
   });
 
@@ -168,7 +168,7 @@ describe('more shards than the maximum allows', () => {
     expect(plan.unassigned.every(({ reason }) => reason === 'over-maximum')).toBe(true);
     expect(after(view, strict)).toEqual([80]);
     const roomy = planLeases({ ...view, workers: pods(2), replicas: 2 }, strict);
-    expect(reasonsOf(roomy).toSorted()).toEqual(['balance', 'over-maximum']);
+    expect(listReasons(roomy).toSorted()).toEqual(['balance', 'over-maximum']);
     expect(roomy.unassigned).toEqual([]);
   });
 });
@@ -210,7 +210,7 @@ describe('hot shards', () => {
   it('are only swapped when the counts are even and nothing is moving', () => {
     const leases = [...heats([900, 700, 10], 'kds-0', 0), ...heats([1, 2], 'kds-1', 3), lease(5)];
     const unowned = { leases, workers: pods(2), replicas: 2 };
-    expect(reasonsOf(planLeases(unowned, hot))).toEqual(['unowned']);
+    expect(listReasons(planLeases(unowned, hot))).toEqual(['unowned']);
     const moving = [...leases.slice(0, 5), lease(5, { owner: 'kds-0', nextOwner: 'kds-1' })];
     expect(planLeases({ ...unowned, leases: moving }, hot).moves).toEqual([]);
   });
@@ -232,7 +232,7 @@ describe('hot shards', () => {
         expect(plan.moves).toHaveLength(2);
         expect(new Set(plan.moves.map(({ leaseKey }) => leaseKey)).size).toBe(plan.moves.length);
         const next = carriedOut(view, plan);
-        expect(new Set(countsOf(next).values())).toEqual(new Set([6]));
+        expect(new Set(countLeases(next).values())).toEqual(new Set([6]));
         expect(unevenness(next)).toBeLessThan(unevenness(view));
         view = next;
         rounds += 1;

@@ -17,7 +17,7 @@
  * reads, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { required } from '@windlass/base';
-import { answersOf, settledLoads, swapFor } from './hot-shards.ts';
+import { pickLeasesToReturn, settledLoads, swapFor } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
 import { quotasForAble } from './quotas.ts';
 import type {
@@ -30,10 +30,10 @@ import type {
   PlanView,
   Unassigned,
 } from './types.ts';
-import { candidatesOf, type Slot } from './workers.ts';
+import { listCandidates, type Slot } from './workers.ts';
 
 export function planLeases(view: PlanView, policy: PlanPolicy): LeasePlan {
-  const standing = standingOf(view, policy);
+  const standing = computeAllocation(view, policy);
   const { moves, unassigned } = placed(standing, policy);
   const isSettled = moves.length === 0 && unassigned.length === 0 && standing.underWay === 0;
   const swaps =
@@ -41,7 +41,7 @@ export function planLeases(view: PlanView, policy: PlanPolicy): LeasePlan {
   return {
     moves: [...moves, ...swaps].toSorted(byLease),
     unassigned: unassigned.toSorted(byLease),
-    alerts: alertsOf(standing, unassigned, policy),
+    alerts: computeAlerts(standing, unassigned, policy),
     quotas: new Map(standing.slots.map(({ worker, quota }) => [worker.workerId, quota])),
     recommendedReplicas: recommendedReplicas(view.leases.length, policy.leasesPerWorkerMax),
   };
@@ -60,8 +60,8 @@ type Standing = {
   readonly capacity: number;
 };
 
-function standingOf(view: PlanView, policy: PlanPolicy): Standing {
-  const candidates = candidatesOf(view);
+function computeAllocation(view: PlanView, policy: PlanPolicy): Standing {
+  const candidates = listCandidates(view);
   const known = new Set(candidates.map(({ workerId }) => workerId));
   const held = new Map<string, number>();
   const movable = new Map<string, LeaseView[]>();
@@ -79,7 +79,7 @@ function standingOf(view: PlanView, policy: PlanPolicy): Standing {
     held.set(holder, (held.get(holder) ?? 0) + 1);
     if (isOrphaned) orphaned.push({ leaseKey, from: owner, to: holder, reason: 'expired' });
     if (nextOwner !== null) underWay += 1;
-    else movableOf(owner).push(lease);
+    else getMovable(owner).push(lease);
   }
   const members = candidates.map((worker) => ({
     workerId: worker.workerId,
@@ -103,7 +103,7 @@ function standingOf(view: PlanView, policy: PlanPolicy): Standing {
   }));
   return { leases: view.leases, slots, free, orphaned, underWay, capacity };
 
-  function movableOf(owner: string): LeaseView[] {
+  function getMovable(owner: string): LeaseView[] {
     const leases = movable.get(owner) ?? [];
     movable.set(owner, leases);
     return leases;
@@ -119,9 +119,9 @@ function placed(standing: Standing, policy: PlanPolicy) {
   const given = new Map<string, number>();
   const receivers = slots.filter(({ worker }) => !worker.isSurplus);
   let at = 0;
-  for (const waiting of queueOf(standing, policy)) {
+  for (const waiting of buildQueue(standing, policy)) {
     let receiver = receivers[at];
-    while (receiver !== undefined && hasOf(receiver) >= receiver.quota) {
+    while (receiver !== undefined && countPlanned(receiver) >= receiver.quota) {
       at += 1;
       receiver = receivers[at];
     }
@@ -130,8 +130,8 @@ function placed(standing: Standing, policy: PlanPolicy) {
   }
   return { moves, unassigned };
 
-  function hasOf(slot: Slot): number {
-    return slot.held - excessOf(slot) + (given.get(slot.worker.workerId) ?? 0);
+  function countPlanned(slot: Slot): number {
+    return slot.held - countExcess(slot) + (given.get(slot.worker.workerId) ?? 0);
   }
 
   function give({ worker }: Slot, { lease, reason }: Waiting): void {
@@ -152,7 +152,7 @@ function placed(standing: Standing, policy: PlanPolicy) {
 }
 
 /** The leases to place, in the order in which they get room. */
-function queueOf(standing: Standing, policy: PlanPolicy): readonly Waiting[] {
+function buildQueue(standing: Standing, policy: PlanPolicy): readonly Waiting[] {
   const free = standing.free.map((lease): Waiting => {
     return { lease, reason: lease.owner === null ? 'unowned' : 'expired' };
   });
@@ -162,12 +162,12 @@ function queueOf(standing: Standing, policy: PlanPolicy): readonly Waiting[] {
     policy.mode === 'strict'
       ? ['unowned', 'expired', 'unable', 'over-maximum', 'scale-down']
       : ['unowned', 'expired', 'unable', 'scale-down'];
-  const classOf = ({ reason }: Waiting) => {
+  const getPriority = ({ reason }: Waiting) => {
     const index = order.indexOf(reason);
     return index === -1 ? order.length : index;
   };
   return [...free, ...owned]
-    .map((waiting) => ({ waiting, rank: rankOf(waiting.lease), group: classOf(waiting) }))
+    .map((waiting) => ({ waiting, rank: computeRank(waiting.lease), group: getPriority(waiting) }))
     .toSorted((left, right) => left.group - right.group || compareRanks(left.rank, right.rank))
     .map(({ waiting }) => waiting);
 }
@@ -178,13 +178,13 @@ function shedBy(
   settled: ReadonlyMap<string, number>,
   policy: PlanPolicy,
 ): readonly Waiting[] {
-  const excess = excessOf(slot);
+  const excess = countExcess(slot);
   const { worker, movable } = slot;
   if (excess === 0) return [];
   if (worker.isSurplus)
     return movable.slice(-excess).map((lease) => ({ lease, reason: 'scale-down' }));
   if (!worker.isAble) return movable.slice(-excess).map((lease) => ({ lease, reason: 'unable' }));
-  const returned = answersOf(worker.workerId, movable, settled).slice(0, excess);
+  const returned = pickLeasesToReturn(worker.workerId, movable, settled).slice(0, excess);
   const others = movable.filter((lease) => !returned.includes(lease)).toReversed();
   const overMaximum = slot.held - policy.leasesPerWorkerMax;
   return [
@@ -195,11 +195,11 @@ function shedBy(
   ];
 }
 
-function excessOf({ held, quota, movable }: Slot): number {
+function countExcess({ held, quota, movable }: Slot): number {
   return Math.min(movable.length, Math.max(0, held - quota));
 }
 
-function alertsOf(
+function computeAlerts(
   standing: Standing,
   unassigned: readonly Unassigned[],
   policy: PlanPolicy,
@@ -223,7 +223,7 @@ function alertsOf(
 type Rank = { readonly hash: number; readonly key: string };
 
 /** A fixed order by hash (FNV-1a), not by key, so that neighbours in the stream go to different workers. */
-function rankOf({ leaseKey }: LeaseView): Rank {
+function computeRank({ leaseKey }: LeaseView): Rank {
   let hash = 0x811c9dc5;
   for (let index = 0; index < leaseKey.length; index += 1) {
     hash = Math.imul(hash ^ leaseKey.charCodeAt(index), 0x01000193) >>> 0;
@@ -238,7 +238,7 @@ function compareRanks(left: Rank, right: Rank): number {
 }
 
 function byRank(leases: readonly LeaseView[]): readonly LeaseView[] {
-  const ranks = new Map(leases.map((lease) => [lease, rankOf(lease)]));
+  const ranks = new Map(leases.map((lease) => [lease, computeRank(lease)]));
   return leases.toSorted((left, right) =>
     compareRanks(required(ranks.get(left), 'rank'), required(ranks.get(right), 'rank')),
   );

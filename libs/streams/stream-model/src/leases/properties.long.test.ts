@@ -1,10 +1,10 @@
 /** Properties that must hold for every view, tested with thousands of random ones. */
 import { assert, type Random, required, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { carriedOut, countsOf, coverage, randomView, strict } from './fleet.test-support.ts';
+import { carriedOut, countLeases, coverage, randomView, strict } from './fleet.test-support.ts';
 import { planLeases } from './plan.ts';
 import type { LeasePlan, PlanPolicy, PlanView } from './types.ts';
-import { candidatesOf } from './workers.ts';
+import { listCandidates } from './workers.ts';
 
 const viewsPerProperty = 1_000;
 
@@ -27,7 +27,7 @@ function forViews(name: string, check: (given: Given, random: Random) => void): 
 }
 
 const inEffect = (view: PlanView) =>
-  candidatesOf(view)
+  listCandidates(view)
     .filter(({ isSurplus }) => !isSurplus)
     .map(({ workerId }) => workerId);
 
@@ -77,7 +77,7 @@ describe('a plan', () => {
     const views = forViews('balance', ({ view, policy, plan }) => {
       // A lease that is being handed over can't move again, so a worker may have to stay above its share.
       if (view.leases.some(({ nextOwner }) => nextOwner !== null)) return;
-      const after = countsOf(carriedOut(view, plan));
+      const after = countLeases(carriedOut(view, plan));
       const counts = inEffect(view).map((id) => after.get(id) ?? 0);
       if (counts.length === 0) return;
       const [most, least] = [Math.max(...counts), Math.min(...counts)];

@@ -20,7 +20,7 @@ export type LeaseView = {
 /** A live worker: its heartbeat keeps changing. */
 export type WorkerView = {
   readonly workerId: string;
-  /** The number at the end of its name (a StatefulSet's pod), or null. See `ordinalOf`. */
+  /** The number at the end of its name (a StatefulSet's pod), or null. See `parseOrdinal`. */
   readonly ordinal: number | null;
   /** True if it can reach the stream and the output. */
   readonly isAble: boolean;

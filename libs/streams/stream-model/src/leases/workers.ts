@@ -17,7 +17,7 @@ export type Slot = {
 };
 
 /** The number at the end of a pod's name, such as 12 for `kds-consumer-12`; null if there is none. */
-export function ordinalOf(workerId: string): number | null {
+export function parseOrdinal(workerId: string): number | null {
   const digits = /-(\d{1,9})$/.exec(workerId)?.[1];
   return digits === undefined ? null : Number(digits);
 }
@@ -27,7 +27,7 @@ export function ordinalOf(workerId: string): number | null {
  * max(1, min(replicas, live)) workers whose ordinal is below `replicas`. If there are none, they go to the
  * workers that are about to be removed. All others are surplus.
  */
-export function candidatesOf({ workers, replicas }: PlanView): readonly Candidate[] {
+export function listCandidates({ workers, replicas }: PlanView): readonly Candidate[] {
   const sorted = workers.toSorted(compare);
   const staying = sorted.filter(({ ordinal }) => ordinal === null || ordinal < replicas);
   const eligible = staying.length > 0 ? staying : sorted;

@@ -8,7 +8,7 @@ import {
   RecordField,
   type UserRecord,
 } from './types.ts';
-import { tagOf, varintSize, writeVarint } from './wire.ts';
+import { encodeTag, varintSize, writeVarint } from './wire.ts';
 
 /** Default limit of Kinesis for a record: data and partition key together. */
 export const recordBytesMax = 1_048_576;
@@ -78,11 +78,11 @@ function newBatch(): Batch {
 /** The size of the aggregate with this record, as Kinesis counts it. */
 function bytesWith(batch: Batch, record: UserRecord): number {
   const outerKey = (batch.first ?? record).partitionKey;
-  const message = batch.messageBytes + growthOf(batch, record);
+  const message = batch.messageBytes + computeGrowth(batch, record);
   return magic.length + message + digestBytes + encoder.encode(outerKey).length;
 }
 
-function growthOf(batch: Batch, { partitionKey, explicitHashKey, data }: UserRecord): number {
+function computeGrowth(batch: Batch, { partitionKey, explicitHashKey, data }: UserRecord): number {
   const { partitionKeys, explicitHashKeys } = batch;
   const entry = {
     partitionKeyIndex: partitionKeys.get(partitionKey)?.index ?? partitionKeys.size,
@@ -114,18 +114,18 @@ function bodySize({ partitionKeyIndex, explicitHashKeyIndex, data }: Entry): num
 }
 
 function add(batch: Batch, record: UserRecord): void {
-  batch.messageBytes += growthOf(batch, record);
+  batch.messageBytes += computeGrowth(batch, record);
   batch.first ??= record;
   const { partitionKey, explicitHashKey, data } = record;
   batch.entries.push({
-    partitionKeyIndex: indexOf(batch.partitionKeys, partitionKey),
+    partitionKeyIndex: internKey(batch.partitionKeys, partitionKey),
     explicitHashKeyIndex:
-      explicitHashKey === null ? null : indexOf(batch.explicitHashKeys, explicitHashKey),
+      explicitHashKey === null ? null : internKey(batch.explicitHashKeys, explicitHashKey),
     data,
   });
 }
 
-function indexOf(table: KeyTable, key: string): number {
+function internKey(table: KeyTable, key: string): number {
   const known = table.get(key);
   if (known !== undefined) return known.index;
   const index = table.size;
@@ -153,12 +153,12 @@ function written(batch: Batch, md5: Md5): AggregatedRecord {
 
 function writeRecord(bytes: Uint8Array, start: number, entry: Entry): number {
   const { partitionKeyIndex, explicitHashKeyIndex, data } = entry;
-  let at = writeVarint(bytes, start, tagOf(AggregateField.Record, 'delimited'));
+  let at = writeVarint(bytes, start, encodeTag(AggregateField.Record, 'delimited'));
   at = writeVarint(bytes, at, bodySize(entry));
-  at = writeVarint(bytes, at, tagOf(RecordField.PartitionKeyIndex, 'varint'));
+  at = writeVarint(bytes, at, encodeTag(RecordField.PartitionKeyIndex, 'varint'));
   at = writeVarint(bytes, at, partitionKeyIndex);
   if (explicitHashKeyIndex !== null) {
-    at = writeVarint(bytes, at, tagOf(RecordField.ExplicitHashKeyIndex, 'varint'));
+    at = writeVarint(bytes, at, encodeTag(RecordField.ExplicitHashKeyIndex, 'varint'));
     at = writeVarint(bytes, at, explicitHashKeyIndex);
   }
   return writeDelimited(bytes, at, RecordField.Data, data);
@@ -170,7 +170,7 @@ function writeDelimited(
   fieldNumber: number,
   content: Uint8Array,
 ): number {
-  let at = writeVarint(bytes, start, tagOf(fieldNumber, 'delimited'));
+  let at = writeVarint(bytes, start, encodeTag(fieldNumber, 'delimited'));
   at = writeVarint(bytes, at, content.length);
   bytes.set(content, at);
   return at + content.length;

@@ -12,7 +12,7 @@
  * is read four times, and each key is hashed once.
  */
 import { assert } from '@windlass/base';
-import { type HashKeyJudge, judgeOf, type Verdict } from './hash-keys.ts';
+import { createHashKeyMatcher, type HashKeyJudge, type Verdict } from './hash-keys.ts';
 import {
   AggregateField,
   digestBytes,
@@ -22,7 +22,7 @@ import {
   type ShardHashRange,
   type SubRecord,
 } from './types.ts';
-import { type Cursor, cursorOver, nextField, textOf } from './wire.ts';
+import { type Cursor, cursorOver, decodeUtf8, nextField } from './wire.ts';
 
 /**
  * `no-magic`, `too-short`, `bad-digest`: an ordinary record. `malformed`: not a valid message, or it has
@@ -79,12 +79,12 @@ export function* disaggregate(
   md5: Md5,
   bounds: DisaggregationBounds = disaggregationBounds,
 ): Generator<Part, undefined> {
-  const reason = yield* partsOf(data, shard, md5, bounds);
+  const reason = yield* splitAggregate(data, shard, md5, bounds);
   if (reason !== null) yield { kind: 'plain', reason };
 }
 
 /** Returns why the record isn't an aggregate; null if it is one. */
-function* partsOf(
+function* splitAggregate(
   data: Uint8Array,
   shard: ShardHashRange,
   md5: Md5,
@@ -96,11 +96,11 @@ function* partsOf(
   const digest = md5(data.subarray(magic.length, end));
   if (!digest.every((byte, index) => data[end + index] === byte)) return 'bad-digest';
   const work: Work = { done: 0, max: workMax };
-  const sizes = yield* sizesOf(cursorOver(data, magic.length, end), work);
+  const sizes = yield* countEntries(cursorOver(data, magic.length, end), work);
   if (sizes === null) return 'malformed';
   if (sizes.records > subRecordsMax) return 'too-many';
   const aggregate = yield* readTables(data, end, sizes, work);
-  const judgement = judgementOf(aggregate, judgeOf(shard, md5), work);
+  const judgement = createKeyChecks(aggregate, createHashKeyMatcher(shard, md5), work);
   if (!(yield* areSound(aggregate, judgement, work))) return 'malformed';
   yield* subRecords(aggregate, judgement, work);
   return null;
@@ -125,7 +125,7 @@ type Sizes = {
 };
 
 /** Null if the bytes aren't a message. */
-function* sizesOf(cursor: Cursor, work: Work): Generator<Part, Sizes | null> {
+function* countEntries(cursor: Cursor, work: Work): Generator<Part, Sizes | null> {
   const counts = [0, 0, 0, 0];
   let step = nextField(cursor);
   for (; step === 'field'; step = nextField(cursor)) {
@@ -177,10 +177,10 @@ type Judgement = {
   readonly isInside: (record: RecordFields) => boolean;
 };
 
-function judgementOf(aggregate: Aggregate, judge: HashKeyJudge, work: Work): Judgement {
+function createKeyChecks(aggregate: Aggregate, judge: HashKeyJudge, work: Work): Judgement {
   const { data, end, explicitHashKeys, partitionKeys } = aggregate;
   const entry = cursorOver(data, 0, end);
-  const verdictOf = remembered(partitionKeys, (position) => {
+  const matchPartitionKey = remembered(partitionKeys, (position) => {
     work.done += hashWork;
     return judge.ofPartitionKey(contentAt(entry, position));
   });
@@ -197,7 +197,8 @@ function judgementOf(aggregate: Aggregate, judge: HashKeyJudge, work: Work): Jud
     isInside: ({ partitionKey, explicitHashKey }) => {
       const isByPartition = explicitHashKey === none;
       return (
-        (isByPartition ? verdictOf(partitionKey) : verdictOfExplicit(explicitHashKey)) === 'in'
+        (isByPartition ? matchPartitionKey(partitionKey) : verdictOfExplicit(explicitHashKey)) ===
+        'in'
       );
     },
   };
@@ -238,7 +239,8 @@ function* subRecords(
   work: Work,
 ): Generator<Part, undefined> {
   const entry = cursorOver(aggregate.data, 0, aggregate.end);
-  const textAt = (table: Uint32Array, index: number) => textOf(contentAt(entry, table[index] ?? 0));
+  const textAt = (table: Uint32Array, index: number) =>
+    decodeUtf8(contentAt(entry, table[index] ?? 0));
   const walk = walkRecords(aggregate, work);
   let subSequenceNumber = 0;
   for (let record = nextRecord(walk); record !== null; record = nextRecord(walk)) {

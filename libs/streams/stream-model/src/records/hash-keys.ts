@@ -1,7 +1,7 @@
 /** Checks whether a hash key is in a shard's range. Keys have 16 bytes, in big-endian order. */
 import { assert } from '@windlass/base';
 import type { Md5, ShardHashRange } from './types.ts';
-import { textOf } from './wire.ts';
+import { decodeUtf8 } from './wire.ts';
 
 export type Verdict = 'in' | 'out' | 'not-a-key';
 
@@ -16,10 +16,10 @@ const explicitKeyPattern = /^\d+$/;
 /** The digits of 2^128 - 1. The limit also avoids the conversion of very long keys. */
 const explicitKeyDigitsMax = 39;
 
-export function judgeOf({ start, end }: ShardHashRange, md5: Md5): HashKeyJudge {
+export function createHashKeyMatcher({ start, end }: ShardHashRange, md5: Md5): HashKeyJudge {
   assert(start >= 0n && start <= end && end <= hashKeyMax, 'not a range of hash keys');
   const isWhole = start === 0n && end === hashKeyMax;
-  const [startBytes, endBytes] = [bytesOf(start), bytesOf(end)];
+  const [startBytes, endBytes] = [toBytes(start), toBytes(end)];
   return {
     ofPartitionKey: (utf8) => {
       if (isWhole) return 'in';
@@ -28,7 +28,7 @@ export function judgeOf({ start, end }: ShardHashRange, md5: Md5): HashKeyJudge 
     },
     ofExplicitKey: (digits) => {
       if (digits.length > explicitKeyDigitsMax) return 'not-a-key';
-      const text = textOf(digits);
+      const text = decodeUtf8(digits);
       const key = explicitKeyPattern.test(text) ? BigInt(text) : null;
       if (key === null || key > hashKeyMax) return 'not-a-key';
       return key >= start && key <= end ? 'in' : 'out';
@@ -36,7 +36,7 @@ export function judgeOf({ start, end }: ShardHashRange, md5: Md5): HashKeyJudge 
   };
 }
 
-function bytesOf(key: bigint): Uint8Array {
+function toBytes(key: bigint): Uint8Array {
   const bytes = new Uint8Array(16);
   let rest = key;
   for (let index = 15; index >= 0; index -= 1) {

@@ -29,14 +29,18 @@ function sealed(message: readonly number[]): Uint8Array {
 }
 
 function taken(data: Uint8Array, range = whole): readonly SubRecord[] {
-  return partsOf(data, range).flatMap((part) => {
+  return listParts(data, range).flatMap((part) => {
     assert(part.kind !== 'plain', 'plain');
     return part.kind === 'record' ? [part.record] : [];
   });
 }
 
 /** All parts except `working`. */
-function partsOf(data: Uint8Array, range = whole, bounds = disaggregationBounds): readonly Part[] {
+function listParts(
+  data: Uint8Array,
+  range = whole,
+  bounds = disaggregationBounds,
+): readonly Part[] {
   return [...disaggregate(data, range, md5, bounds)].filter(({ kind }) => kind !== 'working');
 }
 
@@ -113,13 +117,13 @@ describe("a record that isn't an aggregate", () => {
     ['a megabyte of digits as a key', one([record('a', 'x', '1'.repeat(1_000_000))]), 'malformed'],
     ['a partition key longer than any', one([record('k'.repeat(1_025), 'x')]), 'malformed'],
   ])('with %s is plain', (_, data, reason) => {
-    expect(partsOf(data)).toEqual([{ kind: 'plain', reason }]);
+    expect(listParts(data)).toEqual([{ kind: 'plain', reason }]);
   });
 
   it('is plain if it has too many sub-records', () => {
     const data = one([record('a'), record('b'), record('c')]);
     const within = (subRecordsMax: number) =>
-      partsOf(data, whole, { ...disaggregationBounds, subRecordsMax });
+      listParts(data, whole, { ...disaggregationBounds, subRecordsMax });
     expect(within(2)).toEqual([{ kind: 'plain', reason: 'too-many' }]);
     expect(within(3)).toHaveLength(3);
   });
@@ -130,7 +134,7 @@ describe('after a reshard', () => {
 
   it('leaves out the records of another shard, and keeps the numbers of the others', () => {
     const records = [record('x', '0', '5'), record('x', '1', String(half)), record('x', '2', '6')];
-    const parts = partsOf(one(records), { start: 0n, end: half - 1n });
+    const parts = listParts(one(records), { start: 0n, end: half - 1n });
     expect(parts).toMatchObject([
       { kind: 'record', record: { subSequenceNumber: 0 } },
       { kind: 'outside', subSequenceNumber: 1 },

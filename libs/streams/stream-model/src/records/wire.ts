@@ -81,7 +81,7 @@ function readVarint(cursor: Cursor): number {
 /** Keeps a byte order mark as part of the text. Replaces invalid UTF-8, as KCL does. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-export function textOf(utf8: Uint8Array): string {
+export function decodeUtf8(utf8: Uint8Array): string {
   return decoder.decode(utf8);
 }
 
@@ -105,6 +105,6 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
 }
 
 /** The start of a field: its number and wire type. */
-export function tagOf(fieldNumber: number, wireType: 'varint' | 'delimited'): number {
+export function encodeTag(fieldNumber: number, wireType: 'varint' | 'delimited'): number {
   return fieldNumber * 8 + (wireType === 'varint' ? WireType.Varint : WireType.Delimited);
 }

@@ -63,7 +63,7 @@ export function compareSequenceNumbers(left: string, right: string): number {
  * position comes first in the shard.
  */
 export function compareCheckpoints(left: Checkpoint, right: Checkpoint): number {
-  const [leftRank, rightRank] = [rankOf(left.sequenceNumber), rankOf(right.sequenceNumber)];
+  const [leftRank, rightRank] = [getRank(left.sequenceNumber), getRank(right.sequenceNumber)];
   if (leftRank !== rightRank) return leftRank - rightRank;
   if (leftRank !== numberRank) return 0;
   const order = compareSequenceNumbers(left.sequenceNumber, right.sequenceNumber);
@@ -72,7 +72,7 @@ export function compareCheckpoints(left: Checkpoint, right: Checkpoint): number 
 
 const numberRank = 3;
 
-function rankOf(sequenceNumber: string): number {
+function getRank(sequenceNumber: string): number {
   switch (sequenceNumber) {
     case Sentinel.AtTimestamp:
       return 0;

@@ -12,7 +12,7 @@
  */
 import { isShardEnd, Sentinel } from './checkpoint.ts';
 import { coversHashRange } from './hash-range.ts';
-import { compareIds, compareShards, parentIdsOf } from './lineage.ts';
+import { compareIds, compareShards, listParentIds } from './lineage.ts';
 import type { Shard, ShardLease } from './types.ts';
 
 export type LeaseToDelete = {
@@ -59,7 +59,7 @@ export function leasesToDelete(
 function childIdsByParent(shards: readonly Shard[]): ReadonlyMap<string, readonly string[]> {
   const children = new Map<string, string[]>();
   for (const shard of shards) {
-    for (const parentId of parentIdsOf(shard)) {
+    for (const parentId of listParentIds(shard)) {
       const siblings = children.get(parentId) ?? [];
       siblings.push(shard.shardId);
       children.set(parentId, siblings);
@@ -92,7 +92,7 @@ function everyOpenShardIsStoodFor(
 ): boolean {
   const stoodFor = new Map<string, boolean>();
   for (const shard of [...listed.values()].toSorted(compareShards)) {
-    const byParent = parentIdsOf(shard).some((id) => stoodFor.get(id) === true);
+    const byParent = listParentIds(shard).some((id) => stoodFor.get(id) === true);
     stoodFor.set(shard.shardId, leases.has(shard.shardId) || byParent);
   }
   return [...listed.values()].every(

@@ -7,7 +7,7 @@ import type { Shard } from './types.ts';
 
 export const hashKeyMax = 2n ** 128n - 1n;
 
-/** True for decimal digits that `hashRangeOf` accepts. */
+/** True for decimal digits that `toHashRange` accepts. */
 export function isHashKey(text: string): boolean {
   return /^\d{1,39}$/.test(text) && BigInt(text) <= hashKeyMax;
 }
@@ -33,7 +33,7 @@ export function coversHashRange(shards: readonly Shard[]): Result<null, Coverage
 /** Whether the shards have each hash key of the range exactly once, and no others. */
 export function covers(shards: readonly Shard[], whole: HashRange): Result<null, CoverageProblem> {
   const ranges = shards
-    .map((shard): NamedRange => ({ shardId: shard.shardId, ...hashRangeOf(shard) }))
+    .map((shard): NamedRange => ({ shardId: shard.shardId, ...toHashRange(shard) }))
     .toSorted((left, right) => compareBigints(left.start, right.start));
   let next = whole.start;
   let before: NamedRange | null = null;
@@ -50,7 +50,7 @@ export function covers(shards: readonly Shard[], whole: HashRange): Result<null,
 }
 
 /** Converts the strings of a shard or a lease. */
-export function hashRangeOf(range: Pick<Shard, 'startingHashKey' | 'endingHashKey'>): HashRange {
+export function toHashRange(range: Pick<Shard, 'startingHashKey' | 'endingHashKey'>): HashRange {
   return { start: BigInt(range.startingHashKey), end: BigInt(range.endingHashKey) };
 }
 

@@ -6,7 +6,7 @@
 import { assert, required, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { hashKeyMax } from './hash-range.ts';
-import { childrenOf } from './lineage.ts';
+import { findChildren } from './lineage.ts';
 import { type StreamRecord, shardName, testStream, testTable } from './stream.test-support.ts';
 import type { InitialPosition } from './types.ts';
 
@@ -45,8 +45,8 @@ function history(kind: InitialPosition['kind'], seed: number) {
   };
   const early = random.integer(0, 20);
   for (let index = 0; index < early; index += 1) (random.chance(0.6) ? put : reshard)();
-  const firstExpected = firstOf(kind, records, random.integer(0, records.length));
-  const table = testTable(stream, positionOf(kind, firstExpected));
+  const firstExpected = findFirstSequence(kind, records, random.integer(0, records.length));
+  const table = testTable(stream, toInitialPosition(kind, firstExpected));
   table.sync();
   const readSome = () => {
     const leases = table.runnableNow();
@@ -85,7 +85,7 @@ function history(kind: InitialPosition['kind'], seed: number) {
 }
 
 function isEachOnce(expected: readonly StreamRecord[], seen: readonly StreamRecord[]): boolean {
-  const sequences = new Set(seen.map(sequenceOf));
+  const sequences = new Set(seen.map(getSequence));
   return (
     seen.length === expected.length &&
     sequences.size === expected.length &&
@@ -102,11 +102,11 @@ function isOrderKept(seen: readonly StreamRecord[]): boolean {
   });
 }
 
-function sequenceOf(record: StreamRecord): number {
+function getSequence(record: StreamRecord): number {
   return record.sequence;
 }
 
-function firstOf(
+function findFirstSequence(
   kind: InitialPosition['kind'],
   records: readonly StreamRecord[],
   index: number,
@@ -116,7 +116,7 @@ function firstOf(
   return kind === 'latest' ? last + 1 : (records[index]?.sequence ?? last + 1);
 }
 
-function positionOf(kind: InitialPosition['kind'], timestampMs: number): InitialPosition {
+function toInitialPosition(kind: InitialPosition['kind'], timestampMs: number): InitialPosition {
   return kind === 'at-timestamp' ? { kind, timestampMs } : { kind };
 }
 
@@ -131,7 +131,7 @@ describe('a damaged table', () => {
     const checkpoint = { sequenceNumber: 'SHARD_END', subSequenceNumber: 0 };
     const range = { startingHashKey: null, endingHashKey: null };
     table.leases.set(parent.leaseKey, { ...parent, ...range, checkpoint });
-    expect(childrenOf(parent, stream.list()).map((child) => child.shardId)).toHaveLength(2);
+    expect(findChildren(parent, stream.list()).map((child) => child.shardId)).toHaveLength(2);
     expect(table.sync().map(({ leaseKey, checkpoint: start }) => [leaseKey, start])).toEqual([
       [shardName(1), { sequenceNumber: 'TRIM_HORIZON', subSequenceNumber: 0 }],
     ]);

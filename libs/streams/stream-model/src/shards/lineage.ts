@@ -3,17 +3,17 @@ import { isShardEnd } from './checkpoint.ts';
 import type { Shard, ShardLease } from './types.ts';
 
 /** IDs of the parents, sorted. The parents may no longer be in the stream. */
-export function parentIdsOf(shard: Shard): readonly string[] {
+export function listParentIds(shard: Shard): readonly string[] {
   return [shard.parentShardId, shard.adjacentParentShardId].filter((id) => id !== null).toSorted();
 }
 
 /** The shards that this one was split or merged into, sorted by ID. Empty while it is open. */
-export function childrenOf(
+export function findChildren(
   lease: Pick<ShardLease, 'leaseKey'>,
   shards: readonly Shard[],
 ): readonly Shard[] {
   return shards
-    .filter((shard) => parentIdsOf(shard).includes(lease.leaseKey))
+    .filter((shard) => listParentIds(shard).includes(lease.leaseKey))
     .toSorted((left, right) => compareIds(left.shardId, right.shardId));
 }
 

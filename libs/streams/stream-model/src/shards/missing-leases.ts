@@ -26,10 +26,10 @@ import {
   covers,
   coversHashRange,
   type HashRange,
-  hashRangeOf,
   overlap,
+  toHashRange,
 } from './hash-range.ts';
-import { childrenOf, compareShards, parentIdsOf } from './lineage.ts';
+import { compareShards, findChildren, listParentIds } from './lineage.ts';
 import type { InitialPosition, NewLease, Shard, ShardLease } from './types.ts';
 
 export type SyncInput = {
@@ -77,7 +77,7 @@ export function leasesAtShardEnd(
   const { lease, shards } = input;
   const coverage = coversHashRange(shards);
   if (!coverage.ok) return coverage;
-  const children = childrenOf(lease, shards);
+  const children = findChildren(lease, shards);
   if (children.length === 0) {
     return fail({ kind: 'no-children', message: `${lease.leaseKey} has no children in the list` });
   }
@@ -96,11 +96,11 @@ function coversParent(
   shards: readonly Shard[],
 ): Result<null, CoverageProblem> {
   const parent = shards.find((shard) => shard.shardId === lease.leaseKey);
-  const range = parent === undefined ? rangeOfLease(lease) : hashRangeOf(parent);
+  const range = parent === undefined ? rangeOfLease(lease) : toHashRange(parent);
   if (range === null) return ok(null);
   const [first] = children;
   if (children.length > 1 || first === undefined) return covers(children, range);
-  const whole = hashRangeOf(first);
+  const whole = toHashRange(first);
   return covers(children, {
     start: whole.start < range.start ? whole.start : range.start,
     end: whole.end > range.end ? whole.end : range.end,
@@ -163,7 +163,7 @@ function fill(walk: Walk, shard: Shard): void {
 
 /** Whether the shard needs a lease now, because no parent will create it at its own end. */
 function isDue(walk: Walk, shard: Shard): boolean {
-  const leased = parentIdsOf(shard).filter((id) => walk.leases.has(id));
+  const leased = listParentIds(shard).filter((id) => walk.leases.has(id));
   if (leased.length === 0) return listedParents(walk, shard).length === 0;
   return leased.some((id) => {
     const lease = walk.leases.get(id);
@@ -177,7 +177,7 @@ function plan(walk: Walk, shard: Shard): void {
   if (walk.leases.has(shardId) || walk.planned.has(shardId)) return;
   const begins = beginsHere(walk, shard);
   if (!begins) for (const parent of listedParents(walk, shard)) plan(walk, parent);
-  const checkpoint = begins ? walk.initial : startOf(walk, shard);
+  const checkpoint = begins ? walk.initial : computeStart(walk, shard);
   walk.planned.set(shardId, { shard, checkpoint });
 }
 
@@ -189,10 +189,10 @@ function beginsHere(walk: Walk, shard: Shard): boolean {
 function isStoodFor(walk: Walk, shard: Shard): boolean {
   const known = walk.stoodFor.get(shard.shardId);
   if (known !== undefined) return known;
-  const range = hashRangeOf(shard);
+  const range = toHashRange(shard);
   const result =
     walk.leases.has(shard.shardId) ||
-    parentIdsOf(shard).some((id) => walk.leases.has(id)) ||
+    listParentIds(shard).some((id) => walk.leases.has(id)) ||
     walk.lostRanges.some((lost) => overlap(lost, range)) ||
     listedParents(walk, shard).some((parent) => isStoodFor(walk, parent));
   walk.stoodFor.set(shard.shardId, result);
@@ -200,8 +200,8 @@ function isStoodFor(walk: Walk, shard: Shard): boolean {
 }
 
 /** Where a shard starts. The leases of its parents must be in the table or planned. */
-function startOf(walk: Walk, shard: Shard): Checkpoint {
-  const starts = parentIdsOf(shard)
+function computeStart(walk: Walk, shard: Shard): Checkpoint {
+  const starts = listParentIds(shard)
     .map((id) => walk.leases.get(id) ?? walk.planned.get(id))
     .filter((lease) => lease !== undefined)
     .map((lease) => lease.checkpoint);
@@ -219,7 +219,7 @@ function isAtTimestamp(checkpoint: Checkpoint): boolean {
 
 /** Only parents that are older than the shard, so that a wrong list can't cause an endless loop. */
 function listedParents(walk: Walk, shard: Shard): readonly Shard[] {
-  return parentIdsOf(shard)
+  return listParentIds(shard)
     .map((id) => walk.shards.get(id))
     .filter((parent) => parent !== undefined)
     .filter((parent) => compareShards(parent, shard) < 0);
@@ -231,7 +231,7 @@ function plannedLeases(walk: Walk): readonly NewLease[] {
     .map(({ shard, checkpoint }) => ({
       leaseKey: shard.shardId,
       checkpoint,
-      parentShardIds: parentIdsOf(shard),
+      parentShardIds: listParentIds(shard),
       startingHashKey: shard.startingHashKey,
       endingHashKey: shard.endingHashKey,
     }));
@@ -240,5 +240,5 @@ function plannedLeases(walk: Walk): readonly NewLease[] {
 function rangeOfLease(lease: ShardLease): HashRange | null {
   const { startingHashKey, endingHashKey } = lease;
   if (startingHashKey === null || endingHashKey === null) return null;
-  return hashRangeOf({ startingHashKey, endingHashKey });
+  return toHashRange({ startingHashKey, endingHashKey });
 }

@@ -61,13 +61,13 @@ function interpreter() {
   }
 
   function set({ positional, named }: Directive): string {
-    const leaseKey = nameOf(positional[0]);
+    const leaseKey = toShardId(positional[0]);
     const shard = stream.list().find(({ shardId }) => shardId === leaseKey);
     const lease: ShardLease = {
       leaseKey,
       checkpoint: { sequenceNumber: named.get('checkpoint')?.[0] ?? '1', subSequenceNumber: 0 },
-      parentShardIds: (named.get('parents') ?? []).map(nameOf),
-      childShardIds: (named.get('children') ?? []).map(nameOf),
+      parentShardIds: (named.get('parents') ?? []).map(toShardId),
+      childShardIds: (named.get('children') ?? []).map(toShardId),
       startingHashKey: shard?.startingHashKey ?? null,
       endingHashKey: shard?.endingHashKey ?? null,
     };
@@ -77,7 +77,7 @@ function interpreter() {
 
   return (directive: Directive): string => {
     const { name, positional, named } = directive;
-    const names = positional.map(nameOf);
+    const names = positional.map(toShardId);
     const [first = '', second = ''] = names;
     switch (name) {
       case 'stream':
@@ -85,9 +85,9 @@ function interpreter() {
         stream = testStream(Number(named.get('shards')?.[0]));
         return '';
       case 'split':
-        return stream.split(first).map(numberOf).join(' ');
+        return stream.split(first).map(toShardNumber).join(' ');
       case 'merge':
-        return numberOf(stream.merge(first, second));
+        return toShardNumber(stream.merge(first, second));
       case 'reshard':
         stream.reshard(Number(named.get('to')?.[0]));
         return `${stream.open().length} open of ${stream.list().length}`;
@@ -95,7 +95,7 @@ function interpreter() {
         for (const shardId of names) stream.trim(shardId);
         return '';
       case 'sync': {
-        position = positionOf(named.get('position')?.[0] ?? 'trim-horizon');
+        position = toInitialPosition(named.get('position')?.[0] ?? 'trim-horizon');
         const plan = leasesToCreate(input());
         return plan.ok ? create(plan.value) : plan.error.message;
       }
@@ -116,13 +116,13 @@ function interpreter() {
       case 'clean': {
         const deletions = leasesToDelete([...leases.values()], stream.list());
         for (const { leaseKey } of deletions) leases.delete(leaseKey);
-        return listed(deletions.map((each) => `${numberOf(each.leaseKey)} ${each.reason}`));
+        return listed(deletions.map((each) => `${toShardNumber(each.leaseKey)} ${each.reason}`));
       }
       case 'leases':
         return [...leases.values()].map((lease) => described(lease)).join('\n');
       case 'runnable':
         return runnable([...leases.values()])
-          .map(({ leaseKey }) => numberOf(leaseKey))
+          .map(({ leaseKey }) => toShardNumber(leaseKey))
           .join(' ');
       case 'count':
         return `${leases.size} leases, ${runnable([...leases.values()]).length} runnable`;
@@ -140,11 +140,11 @@ function listed(lines: readonly string[]): string {
 
 function described({ leaseKey, checkpoint, parentShardIds }: NewLease | ShardLease): string {
   const parents =
-    parentShardIds.length === 0 ? '' : ` after ${parentShardIds.map(numberOf).join(' ')}`;
-  return `${numberOf(leaseKey)} ${checkpoint.sequenceNumber}${parents}`;
+    parentShardIds.length === 0 ? '' : ` after ${parentShardIds.map(toShardNumber).join(' ')}`;
+  return `${toShardNumber(leaseKey)} ${checkpoint.sequenceNumber}${parents}`;
 }
 
-function positionOf(kind: string): InitialPosition {
+function toInitialPosition(kind: string): InitialPosition {
   switch (kind) {
     case 'trim-horizon':
     case 'latest':
@@ -156,10 +156,10 @@ function positionOf(kind: string): InitialPosition {
   }
 }
 
-function nameOf(number: string | undefined): string {
+function toShardId(number: string | undefined): string {
   return shardName(Number(number));
 }
 
-function numberOf(shardId: string): string {
+function toShardNumber(shardId: string): string {
   return String(Number(shardId.slice(-12)));
 }

@@ -85,7 +85,10 @@ export function testStream(shardCount: number) {
         right,
       }));
       const [narrowest] = pairs.toSorted((one, other) =>
-        sizeOf(one.left) + sizeOf(one.right) < sizeOf(other.left) + sizeOf(other.right) ? -1 : 1,
+        getRangeSize(one.left) + getRangeSize(one.right) <
+        getRangeSize(other.left) + getRangeSize(other.right)
+          ? -1
+          : 1,
       );
       const { left, right } = required(narrowest, 'a pair');
       merge(left.shardId, right.shardId);
@@ -229,10 +232,12 @@ export function shardName(number: number): string {
 }
 
 function widest(shards: readonly Shard[]): Shard {
-  const [first] = shards.toSorted((left, right) => (sizeOf(left) > sizeOf(right) ? -1 : 1));
+  const [first] = shards.toSorted((left, right) =>
+    getRangeSize(left) > getRangeSize(right) ? -1 : 1,
+  );
   return required(first, 'a shard');
 }
 
-function sizeOf(shard: Shard): bigint {
+function getRangeSize(shard: Shard): bigint {
   return BigInt(shard.endingHashKey) - BigInt(shard.startingHashKey);
 }

@@ -25,7 +25,7 @@ export function checkDatabases(snapshot: Snapshot): readonly Violation[] {
           : checkDeleted(row, resource, ofRow)),
         ...checkData(snapshot, row, ofRow),
       ];
-      const fields = { row, resource, operations: ofRow.map(summaryOf) };
+      const fields = { row, resource, operations: ofRow.map(describeOperation) };
       return findings.map((finding) => ({ ...finding, subject: row.name, fields }));
     }),
     ...snapshot.cluster
@@ -39,7 +39,7 @@ export function checkDatabases(snapshot: Snapshot): readonly Violation[] {
   ];
 }
 
-function summaryOf({ type, status, reason, origin }: OperationRow): string {
+function describeOperation({ type, status, reason, origin }: OperationRow): string {
   return [type, status, reason, origin === 'user' ? '' : origin].join(' ').trim();
 }
 

@@ -1,5 +1,5 @@
 /** Checks that every accepted operation has ended, with a valid reason if it wasn't done. Pure. */
-import { requestNameOf } from '@windlass/database-model';
+import { toRequestName } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 import type { Ledger, Meddling } from './ledger.ts';
 import type { DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
@@ -119,7 +119,7 @@ function needlessRequests(
 ): readonly Violation[] {
   const requested = new Set(
     operations.map((row) =>
-      requestNameOf(databases.get(row.databaseId)?.resourceName ?? '', row.id),
+      toRequestName(databases.get(row.databaseId)?.resourceName ?? '', row.id),
     ),
   );
   return requests

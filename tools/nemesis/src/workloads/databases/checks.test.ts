@@ -70,7 +70,7 @@ function sound(): { ledger: Ledger; snapshot: Snapshot } {
   return { ledger, snapshot };
 }
 
-function rulesOf(violations: readonly Violation[]): readonly string[] {
+function listRules(violations: readonly Violation[]): readonly string[] {
   return violations.map(({ rule }) => rule);
 }
 
@@ -80,11 +80,11 @@ function operationsBrokenBy(
 ): readonly string[] {
   const { ledger, snapshot } = sound();
   meddle?.(ledger);
-  return rulesOf(checkOperations(ledger, { ...snapshot, ...change }));
+  return listRules(checkOperations(ledger, { ...snapshot, ...change }));
 }
 
 function databasesBrokenBy(change: Partial<Snapshot>): readonly string[] {
-  return rulesOf(checkDatabases({ ...sound().snapshot, ...change }));
+  return listRules(checkDatabases({ ...sound().snapshot, ...change }));
 }
 
 describe('the checks of the databases workload', () => {
@@ -192,7 +192,7 @@ describe('the check for parallel operations', () => {
   const setUp = () => {
     const violations: Violation[] = [];
     const judge = createSideBySide((violation) => violations.push(violation));
-    return { judge, rules: () => rulesOf(violations) };
+    return { judge, rules: () => listRules(violations) };
   };
 
   it('finds two operations or repairs at once, and reports them once', () => {

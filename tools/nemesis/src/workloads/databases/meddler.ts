@@ -64,7 +64,7 @@ export function createMeddler({ kube, ledger, targets, random }: MeddlerOptions)
     const edited = edits.get(name) ?? 0;
     if (edited < editsMax && random.chance(editProbability)) {
       edits.set(name, edited + 1);
-      const edit = random.pick(editsOf(target.engine, random));
+      const edit = random.pick(listEdits(target.engine, random));
       const meddling = begin(`${edit.path} = ${JSON.stringify(edit.value)}`);
       await patch([edit]);
       meddling.toMs = Date.now();
@@ -112,7 +112,7 @@ function annotations(value: Readonly<Record<string, string>>): JsonPatchOperatio
   return { op: 'add', path: '/metadata/annotations', value };
 }
 
-function editsOf(engine: Engine, random: Random) {
+function listEdits(engine: Engine, random: Random) {
   const cpu = '/spec/podTemplate/spec/containers/0/resources/requests/cpu';
   const edits = [
     { op: 'add', path: cpu, value: `${random.integer(30, 40) * 100}m` },

@@ -62,7 +62,7 @@ export function deletion(name: string, removesData: boolean): Order {
   return { type: 'delete', method: 'DELETE', path, body: null };
 }
 
-export function viewOf(body: unknown): View {
+export function toView(body: unknown): View {
   const spec = member(body, 'spec');
   const version = member(spec, 'version');
   return {

@@ -4,7 +4,13 @@
  */
 
 import { labelNames, managerName, pause } from '@windlass/base';
-import { driverFor, Engine, Operator, RequestPhase, requestsOf } from '@windlass/database-model';
+import {
+  driverFor,
+  Engine,
+  getRequestDriver,
+  Operator,
+  RequestPhase,
+} from '@windlass/database-model';
 import type { KubeClient } from '@windlass/kube';
 import { queryOnce } from '../query.ts';
 import type { Violation } from '../workload.ts';
@@ -123,7 +129,7 @@ export async function readRequests(
   const labelSelector = `${labelNames.managedBy}=${managerName}`;
   const lists = await Promise.all(
     Object.values(Engine).map(async (engine) => {
-      const { kind, targetNameOf, read } = requestsOf(
+      const { kind, getTargetName, read } = getRequestDriver(
         driverFor(engine, Operator.KubeDb),
         'restart',
       );
@@ -131,7 +137,7 @@ export async function readRequests(
       return items.map((item) => ({
         name: item.metadata.name ?? '',
         uid: item.metadata.uid ?? '',
-        resourceName: targetNameOf(item),
+        resourceName: getTargetName(item),
         isOpen: openPhases.has(read(item).phase),
       }));
     }),

@@ -86,8 +86,8 @@ export async function takeSnapshot({
     ]),
     readCluster(kube, prefix, signal),
     readRequests(kube, prefix, signal),
-    ownersOf(kube, persistentVolumeClaims, signal),
-    ownersOf(kube, secrets, signal),
+    listOwners(kube, persistentVolumeClaims, signal),
+    listOwners(kube, secrets, signal),
   ]);
   const [databases = [], operations = [], outbox = []] = rows;
   return {
@@ -138,7 +138,7 @@ async function readCluster(
 }
 
 /** The operator labels everything that belongs to a resource with the resource's name. */
-async function ownersOf(
+async function listOwners(
   kube: KubeClient,
   resource: typeof persistentVolumeClaims | typeof secrets,
   signal: AbortSignal,

@@ -8,7 +8,7 @@ import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
 import { type Api, type ApiRequest, type ApiResponse, member } from '../api.ts';
 import type { Ledger } from './ledger.ts';
-import { deletion, nextOrder, type Order, viewOf } from './orders.ts';
+import { deletion, nextOrder, type Order, toView } from './orders.ts';
 
 type Slot = {
   readonly userId: string;
@@ -78,7 +78,7 @@ export function createUsers(options: UsersOptions): Users {
   const client = createClient(options, stopping.signal);
   let timer: NodeJS.Timeout | null = null;
 
-  const turnOf = (slot: Slot) => {
+  const startTurn = (slot: Slot) => {
     if (slot.busy) return;
     slot.busy = true;
     const done = client.turn(slot).finally(() => {
@@ -89,12 +89,12 @@ export function createUsers(options: UsersOptions): Users {
   };
   const tick = () => {
     timer = setTimeout(tick, (1_000 / ratePerSecond) * (0.5 + random.next()));
-    turnOf(random.pick(slots));
+    startTurn(random.pick(slots));
   };
   return {
     slots,
     start: tick,
-    stir: () => slots.forEach(turnOf),
+    stir: () => slots.forEach(startTurn),
     stop: async (deadlineMs) => {
       if (timer !== null) clearTimeout(timer);
       const deadline = setTimeout(() => stopping.abort(), deadlineMs);
@@ -152,7 +152,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
       if (await retry(slot)) return;
       const shown = await sendBodiless(slot, 'GET', `/databases/${slot.name}`);
       if (shown === null) return;
-      const view = shown.status === 200 ? viewOf(shown.body) : null;
+      const view = shown.status === 200 ? toView(shown.body) : null;
       for (let orders = random.integer(1, ordersMax); orders > 0; orders -= 1) {
         slot.gigabytes += 1;
         await send(slot, nextOrder(slot, view, `${slot.gigabytes}Gi`, random));

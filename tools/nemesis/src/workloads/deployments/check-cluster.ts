@@ -70,7 +70,7 @@ function checkShown(snapshot: Snapshot): readonly Violation[] {
   return names.flatMap((identifier): readonly Violation[] => {
     const items = shown.get(identifier) ?? [];
     const object = objects.get(identifier);
-    const expected = object === undefined ? null : shownOf(object);
+    const expected = object === undefined ? null : toShownDeployment(object);
     const isEqual =
       expected === null
         ? items.length === 0
@@ -91,7 +91,7 @@ const shownNames = [
   'paused',
 ] as const;
 
-function shownOf(object: ClusterObject): ShownDeployment {
+function toShownDeployment(object: ClusterObject): ShownDeployment {
   const { identifier, uid, resourceVersion, revision, readyReplicas, intent } = object;
   const { image, replicas, paused } = intent;
   return { identifier, uid, resourceVersion, revision, image, replicas, readyReplicas, paused };

@@ -145,7 +145,7 @@ function stuck({ requests, revisions }: Snapshot): readonly Violation[] {
 
 /** All requests are valid, so a revision may only fail if it is in the dead letters. */
 function failures(snapshot: Snapshot): readonly Violation[] {
-  const newestOf = new Map(snapshot.requests.map((row) => [row.id, row]));
+  const requestsById = new Map(snapshot.requests.map((row) => [row.id, row]));
   return snapshot.revisions.flatMap((row) => {
     if (row.status !== 'FAILURE') return [];
     const violation = (rule: string, detail: string): readonly Violation[] => [
@@ -155,7 +155,7 @@ function failures(snapshot: Snapshot): readonly Violation[] {
     if (row.errorCode === null || row.errorMessage === null) {
       return violation('no-reason', `${name} failed without a reason`);
     }
-    const request = newestOf.get(row.requestId);
+    const request = requestsById.get(row.requestId);
     const isListed = snapshot.deadLetters.has(`${row.requestId} ${row.revision}`);
     if (isListed) return [];
     if (request?.revision === row.revision && request.deadLettered) {

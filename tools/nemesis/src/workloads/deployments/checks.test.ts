@@ -49,7 +49,7 @@ const object = (revision: number): ClusterObject => ({
   intent: intent(String(revision)),
 });
 
-function shownOf({ intent: { image, replicas, paused }, ...rest }: ClusterObject) {
+function toShownDeployment({ intent: { image, replicas, paused }, ...rest }: ClusterObject) {
   return { ...rest, image, replicas, paused };
 }
 
@@ -80,7 +80,7 @@ function sound(): { ledger: Ledger; snapshot: Snapshot } {
     })),
     unsentOutbox: 0,
     cluster: [object(2)],
-    shown: [shownOf(object(2))],
+    shown: [toShownDeployment(object(2))],
     deadLetters: new Set(),
   };
   return { ledger, snapshot };
@@ -130,7 +130,7 @@ describe('the checks of the deployments workload', () => {
   it('find a revision that nobody asked for, but allow the platform to repair what was set back', () => {
     const third = { revisions: [row(1, 'CREATE'), row(2), { ...row(3), intent: intent('2') }] };
     const repeated = { ...object(3), intent: intent('2') };
-    const cluster = { cluster: [repeated], shown: [shownOf(repeated)] };
+    const cluster = { cluster: [repeated], shown: [toShownDeployment(repeated)] };
     const entry = { target: identifier, revision: 3, outcome: '' };
     const more = (action: string, setBack = nothing) => {
       const all = { ...third, ...cluster };
@@ -170,7 +170,10 @@ describe('the checks of the deployments workload', () => {
   });
 
   it('find an older revision in place of a newer one, and other differences', () => {
-    const show = (shown: ClusterObject) => ({ cluster: [shown], shown: [shownOf(shown)] });
+    const show = (shown: ClusterObject) => ({
+      cluster: [shown],
+      shown: [toShownDeployment(shown)],
+    });
     expect(brokenBy(() => show(object(1)))).toEqual(['older']);
     expect(brokenBy(() => show({ ...object(2), intent: intent('1') }))).toEqual(['differs']);
   });
@@ -181,18 +184,18 @@ describe('the checks of the deployments workload', () => {
     ledger.promised[1] = promise(2, 'DELETE');
     const deleted = { ...snapshot, revisions: [row(1, 'CREATE'), row(2, 'DELETE')] };
     expect(rules(ledger, { ...deleted, cluster: [], shown: [] })).toEqual([]);
-    const there = { cluster: [object(1)], shown: [shownOf(object(1))] };
+    const there = { cluster: [object(1)], shown: [toShownDeployment(object(1))] };
     expect(rules(ledger, { ...deleted, ...there })).toEqual(['not-gone']);
     const foreign = { ...object(1), identifier: 'other' };
     const withForeign = [object(2), foreign];
-    expect(brokenBy(() => ({ cluster: withForeign, shown: withForeign.map(shownOf) }))).toEqual([
-      'orphan',
-    ]);
+    expect(
+      brokenBy(() => ({ cluster: withForeign, shown: withForeign.map(toShownDeployment) })),
+    ).toEqual(['orphan']);
   });
 
   it('find a list that differs from the cluster', () => {
     expect(brokenBy(() => ({ shown: [] }))).toEqual(['shown']);
-    const stale = { ...shownOf(object(2)), resourceVersion: '99' };
+    const stale = { ...toShownDeployment(object(2)), resourceVersion: '99' };
     expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['shown']);
   });
 

@@ -66,7 +66,7 @@ export function createTraffic(options: TrafficOptions): Traffic {
 
   const send = async (slot: Slot, wish: Wish) => {
     nextKey += 1;
-    const request = callOf(slot, wish, `${runId}-${nextKey}`);
+    const request = buildRequest(slot, wish, `${runId}-${nextKey}`);
     await carryOut(options, slot, wish, request, stopping.signal);
   };
   const follow = (work: (signal: AbortSignal) => Promise<void>) => {
@@ -106,7 +106,7 @@ export function emptySlot(userId: string, identifier: string): Slot {
   return { userId, identifier, busy: false, intent: null, requestId: null };
 }
 
-function callOf(slot: Slot, wish: Wish, key: string): ApiRequest {
+function buildRequest(slot: Slot, wish: Wish, key: string): ApiRequest {
   const { userId, identifier, requestId } = slot;
   const requests = '/deployments/requests';
   const request = (method: ApiRequest['method'], path: string): ApiRequest => {

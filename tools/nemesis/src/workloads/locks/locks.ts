@@ -14,7 +14,12 @@ import {
   type Wish,
 } from '@windlass/lock-client/testing';
 import type { Metrics } from '@windlass/telemetry';
-import { type CountedWorkload, countOf, type SummaryRow, type Violation } from '../workload.ts';
+import {
+  type CountedWorkload,
+  describeViolations,
+  type SummaryRow,
+  type Violation,
+} from '../workload.ts';
 import {
   checkAvailable,
   checkCaughtUp,
@@ -122,7 +127,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     progress: () => {
       const { grants, releases, sessions, sessionsLost } = counts;
       return Promise.resolve(
-        `granted ${grants}, released ${releases}, sessions ${sessions}, lost ${sessionsLost}, ${countOf(witness.violations())}`,
+        `granted ${grants}, released ${releases}, sessions ${sessions}, lost ${sessionsLost}, ${describeViolations(witness.violations())}`,
       );
     },
     countFromNow: () => {
@@ -164,13 +169,13 @@ function wishFor(prefix: string, random: Random): Wish & { holdMs: number } {
   const holdMs = isLong ? holdsMs.long : holdsMs.short;
   return {
     key: prefix + place,
-    kind: kindOf(place, random),
+    kind: chooseKind(place, random),
     waitMs: random.pick(waitsMs),
     holdMs: random.integer(holdMs.min, holdMs.max),
   };
 }
 
-function kindOf(place: Place, random: Random): LockKind {
+function chooseKind(place: Place, random: Random): LockKind {
   if (place === 'permits') return semaphore;
   return place === 'shared' && random.chance(sharedProbability) ? shared : exclusive;
 }

@@ -53,7 +53,7 @@ export function createWitness(): Witness {
     }
     tokens.add(token);
     floorToken = Math.max(floorToken, token);
-    const others = holdersOf(key);
+    const others = getHolders(key);
     for (const other of others) {
       // Its holder no longer relies on it.
       if (other.remainingMs() === 0) others.delete(other);
@@ -90,7 +90,7 @@ export function createWitness(): Witness {
     return false;
   }
 
-  function holdersOf(key: string): Set<Holding> {
+  function getHolders(key: string): Set<Holding> {
     const known = holders.get(key) ?? new Set();
     holders.set(key, known);
     return known;
@@ -99,7 +99,7 @@ export function createWitness(): Witness {
   return {
     floorToken: () => floorToken,
     granted,
-    leaves: (holding) => void holdersOf(holding.key).delete(holding),
+    leaves: (holding) => void getHolders(holding.key).delete(holding),
     writes,
     report,
     violations: () => violations,

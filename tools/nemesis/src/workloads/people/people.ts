@@ -5,7 +5,7 @@
 import { pause, type Random, required } from '@windlass/base';
 import { kubectl } from '@windlass/tool-stack';
 import { createApi, member } from '../api.ts';
-import { countOf, type Violation, type Workload } from '../workload.ts';
+import { describeViolations, type Violation, type Workload } from '../workload.ts';
 import { actions } from './actions.ts';
 import { type Hands, retryMs, type Subject, untilDone } from './subject.ts';
 
@@ -91,7 +91,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
     },
     progress: () => {
       const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
-      return Promise.resolve(`${total} actions, ${countOf(found)}`);
+      return Promise.resolve(`${total} actions, ${describeViolations(found)}`);
     },
     check: () => Promise.resolve(found),
     summary: () =>

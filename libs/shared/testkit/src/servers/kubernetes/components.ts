@@ -45,7 +45,7 @@ const controllers = [
   'taint-eviction-controller',
 ];
 
-export function argumentsOf(name: KubernetesComponent, plane: ControlPlane): string[] {
+export function buildComponentArguments(name: KubernetesComponent, plane: ControlPlane): string[] {
   switch (name) {
     case 'etcd':
       return etcd(plane);

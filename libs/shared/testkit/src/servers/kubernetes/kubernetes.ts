@@ -18,7 +18,7 @@ import {
   type RunningKubernetes,
   type ServerProcess,
 } from '../types.ts';
-import { argumentsOf, type ControlPlane } from './components.ts';
+import { buildComponentArguments, type ControlPlane } from './components.ts';
 import { prepareCredentials } from './credentials.ts';
 import { type KubeRequester, kubeRequester } from './kube-request.ts';
 import { makeNodes, nodesAreReady, serviceAccountExists } from './objects.ts';
@@ -73,7 +73,7 @@ async function startOnce(options: KubernetesOptions): Promise<RunningKubernetes>
     cluster.requester.close();
     throw error;
   }
-  return handleOf(cluster, kubeconfigPath);
+  return toRunningKubernetes(cluster, kubeconfigPath);
 }
 
 /**
@@ -85,7 +85,7 @@ async function allOrFirstError(works: readonly Promise<unknown>[]): Promise<void
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
 }
 
-function handleOf(cluster: Cluster, kubeconfigPath: string): RunningKubernetes {
+function toRunningKubernetes(cluster: Cluster, kubeconfigPath: string): RunningKubernetes {
   const port = cluster.plane.ports.api;
   const component = (name: KubernetesComponent) => {
     const found = cluster.processes.get(name);
@@ -137,7 +137,7 @@ async function startComponent(
   const server = await startProcess({
     name,
     command: locateServers().path(name),
-    args: argumentsOf(name, plane),
+    args: buildComponentArguments(name, plane),
     env: plainEnv(),
     workDir: options.dataDir,
     logFile,

@@ -13,7 +13,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function configOf(stage: string): string {
+function generateConfig(stage: string): string {
   writeFileSync(join(folder, 'stages/pod/general/stage.yaml'), stage);
   const file = join(folder, 'kwok.yaml');
   writeKwokConfig(file, {
@@ -28,7 +28,7 @@ const delays = '  delay:\n    durationMilliseconds: 1000\n    jitterDurationMill
 
 describe('writeKwokConfig', () => {
   it('shortens the delays, and keeps pods that ask for it from becoming ready', () => {
-    const config = configOf(
+    const config = generateConfig(
       `metadata:\n  name: pod-ready\nspec:\n  selector:\n    matchExpressions:\n    - key: x\n${delays}`,
     );
     expect(config).toContain('durationMilliseconds: 50\n    jitterDurationMilliseconds: 100\n');
@@ -40,6 +40,8 @@ describe('writeKwokConfig', () => {
   });
 
   it('rejects stages with unknown delays', () => {
-    expect(() => configOf('  delay:\n    durationMilliseconds: 900\n')).toThrow(/other delays/);
+    expect(() => generateConfig('  delay:\n    durationMilliseconds: 900\n')).toThrow(
+      /other delays/,
+    );
   });
 });

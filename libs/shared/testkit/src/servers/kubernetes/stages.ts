@@ -78,7 +78,7 @@ function adaptPodStage(text: string, podStepMs: number): string {
     // Otherwise, a deleted pod would use its full grace period.
     .replace(/jitterDurationFrom:\s+expressionFrom: '\.metadata\.deletionTimestamp'/, jitter);
   assert(quick.includes(jitter), 'a stage of kwok has other delays than those known here');
-  const exceptions = exceptionsOf(/^ {2}name: (\S+)$/m.exec(quick)?.[1]);
+  const exceptions = listExclusions(/^ {2}name: (\S+)$/m.exec(quick)?.[1]);
   if (exceptions.length === 0) return quick;
   const start = '    matchExpressions:\n';
   assert(quick.includes(start), "kwok's stages of pods have no match expressions any more");
@@ -99,7 +99,7 @@ function backdateStart(text: string): string {
 }
 
 /** Additional conditions for one of KWOK's stages. */
-function exceptionsOf(stage: string | undefined): string[] {
+function listExclusions(stage: string | undefined): string[] {
   if (stage === 'pod-create') {
     return [
       `    - key: '.metadata.labels["cnpg.io/podRole"]'`,
