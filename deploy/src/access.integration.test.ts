@@ -15,7 +15,7 @@ describe('permissions', () => {
     readFileSync(join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml'), 'utf8'),
   );
   /** Secrets, pods and volumes are in the core group, which has no name. */
-  const harmless = /^\* ((get|list|watch) \S+ \S+|list namespaces )$/;
+  const sanitize = /^\* ((get|list|watch) \S+ \S+|list namespaces )$/;
 
   it('to change something or read Secrets are limited to the namespace `default`', async () => {
     const databases = ['rbac.databases=true'];
@@ -29,7 +29,7 @@ describe('permissions', () => {
     ];
     for (const manifests of installations) {
       const elsewhere = listPermissions(manifests).filter((right) => !right.startsWith('default '));
-      expect(elsewhere.filter((right) => !harmless.test(right))).toEqual([]);
+      expect(elsewhere.filter((right) => !sanitize.test(right))).toEqual([]);
     }
   });
 

@@ -175,7 +175,7 @@ it('are upgraded while clients hold and use locks', async () => {
     }, patiently);
     node.container = node.start({ LOG_LEVEL: 'debug' });
     await eventually(() => isReady(node), patiently);
-    await users.goOn();
+    await users.waitForProgress();
   }
   await users.stop();
   expect(await held.release()).toEqual({ lost: false });

@@ -31,17 +31,17 @@ import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import { connectionsOfDatabases } from './databases/connections.ts';
-import { ownersOfObjects } from './databases/owners.ts';
-import { databaseReports } from './databases/report.ts';
+import { readConnections } from './databases/connections.ts';
+import { readObjectOwners } from './databases/owners.ts';
+import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
 import { createAdmission } from './deployments/policy.ts';
-import { deploymentReports } from './deployments/report.ts';
+import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
-import { createPlaces } from './http/places.ts';
-import { createWaitPlaces } from './http/wait-places.ts';
+import { createSlots } from './http/places.ts';
+import { createWaitSlots } from './http/wait-places.ts';
 import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
@@ -128,7 +128,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   });
   scope.onStop('event-streams', events.stop);
 
-  const waits = createWaitPlaces({
+  const waits = createWaitSlots({
     feed,
     waitsMax: settings.waitsMax,
     timeoutMaxMs: settings.waitTimeoutMaxMs,
@@ -230,11 +230,11 @@ function buildRouteDeps(
       requests,
       deadLetters,
       installation,
-      dryRuns: createPlaces(dryRunLimits),
+      dryRuns: createSlots(dryRunLimits),
       admission: createAdmission(policy),
       policy,
-      readDatabaseOwners: (names, transaction) => ownersOfObjects(databases, names, transaction),
-      readDatabaseConnections: (scope, names) => connectionsOfDatabases(databases, scope, names),
+      readDatabaseOwners: (names, transaction) => readObjectOwners(databases, names, transaction),
+      readDatabaseConnections: (scope, names) => readConnections(databases, scope, names),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
@@ -264,8 +264,8 @@ function buildOverviewReader(
   return createOverviewReader({
     ...running,
     pingKubernetes: () => pingCluster(kube),
-    deployments: deploymentReports({ requests, status, kube, nowMs }),
-    databases: databaseReports(databases, nowMs),
+    deployments: createDeploymentReports({ requests, status, kube, nowMs }),
+    databases: createDatabaseReports(databases, nowMs),
     recovery: { ...recovery, installation },
     stores: { ...journal, ...status, ...databases },
     nowMs,

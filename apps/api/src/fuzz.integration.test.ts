@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { type Random, seededRandom } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type OpenapiDocument, openapiDocument } from './generate-openapi.ts';
+import { generateOpenapiDocument, type OpenapiDocument } from './generate-openapi.ts';
 import { bodyBytes, mutated, oddText } from './testing/fuzz-values.ts';
 import { startTestApi, type TestApi } from './testing/test-api.ts';
 import { finishOldestRevision, showDeployment } from './testing/worker-stand-in.ts';
@@ -43,7 +43,7 @@ type Known = {
 
 beforeAll(async () => {
   api = await startTestApi({ nats: null });
-  operations = listOperations(await openapiDocument());
+  operations = listOperations(await generateOpenapiDocument());
 });
 afterAll(() => api.stop());
 

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { openapiDocument } from './generate-openapi.ts';
+import { generateOpenapiDocument } from './generate-openapi.ts';
 
 /** Takes seconds, because it builds the whole API. */
-const assembled = openapiDocument();
+const assembled = generateOpenapiDocument();
 
 it('openapi.json matches the routes (npm run openapi --workspace @windlass/app-api)', async () => {
   const checkedIn: unknown = JSON.parse(

@@ -31,7 +31,7 @@ export type OpenapiDocument = {
   };
 };
 
-export async function openapiDocument(): Promise<OpenapiDocument> {
+export async function generateOpenapiDocument(): Promise<OpenapiDocument> {
   const server = await createServerWithoutDeps();
   const document = JSON.stringify(server.swagger());
   await server.close();
@@ -48,23 +48,23 @@ export async function createServerWithoutDeps(): Promise<FastifyInstance> {
     health: createHealth(),
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- none of it is called
-  await addApi(server, unused('options') as ApiServerOptions);
+  await addApi(server, createPlaceholder('options') as ApiServerOptions);
   await server.ready();
   return server;
 }
 
 /** A placeholder: its members can be read and passed on, but calling one throws. */
-function unused(name: string): unknown {
+function createPlaceholder(name: string): unknown {
   const fail = () => {
     throw new AssertionError(`${name} is used while only the document is made`);
   };
   return new Proxy(fail, {
     get: (_target, member) =>
-      member === Symbol.toPrimitive ? () => 0 : unused(`${name}.${String(member)}`),
+      member === Symbol.toPrimitive ? () => 0 : createPlaceholder(`${name}.${String(member)}`),
   });
 }
 
 if (import.meta.main) {
   const file = new URL('../openapi.json', import.meta.url);
-  await writeFile(file, `${JSON.stringify(await openapiDocument(), null, 2)}\n`);
+  await writeFile(file, `${JSON.stringify(await generateOpenapiDocument(), null, 2)}\n`);
 }

@@ -38,7 +38,7 @@ import type { OverviewReader } from './overview/sources.ts';
 import { serveRunbooks } from './runbooks/route.ts';
 import type { StreamDeps } from './streams/monitor.ts';
 import { getStreamsRoute } from './streams/route.ts';
-import { schemasOfStreams } from './streams/schemas.ts';
+import { streamSchemas } from './streams/schemas.ts';
 import type { TeamDirectory } from './teams/directory.ts';
 import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 
@@ -71,7 +71,7 @@ const namedSchemas = new Set([
   ...auditSchemas,
   ...schemasOfDatabases,
   ...lockSchemas,
-  ...schemasOfStreams,
+  ...streamSchemas,
   meSchema,
   ...overviewSchemas,
 ]);

@@ -3,13 +3,13 @@ import type { Schemas } from '@windlass/api-client';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
-import { renewing } from './connect.ts';
+import { withTokenRenewal } from './connect.ts';
 import { toYaml } from './output.ts';
 import { parseDuration } from './program/define.ts';
 import { createProgram } from './program/program.ts';
 import { referenceDocument } from './testing/reference.ts';
 import { runWindlass } from './testing/run.ts';
-import { inOrder, parseDocuments } from './text/documents.ts';
+import { orderDocuments, parseDocuments } from './text/documents.ts';
 import { aligned } from './text/lines.ts';
 import { commandLine, nextSteps } from './text/next-steps.ts';
 
@@ -66,7 +66,7 @@ describe('the program', () => {
 });
 
 describe('next steps', () => {
-  const place = { url: 'https://eu.example.com/', context: 'eu' };
+  const endpoint = { url: 'https://eu.example.com/', context: 'eu' };
 
   it('are commands that exist, for each action of the API', async () => {
     const openapi = readFileSync(new URL('../../api/openapi.json', import.meta.url), 'utf8');
@@ -75,7 +75,7 @@ describe('next steps', () => {
     const next = actions
       .filter((action) => action !== 'runbook')
       .map((action) => ({ action, label: '', revision: 4, id: 'x' }));
-    const steps = nextSteps({ kind: 'database', name: 'orders', next }, place);
+    const steps = nextSteps({ kind: 'database', name: 'orders', next }, endpoint);
     expect(steps).toHaveLength(next.length);
     expect(steps).toContain('windlass logs database/orders --context eu');
     for (const step of steps) await parse(step);
@@ -83,10 +83,10 @@ describe('next steps', () => {
 
   it('have whole addresses and quotes, and skip unknown actions', () => {
     const next = [{ action: 'new' }, { action: 'runbook', path: '/runbooks/quota' }] as never;
-    expect(nextSteps({ kind: 'deployment', name: 'web', next }, place)).toEqual([
+    expect(nextSteps({ kind: 'deployment', name: 'web', next }, endpoint)).toEqual([
       'https://eu.example.com/runbooks/quota',
     ]);
-    expect(commandLine(place, 'why', "a'; b")).toBe(`windlass why 'a'\\''; b' --context eu`);
+    expect(commandLine(endpoint, 'why', "a'; b")).toBe(`windlass why 'a'\\''; b' --context eu`);
   });
 });
 
@@ -144,7 +144,7 @@ it('renews each expired token once, also if several calls are refused', async ()
     const isValid = headers.get('authorization') === `Bearer ${valid}`;
     return new Response(null, { status: isValid ? 200 : 401 });
   };
-  const client = renewing('1', async () => String(++issued), fetch);
+  const client = withTokenRenewal('1', async () => String(++issued), fetch);
   const call = async () => {
     const headers = { authorization: `Bearer ${await client.token()}` };
     return (await client.fetch(new Request('https://example.com', { headers }))).status;
@@ -160,7 +160,7 @@ it.each([
   ['database: a\n---\ndatabase: a', 'document 2: database a is also in a.yaml, document 1'],
   ['# nothing', 'no documents'],
 ])('refuses the file %j', (text, message) => {
-  expect(() => inOrder(parseDocuments('a.yaml', text))).toThrow(message);
+  expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
 });
 
 it('reads a duration as kubectl and Helm write it', () => {

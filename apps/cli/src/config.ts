@@ -67,13 +67,13 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   const context = contexts.find(({ name }) => name === (contextName ?? name));
   const ownFor = (to: string) => (base === null || base === toBase(to) ? own : null);
   if (context !== undefined) {
-    const place = `the context ${context.name} in ${file}`;
+    const source = `the context ${context.name} in ${file}`;
     const as = ownFor(context.url) ?? context;
     const target = {
       url: context.url,
       as,
-      address: `Check the url of ${place}, and your network.`,
-      login: as === own ? login : `Check the user or tokenCommand of ${place}.`,
+      address: `Check the url of ${source}, and your network.`,
+      login: as === own ? login : `Check the user or tokenCommand of ${source}.`,
     };
     return withProxy(target, env);
   }
@@ -93,7 +93,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
 }
 
 export function parseContexts(file: string, read: () => string): readonly Context[] {
-  const wrong = (text: string) => new Failure('usage', `${file}: ${text}`);
+  const invalid = (text: string) => new Failure('usage', `${file}: ${text}`);
   let config: unknown;
   try {
     // All fields are strings, also a user such as 007.
@@ -104,24 +104,24 @@ export function parseContexts(file: string, read: () => string): readonly Contex
       logLevel: 'error',
     });
   } catch (error) {
-    throw wrong(getRootMessage(error).replace(/:?\n.*/s, ''));
+    throw invalid(getRootMessage(error).replace(/:?\n.*/s, ''));
   }
   if (config === null) return [];
   const contexts: unknown = isObject(config) ? config['contexts'] : null;
-  if (!Array.isArray(contexts)) throw wrong('contexts must be a list');
+  if (!Array.isArray(contexts)) throw invalid('contexts must be a list');
   return contexts.map((context: unknown, index) => {
     const path = `contexts[${index}]`;
-    if (!isObject(context)) throw wrong(`${path} must have a name and a url`);
+    if (!isObject(context)) throw invalid(`${path} must have a name and a url`);
     const texts: Record<string, string> = {};
     for (const [field, value] of Object.entries(context)) {
       if (!contextFields.includes(field)) {
-        throw wrong(`${path}.${field} is not one of ${contextFields.join(', ')}`);
+        throw invalid(`${path}.${field} is not one of ${contextFields.join(', ')}`);
       }
-      if (typeof value !== 'string') throw wrong(`${path}.${field} must be a string`);
+      if (typeof value !== 'string') throw invalid(`${path}.${field} must be a string`);
       texts[field] = value;
     }
     const { name, url } = texts;
-    if (!name || !url) throw wrong(`${path} must have a name and a url`);
+    if (!name || !url) throw invalid(`${path} must have a name and a url`);
     parseBase(url, `${file}: ${path}.url`);
     return { ...texts, name, url };
   });
@@ -133,13 +133,13 @@ function toBase(text: string): string {
   return `${origin}${pathname.replace(/\/+$/, '')}`;
 }
 
-function parseBase(text: string, place: string): string {
+function parseBase(text: string, source: string): string {
   const url = URL.parse(text);
   if (url !== null && /^https?:\/\//i.test(text) && !url.username && !url.password) {
     if (!/\/api\/v1\/?$/.test(url.pathname)) return toBase(text);
-    throw new Failure('usage', `${place} must not end with /api/v1.`);
+    throw new Failure('usage', `${source} must not end with /api/v1.`);
   }
-  throw new Failure('usage', `${place} must be an address such as https://windlass.example.com.`);
+  throw new Failure('usage', `${source} must be an address such as https://windlass.example.com.`);
 }
 
 function findLocalUrl(checkout: string, env: Io['env']): string {

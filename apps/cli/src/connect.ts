@@ -28,7 +28,7 @@ export async function connect(target: Target, io: Io): Promise<ApiClient> {
   }
   if (tokenCommand !== undefined) {
     const renew = () => runTokenCommand(tokenCommand, io);
-    return createApiClient({ ...options, ...renewing(await renew(), renew, fetch) });
+    return createApiClient({ ...options, ...withTokenRenewal(await renew(), renew, fetch) });
   }
   if (user === undefined) return createApiClient(options);
   return createApiClient({ ...options, userId: asHeader(user, 'The user') });
@@ -69,7 +69,7 @@ function asHeader(value: string, what: string): string {
 }
 
 /** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
-export function renewing(first: string, renew: () => Promise<string>, fetch: Fetch) {
+export function withTokenRenewal(first: string, renew: () => Promise<string>, fetch: Fetch) {
   let token = Promise.resolve(first);
   let hasWorked = false;
   return {

@@ -12,7 +12,7 @@ const ownCodes: Readonly<Record<string, ExitCode>> = {
   timeout: ExitCode.TryAgain,
 };
 
-type More = {
+type FailureDetails = {
   readonly errors?: readonly ProblemField[];
   /** Further lines, such as what to do next. */
   readonly notes?: readonly string[];
@@ -23,7 +23,7 @@ export class Failure extends Error {
   readonly errors: readonly ProblemField[];
   readonly notes: readonly string[];
 
-  constructor(code: string, detail: string, { errors = [], notes = [] }: More = {}) {
+  constructor(code: string, detail: string, { errors = [], notes = [] }: FailureDetails = {}) {
     super(detail);
     this.code = code;
     this.errors = errors;
@@ -36,8 +36,8 @@ export class Failure extends Error {
   }
 
   /** The same failure, with where it happened, such as a file. */
-  at(place: string): Failure {
-    return new Failure(this.code, `${place}: ${this.message}`, this);
+  at(location: string): Failure {
+    return new Failure(this.code, `${location}: ${this.message}`, this);
   }
 }
 
@@ -73,7 +73,7 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
     const notes = [advice.address];
     return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
   }
-  if (advice !== null && error instanceof ApiProblem) return failureOfProblem(error, advice);
+  if (advice !== null && error instanceof ApiProblem) return problemToFailure(error, advice);
   // The bodies of responses aren't validated, so a missing field only shows when it is used.
   if (advice !== null && error instanceof TypeError) {
     const text = `windlass can't use the response of ${advice.url}: ${getRootMessage(error)}`;
@@ -86,7 +86,7 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
   return new Failure('internal', `A bug in windlass: ${getRootMessage(error)}`);
 }
 
-function failureOfProblem(problem: ApiProblem, advice: Advice): Failure {
+function problemToFailure(problem: ApiProblem, advice: Advice): Failure {
   const { status, code, detail, errors } = problem;
   const login = status === 401 ? [advice.login] : [];
   if (code !== 'unexpected-answer') return new Failure(code, detail, { errors, notes: login });

@@ -5,14 +5,14 @@ import { connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
-import type { Place } from './text/next-steps.ts';
+import type { Endpoint } from './text/next-steps.ts';
 import { inTermsOfCommand, type Terms } from './text/terms.ts';
 
 export type Session = {
   readonly api: ApiClient;
   readonly io: Io;
   readonly out: Output;
-  readonly place: Place;
+  readonly endpoint: Endpoint;
   readonly advice: Advice;
   /** `io.stdout` would remove the escape sequence for it. */
   readonly clearScreen: () => void;
@@ -38,8 +38,8 @@ export async function runTask(
     advice = target;
     const api = await connect(target, io);
     api.use({ onResponse: requireConfirmation });
-    const place = { url: target.url, context: options.context ?? null };
-    return (await task({ api, io, out, place, advice, clearScreen })) ?? 0;
+    const endpoint = { url: target.url, context: options.context ?? null };
+    return (await task({ api, io, out, endpoint, advice, clearScreen })) ?? 0;
   } catch (error) {
     const failure = inTermsOfCommand(toFailure(error, advice), terms, options.context ?? null);
     out.fail(failure);

@@ -8,7 +8,7 @@ import {
   startLeaseConsumer,
 } from '@windlass/testkit/streams';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { patience, testFleet } from './testing/fleet.ts';
+import { longWait, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -98,7 +98,7 @@ async function expectMetrics(worker: LeaseConsumer): Promise<void> {
     }
     // A read counts as a success if everything is stored. Idle shards have one with every read.
     expect(await worker.metric('stream_seconds_since_success')).toBeLessThan(4 * 5);
-  }, patience);
+  }, longWait);
 }
 
 describe('two applications on one stream', () => {
@@ -139,7 +139,7 @@ describe('a split and a merge under load', () => {
         const { checkpoint } = leases.get(shardId ?? '') ?? { checkpoint: { S: 'SHARD_END' } };
         expect(checkpoint).toEqual({ S: 'SHARD_END' });
       }
-    }, patience);
+    }, longWait);
     await new Promise((resolve) => setTimeout(resolve, 500));
     await stop();
     await fleet.expectAllStored();
@@ -186,7 +186,7 @@ describe('the startup', () => {
     const warning = expect.objectContaining({ level: 'warn', what: 'shards', reason });
     await eventually(
       () => expect(waiting.entries('unavailable')).toContainEqual(warning),
-      patience,
+      longWait,
     );
     expect(await waiting.ready()).toMatchObject({ status: 503 });
     expect(await waiting.stop()).toEqual({ code: 0, signal: null });

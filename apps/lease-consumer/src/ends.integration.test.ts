@@ -3,7 +3,7 @@ import { assert } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { describe, expect, it } from 'vitest';
-import { expectHeld, patience, quickFailover, type TestFleet, testFleet } from './testing/fleet.ts';
+import { expectHeld, longWait, quickFailover, type TestFleet, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -66,7 +66,7 @@ describe('a worker that is', () => {
     await eventually(() => {
       const expired = second.entries('lease_taken').filter(({ reason }) => reason === 'expired');
       expect(shardsIn(expired)).toEqual(expect.arrayContaining([...held]));
-    }, patience);
+    }, longWait);
   });
 
   it('paused for longer than that writes nothing late, notices it, and takes its share again', async () => {
@@ -77,7 +77,7 @@ describe('a worker that is', () => {
     await first.resume();
     await eventually(
       () => expect(first.entries('lease_lost').length).toBeGreaterThanOrEqual(4),
-      patience,
+      longWait,
     );
     await fleet.expectOwners({ 'consumer-0': 4, 'consumer-1': 4 });
     for (const [leaseKey, { leaseCounter }] of await fleet.leases()) {

@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { patience, testFleet } from './testing/fleet.ts';
+import { longWait, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -22,7 +22,7 @@ it('two workers with fan-out store every record once, through a split and a hand
   await eventually(async () => {
     const lease = (await fleet.leases()).get(shardId);
     expect(lease?.['checkpoint']).toEqual({ S: 'SHARD_END' });
-  }, patience);
+  }, longWait);
   expect(await first.stop()).toEqual({ code: 0, signal: null });
   await stop();
   await fleet.expectAllStored();

@@ -4,7 +4,7 @@ import { type KclWriter, kclWriter } from '@windlass/lease-table/testing';
 import { eventually } from '@windlass/testkit';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { afterEach, describe, expect, it } from 'vitest';
-import { expectHeld, patience, quickFailover, type TestFleet, testFleet } from './testing/fleet.ts';
+import { expectHeld, longWait, quickFailover, type TestFleet, testFleet } from './testing/fleet.ts';
 import { connectTables, testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -34,7 +34,7 @@ describe('beside a worker of KCL 3.x that leads', () => {
       const reported = first.entries('kcl_workers_changed').at(-1);
       expect(reported).toMatchObject({ workers: 'kcl', mode: 'kcl-leader' });
       expect(await first.metric('stream_kcl_workers_live')).toBe(1);
-    }, patience);
+    }, longWait);
 
     await kcl.requestHandover({ leaseKey: shards[0], owner: 'consumer-0' }, 'kcl');
     await expectHandedOver(fleet, shards[0]);
@@ -51,7 +51,7 @@ describe('beside a worker of KCL 3.x that leads', () => {
     await eventually(() => {
       const reasons = handovers(first).map(({ reason }) => reason);
       expect(reasons).toEqual(['asked', 'asked']);
-    }, patience);
+    }, longWait);
 
     // If the worker stopped before it has started to read its new lease, the lease would lose its
     // owner.
@@ -77,13 +77,13 @@ describe('LEASE_RENEWAL=worker', () => {
     await joined(fleet);
     await eventually(() => {
       expect(worker.entries('kcl_workers_changed').at(-1)).toMatchObject({ level: 'error' });
-    }, patience);
+    }, longWait);
     const before = await counters(fleet);
     await eventually(async () => {
       for (const [shard, counter] of await counters(fleet)) {
         expect(counter).toBeGreaterThan((before.get(shard) ?? 0) + 1);
       }
-    }, patience);
+    }, longWait);
   });
 });
 
@@ -131,14 +131,14 @@ async function expectMetrics(fleet: TestFleet, workers: readonly string[]): Prom
       });
       expect(slu).toBeDefined();
     }
-  }, patience);
+  }, longWait);
 }
 
 /** Waits until the old owner has finished the handover. */
 async function expectHandedOver(fleet: TestFleet, shard: string): Promise<void> {
   await eventually(async () => {
     expect((await fleet.leases()).get(shard)).not.toHaveProperty('checkpointOwner');
-  }, patience);
+  }, longWait);
 }
 
 function byName(left: string, right: string): number {

@@ -203,14 +203,14 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
         return;
       case 'unavailable':
         failures.inc({ what: toFailureLabel(event.what) });
-        if (logThrottle.isNews(event.what, event.reason, performance.now())) {
+        if (logThrottle.shouldLog(event.what, event.reason, performance.now())) {
           log.warn('unavailable', { what: event.what, reason: event.reason });
         }
         return;
       case 'processing-failed': {
         failures.inc({ what: 'processing' });
         const reason = event.error instanceof Error ? event.error.message : String(event.error);
-        if (logThrottle.isNews(`storing ${event.shardId}`, reason, performance.now())) {
+        if (logThrottle.shouldLog(`storing ${event.shardId}`, reason, performance.now())) {
           log.warn('records_not_stored', { shard: event.shardId, error: event.error });
         }
         return;
@@ -268,7 +268,7 @@ const throttleEntriesMax = 1_000;
 class LogThrottle {
   readonly #logged = new Map<string, { readonly reason: string; readonly atMs: number }>();
 
-  isNews(what: string, reason: string, nowMs: number): boolean {
+  shouldLog(what: string, reason: string, nowMs: number): boolean {
     const known = this.#logged.get(what);
     if (known?.reason === reason && nowMs - known.atMs < repeatMs) return false;
     this.#logged.delete(what);

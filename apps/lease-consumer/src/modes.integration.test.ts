@@ -3,7 +3,7 @@ import { required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { describe, expect, it } from 'vitest';
-import { expectHeld, patience, type TestFleet, testFleet } from './testing/fleet.ts';
+import { expectHeld, longWait, type TestFleet, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -28,7 +28,7 @@ describe('LEASE_RENEWAL=worker', () => {
     // leases by now.
     await eventually(
       async () => expect(await heartbeat(fleet, 'consumer-1')).toBeGreaterThan(beatsBefore + 2),
-      patience,
+      longWait,
     );
     expect(await fleet.leases()).toEqual(before);
     expect(await keepingWrites(second)).toEqual(writesBefore);
@@ -44,7 +44,7 @@ describe('LEASE_RENEWAL=worker', () => {
     await eventually(() => {
       const expired = second.entries('lease_taken').filter(({ reason }) => reason === 'expired');
       expect(expired.length).toBeGreaterThanOrEqual(4);
-    }, patience);
+    }, longWait);
   });
 });
 
@@ -70,7 +70,7 @@ describe('LEASE_POLICY=strict', () => {
         unread: 3,
         recommended_replicas: 3,
       });
-    }, patience);
+    }, longWait);
     const owned = new Set(first.entries('lease_taken').map(({ shard }) => shard));
     const readable = fleet.source.puts().filter(({ shardId }) => owned.has(shardId));
     await fleet.expectStored(readable.length);
@@ -104,7 +104,7 @@ describe('INITIAL_POSITION', () => {
     const beforeCount = source.putCount();
     const worker = await fleet.launch('consumer-0');
     // Only records after the first read are certain to come after the initial position.
-    await eventually(async () => expect(await lagLines(worker)).toBe(2), patience);
+    await eventually(async () => expect(await lagLines(worker)).toBe(2), longWait);
     await source.put({ entries: 50 });
     const [first, second] = (await source.shards()).map(({ shardId }) => shardId);
     await source.split(required(first, 'a shard'));
@@ -167,5 +167,5 @@ async function expectAlert(
       unread: await worker.metric('stream_leases_unread'),
       replicas: await worker.metric('stream_recommended_replicas'),
     }).toEqual(alert);
-  }, patience);
+  }, longWait);
 }

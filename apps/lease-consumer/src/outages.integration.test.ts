@@ -9,7 +9,7 @@ import { type StoredRecord, toStoredRecord } from '@windlass/testkit/streams';
 import { AckPolicy } from 'nats';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectExactlyOnce } from './testing/exactly-once.ts';
-import { patience, testFleet } from './testing/fleet.ts';
+import { longWait, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -38,7 +38,7 @@ describe('NATS', () => {
     await nats.current().process.kill();
     await eventually(
       async () => expect(await worker.ready()).toMatchObject({ status: 503 }),
-      patience,
+      longWait,
     );
     await sleep(2_000);
     await nats.restart();
@@ -47,7 +47,7 @@ describe('NATS', () => {
     expect(worker.entries('lease_lost')).toEqual([]);
     await eventually(
       async () => expect(await worker.ready()).toMatchObject({ status: 200 }),
-      patience,
+      longWait,
     );
   });
 
@@ -59,10 +59,10 @@ describe('NATS', () => {
     const worker = await fleet.start('consumer-0');
     await eventually(
       () => expect(worker.entries('nats_max_payload_small')).toHaveLength(1),
-      patience,
+      longWait,
     );
     for (const bytes of [10, 200_000, 10]) await fleet.source.put({ entries: 1, bytes });
-    await eventually(async () => expect(await fleet.reader.count()).toBe(3), patience);
+    await eventually(async () => expect(await fleet.reader.count()).toBe(3), longWait);
     const [before, large, after] = await fleet.reader.all();
     expect([before, after].map((record) => record?.envelope.object)).toEqual(['', '']);
     expect(large?.envelope.data).toHaveLength(0);
@@ -76,7 +76,7 @@ describe('NATS', () => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     const manager = await fleet.reader.connection.jetstreamManager({
-      timeout: patience.deadlineMs,
+      timeout: longWait.deadlineMs,
     });
     const stream = recordStreamName(fleet.nats.prefix, fleet.application, fleet.source.name);
     // Smaller than the setting allows, because the stand-in for Kinesis is slow with megabytes.
@@ -89,10 +89,10 @@ describe('NATS', () => {
       await eventually(async () => {
         const isStored = (await fleet.reader.count()) === fleet.source.putCount();
         expect(isStored || isRejected()).toBe(true);
-      }, patience);
+      }, longWait);
     }
     expect(isRejected()).toBe(true);
-    await eventually(() => expect(worker.entries('output_filling')).not.toEqual([]), patience);
+    await eventually(() => expect(worker.entries('output_filling')).not.toEqual([]), longWait);
     expect(await fleet.reader.count()).toBeLessThan(fleet.source.putCount());
     // By sequence in the stream, because a late acknowledgement can cause a second delivery.
     const stored = new Map<number, StoredRecord>();
@@ -104,7 +104,7 @@ describe('NATS', () => {
         stored.set(message.seq, toStoredRecord(message));
       }
       expect(stored.size).toBeGreaterThanOrEqual(fleet.source.putCount());
-    }, patience);
+    }, longWait);
     // A second delivery may also be the first that arrives, after later records.
     const inOrder = [...stored.values()].toSorted((a, b) => a.streamSequence - b.streamSequence);
     expectExactlyOnce(inOrder, fleet.source.puts(), []);
@@ -122,19 +122,19 @@ describe('a DynamoDB outage', () => {
     const dynamodb = await pausedDynamodb();
     const pausedCount = await fleet.reader.count();
     await fleet.expectStored(pausedCount + 1);
-    await eventually(() => expect(worker.entries('lease_lost')).toHaveLength(4), patience);
+    await eventually(() => expect(worker.entries('lease_lost')).toHaveLength(4), longWait);
     // Records in flight may still arrive, because new ones are put all the time.
     const stoppedCount = await eventually(async () => {
       const count = await fleet.reader.count();
       await sleep(700);
       expect(await fleet.reader.count()).toBe(count);
       return count;
-    }, patience);
+    }, longWait);
     await eventually(async () => {
       const { body, status } = await worker.ready();
       expect(status).toBe(503);
       expect(JSON.parse(body)).toMatchObject({ dependencies: { dynamodb: 'unavailable' } });
-    }, patience);
+    }, longWait);
     await dynamodb.resume();
     await fleet.expectStored(stoppedCount + 100);
     await stop();
@@ -184,7 +184,7 @@ describe('deleted while a worker uses it', () => {
     await fleet.source.put({ entries: 20 });
     await fleet.expectAllStored();
     const manager = await fleet.reader.connection.jetstreamManager({
-      timeout: patience.deadlineMs,
+      timeout: longWait.deadlineMs,
     });
     await manager.streams.delete(
       recordStreamName(fleet.nats.prefix, fleet.application, fleet.source.name),
@@ -193,7 +193,7 @@ describe('deleted while a worker uses it', () => {
     await fleet.expectAllStored(20);
     await eventually(
       () => expect(worker.entries('nats_streams_restored')).toHaveLength(1),
-      patience,
+      longWait,
     );
   });
 
@@ -204,7 +204,7 @@ describe('deleted while a worker uses it', () => {
     expect(await worker.exited).toEqual({ code: 1, signal: null });
     expect(worker.output()).toContain('the stream was deleted');
     const next = await fleet.launch('consumer-0');
-    await eventually(() => expect(next.entries('unavailable')).not.toEqual([]), patience);
+    await eventually(() => expect(next.entries('unavailable')).not.toEqual([]), longWait);
     expect(await next.ready()).toMatchObject({ status: 503 });
     await fleet.source.createAgain();
     expect(await next.exited).toEqual({ code: 1, signal: null });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { required } from '@windlass/base';
 import { eventually, locateServers, temporaryFolder, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { patience, testFleet } from './testing/fleet.ts';
+import { longWait, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -40,11 +40,11 @@ it('the maximum follows replicas and shards in the same process', async () => {
           max_leases_per_worker: { N: `${max}` },
         });
       }
-    }, patience);
+    }, longWait);
   // Without a StatefulSet, the number from the settings is used.
   await expectCounts(8, 1, 8);
   // Reads are retried while the API server is busy.
-  await eventually(() => expect(worker.entries('statefulset_missing')).not.toEqual([]), patience);
+  await eventually(() => expect(worker.entries('statefulset_missing')).not.toEqual([]), longWait);
   await kubectl('create', '-f', statefulSetFile());
   await expectCounts(8, 3, 3);
   await kubectl('scale', 'statefulset/kds-consumer', '--replicas=5');
@@ -59,7 +59,7 @@ it('the maximum follows replicas and shards in the same process', async () => {
   await kubectl('delete', 'statefulset/kds-consumer');
   await eventually(
     () => expect(worker.entries('statefulset_missing').length).toBeGreaterThan(missingCount),
-    patience,
+    longWait,
   );
   await fleet.source.split(required((await fleet.source.shards()).at(-1), 'a shard').shardId);
   await expectCounts(10, 2, 5);

@@ -3,7 +3,7 @@
 import { useLocks } from '@windlass/lock-client/testing';
 import { eventually, freePorts } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { restartedAll } from './testing/process-faults.ts';
+import { rollingRestart } from './testing/process-faults.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const names = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
@@ -41,9 +41,9 @@ it('has no failed operation while its nodes get other ports, one by one', async 
   const next = await freePorts(3);
   const users = useLocks({ addresses: [...cluster().addresses, ...addresses(next)] });
   cleanUp(users.stop);
-  await users.goOn();
+  await users.waitForProgress();
   ports = next;
-  await restartedAll(cluster(), users.goOn);
+  await rollingRestart(cluster(), users.waitForProgress);
   await expect(users.stop()).resolves.toBeUndefined();
   await expectMembersAt(addresses(next));
 });

@@ -14,12 +14,12 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { requireCertificateName } from './base/certificate-name.ts';
 import type { LockmgrDeps } from './base/deps.ts';
 import {
+  findMissingRegionSetting,
   getAdvertisedAddress,
   type LockmgrSettings,
-  missingForRegions,
   parsePeers,
 } from './base/settings.ts';
-import { nodeInfo } from './group/node-info.ts';
+import { getNodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRejectionLog } from './peers/refusal-log.ts';
 import { directRoutes } from './peers/routes.ts';
@@ -28,7 +28,7 @@ import { openRegions, type Regions } from './regions/regions.ts';
 import { servedGroups } from './regions/served-groups.ts';
 import { createAccessRules } from './services/access.ts';
 import { createCatchUp } from './services/catch-up.ts';
-import { clientAddresses } from './services/client-address.ts';
+import { createClientAddressResolver } from './services/client-address.ts';
 import { clusterService, createMemberCalls, type MemberCalls } from './services/cluster-service.ts';
 import { createCutOffCheck } from './services/cut-off.ts';
 import { EventHistory } from './services/event-history.ts';
@@ -38,7 +38,7 @@ import { raftService } from './services/raft-service.ts';
 import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
-import { noteTokens, TokenAges } from './services/token-ages.ts';
+import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
 /** At most 50 refused operators per second are logged. */
@@ -65,7 +65,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
     self: { name: settings.nodeName, address: getAdvertisedAddress(settings) },
     routes: directRoutes,
   });
-  const missing = missingForRegions(settings);
+  const missing = findMissingRegionSetting(settings);
   if (missing !== null && settings.regionPeers.length > 0) log.warn('regions_closed', { missing });
   const regions = missing === null ? await openRegions(deps) : null;
   const groups = regions === null ? [regional] : [regional, regions.group];
@@ -77,7 +77,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
     services: served.services,
     log,
     metrics,
-    tls: serverTls(settings),
+    tls: getServerTls(settings),
     limits: { concurrentStreamsMax },
   });
   // A shutdown runs these from last to first.
@@ -86,10 +86,11 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const nodeId = regional.self.id;
   log.info('grpc_listening', { port: server.port, node: settings.nodeName, nodeId });
   await requireCertificateName(settings);
-  await regions?.listen(serverTls(settings));
+  await regions?.listen(getServerTls(settings));
   // A handover comes first, because it needs the connections of the other regions.
   for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.shutDown());
-  for (const group of groups) lifetime.onStop('hand-over', () => group.runner?.handOver());
+  for (const group of groups)
+    lifetime.onStop('hand-over', () => group.runner?.transferLeadership());
 
   health.readiness('member', () => {
     if (regional.runner === null) throw new Error("this node isn't part of a cluster yet");
@@ -108,16 +109,16 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   start().catch(lifetime.fail);
   return {
     grpcPort: server.port,
-    info: () => nodeInfo(regional, settings.regionId),
+    info: () => getNodeInfo(regional, settings.regionId),
     hasStarted: () => hasStarted,
   };
 }
 
 /** The services of one group, or of both groups on the same port. */
 function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions | null) {
-  const own = groupServices(deps, regional, null);
+  const own = createGroupServices(deps, regional, null);
   if (regions === null) return { ...own, services: own.serve(own.members) };
-  const global = groupServices(deps, regions.group, regions.description);
+  const global = createGroupServices(deps, regions.group, regions.description);
   const ofRegions = global.serve(global.members);
   return {
     services: own
@@ -127,7 +128,7 @@ function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions
   };
 }
 
-function groupServices(
+function createGroupServices(
   { log, metrics, scope: lifetime }: LockmgrDeps,
   group: RaftGroup,
   describeRegion: Regions['description'] | null,
@@ -149,9 +150,9 @@ function groupServices(
     ttlMinMs: settings.minTimeoutMs,
     ttlMaxMs: settings.maxTimeoutMs,
     scope,
-    missingForGlobal: missingForRegions(settings),
+    missingForGlobal: findMissingRegionSetting(settings),
   });
-  const getClientAddress = clientAddresses(network.guard);
+  const getClientAddress = createClientAddressResolver(network.guard);
   const ages = new TokenAges(systemClock.monotonicMs);
   const history = new EventHistory(0);
   const quota = new SessionQuota(sessionsMax);
@@ -177,7 +178,7 @@ function groupServices(
   );
   const catchUp = createCatchUp(calls, get, scope);
   void group.running.then((runner) =>
-    noteTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
+    sampleTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
   );
   const node = { region: regionId, buildVersion: metrics.build.version };
   const cluster = { ...shared, ...node, catchUp, forwarding, peers: parsePeers(settings.peers) };
@@ -193,7 +194,7 @@ function groupServices(
   };
 }
 
-function serverTls(settings: LockmgrSettings) {
+function getServerTls(settings: LockmgrSettings) {
   const { tlsCaFile, tlsCertFile, tlsClientCertificates, tlsKeyFile } = settings;
   if (tlsCertFile === null || tlsKeyFile === null) return null;
   return {

@@ -134,12 +134,12 @@ describe('mutual TLS', () => {
     const { addresses } = cluster();
     const users = useLocks({ addresses, tls: { ca: both, ...own } });
     cleanUp(users.stop);
-    await users.goOn();
+    await users.waitForProgress();
     const renewed = await second.issue('lockmgr', ['127.0.0.1']);
     await reloaded(() => renewNodes(renewed));
-    await users.goOn();
+    await users.waitForProgress();
     await reloaded(() => renew('ca.crt', second.certificate));
-    await users.goOn();
+    await users.waitForProgress();
     for (const node of cluster().nodes) expect(await issuerAt(node, own)).toBe('second');
     await expect(
       connectWithCertificate(addresses[0] ?? '', both, await first.issue('app')).get(
@@ -160,7 +160,7 @@ describe('mutual TLS', () => {
     const opened = await eventually(() => locks.openSession({}, { deadlineMs }), patiently);
     expect(opened.sessionId).not.toBe(0n);
     await third.resume();
-    await users.goOn();
+    await users.waitForProgress();
     await users.stop();
   });
 });

@@ -5,8 +5,8 @@ import { createLockClient } from '@windlass/lock-client';
 import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { openWal, type Wal } from '@windlass/wal';
 import { describe, expect, it } from 'vitest';
-import { candidateId } from './bootstrap/candidate-id.ts';
-import { firstState, streamSnapshot } from './bootstrap/first-state.ts';
+import { loadCandidateId } from './bootstrap/candidate-id.ts';
+import { createFirstState, streamSnapshot } from './bootstrap/first-state.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
@@ -86,13 +86,13 @@ describe('a cluster of three', () => {
       }));
       for (const { id, name } of members) {
         await mkdir(join(folder, name, 'data'), { recursive: true });
-        await candidateId(join(folder, name, 'data'), () => id);
+        await loadCandidateId(join(folder, name, 'data'), () => id);
       }
       const wal = await emptyLog(join(folder, 'lockmgr-1', 'data'));
       await wal.setIdentity({ clusterId: 5, nodeId: 2, name: 'lockmgr-1', attributes: {} });
       const voters = members.map(({ id }) => id);
       const configuration = { voters, outgoing: [], learners: [], members };
-      const { description, hardState, machine } = firstState(configuration, 1);
+      const { description, hardState, machine } = createFirstState(configuration, 1);
       await wal.receiveSnapshot(description, streamSnapshot(machine));
       await wal.installSnapshot({ snapshot: description, hardState, entries: [] });
       await wal.close();

@@ -1,6 +1,6 @@
 import { parseSettings } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
-import { missingForRegions } from './base/settings.ts';
+import { findMissingRegionSetting } from './base/settings.ts';
 import { settings as definition } from './config.ts';
 
 const mutualTls = {
@@ -49,5 +49,5 @@ it.each([
 ])('GLOBAL locks are off without %s', (missing, env) => {
   const settings = parseSettings(definition, env);
   if (!settings.ok) throw new Error(JSON.stringify(settings.error));
-  expect(String(missingForRegions(settings.value))).toContain(String(missing));
+  expect(String(findMissingRegionSetting(settings.value))).toContain(String(missing));
 });

@@ -18,7 +18,7 @@ import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { callWith } from './testing/absurd-calls.ts';
-import { AbsurdKind, absurdBytes, type KnownValues, noise } from './testing/absurd-messages.ts';
+import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/absurd-messages.ts';
 import { logProblems } from './testing/node-logs.ts';
 import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -29,7 +29,7 @@ const secondsMax = Number(process.env['LOCKMGR_FUZZ_SECONDS'] ?? 20);
 const residentMibMax = 600;
 const timeout = testTimeoutMs + secondsMax * 1_000;
 const deadlineMs = 5_000;
-const kinds = Object.values(AbsurdKind);
+const kinds = Object.values(FuzzKind);
 
 /** Maximum number of calls at a time, because the node must also serve others. */
 const inFlightMax = 20;
@@ -156,7 +156,7 @@ function generateRequests(
     method,
     kind,
     messages: Array.from({ length: random.integer(1, 3) }, () =>
-      absurdBytes(kind, method.input, known, random),
+      generateFuzzBytes(kind, method.input, known, random),
     ),
   }));
   if (!withHuge) return small;

@@ -3,13 +3,13 @@ import { type InferSettings, loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { type RunningLockmgr, startLockmgr } from './app.ts';
-import { readCommandLine } from './commands/command-line.ts';
+import { parseCommandLine } from './commands/command-line.ts';
 import { runCommand } from './commands/commands.ts';
 import { settings as definition } from './config.ts';
 import { installSharedLookups } from './peers/shared-lookups.ts';
 
 const argv = process.argv.slice(2);
-const command = readCommandLine(argv);
+const command = parseCommandLine(argv);
 if (command.kind === 'run') {
   const settings = loadSettings(definition, { argv, env: process.env });
   await bootApp('lockmgr-node', settings, start);

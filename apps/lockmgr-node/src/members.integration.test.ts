@@ -4,7 +4,7 @@ import { required } from '@windlass/base';
 import { useLocks } from '@windlass/lock-client/testing';
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { restartedAll } from './testing/process-faults.ts';
+import { rollingRestart } from './testing/process-faults.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
@@ -68,8 +68,8 @@ describe('a running cluster', () => {
   it('has no failed operation of the library during a rolling restart', async () => {
     const users = useLocks({ addresses: cluster().addresses });
     cleanUp(users.stop);
-    await users.goOn();
-    await restartedAll(cluster(), users.goOn);
+    await users.waitForProgress();
+    await rollingRestart(cluster(), users.waitForProgress);
     await expect(users.stop()).resolves.toBeUndefined();
   });
 });

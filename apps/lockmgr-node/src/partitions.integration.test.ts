@@ -19,17 +19,17 @@ const { cleanUp, connect, cluster } = testCluster(async () => ({
 
 type Cut = (cuts: OneWayNetwork, leader: LockmgrNode, follower: LockmgrNode) => void;
 
-const hearsNobody: Cut = (cuts, leader, follower) => cuts.cut(follower, leader);
-const heardByNobody: Cut = (cuts, leader, follower) => cuts.cut(leader, follower);
+const blockInbound: Cut = (cuts, leader, follower) => cuts.cut(follower, leader);
+const blockOutbound: Cut = (cuts, leader, follower) => cuts.cut(leader, follower);
 const cutOff: Cut = (cuts, leader, follower) => {
-  hearsNobody(cuts, leader, follower);
-  heardByNobody(cuts, leader, follower);
+  blockInbound(cuts, leader, follower);
+  blockOutbound(cuts, leader, follower);
 };
 
 describe('a leader that', () => {
   it.each([
-    ['hears nobody', hearsNobody],
-    ['is heard by nobody', heardByNobody],
+    ['hears nobody', blockInbound],
+    ['is heard by nobody', blockOutbound],
     ['is cut off', cutOff],
   ])('%s is replaced, grants nothing more, and is a follower afterwards', async (_name, cut) => {
     const cuts = await network;

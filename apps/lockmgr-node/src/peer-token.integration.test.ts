@@ -13,7 +13,7 @@ import { encodeSessionRequest } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { eventually, type LockmgrNode } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { restartedAll } from './testing/process-faults.ts';
+import { rollingRestart } from './testing/process-faults.ts';
 import { runCommand } from './testing/run-command.ts';
 import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -116,11 +116,11 @@ describe('a cluster with PEER_TOKEN', () => {
   }, async () => {
     const users = useLocks({ addresses: cluster().addresses });
     cleanUp(users.stop);
-    await users.goOn();
+    await users.waitForProgress();
     const rejected = [];
     for (const next of [`${older},${newer}`, `${newer},${older}`, newer]) {
       peerToken = next;
-      await restartedAll(cluster(), users.goOn);
+      await rollingRestart(cluster(), users.waitForProgress);
       rejected.push(await Promise.all(cluster().nodes.map(countRejections)));
     }
     await users.stop();

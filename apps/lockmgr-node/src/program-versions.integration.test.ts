@@ -18,9 +18,9 @@ import {
 } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { machineVersionMax as newest, programTooOld } from './base/program-versions.ts';
+import { machineVersionMax as newest, versionTooOldError } from './base/program-versions.ts';
 import { runCommand } from './testing/run-command.ts';
-import { standInPeer } from './testing/stand-in-peer.ts';
+import { startFakePeer } from './testing/stand-in-peer.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
@@ -80,7 +80,7 @@ describe('a node whose program is too old', () => {
   it("isn't added, and the error has the versions", async () => {
     const { close, operators } = connect();
     const name = 'lockmgr-old';
-    const peer = await standInPeer({ name, memberId: 77n, machineVersionMax: 0 });
+    const peer = await startFakePeer({ name, memberId: 77n, machineVersionMax: 0 });
     const { address } = peer;
     // Retried, because this process can be too busy to answer as the peer.
     await eventually(async () => {
@@ -114,11 +114,11 @@ describe('a node whose program is too old', () => {
 
   it('logs why it was rejected, and exits', async () => {
     const asked: number[] = [];
-    const leader = await standInPeer(
+    const leader = await startFakePeer(
       { name: 'lockmgr-0', memberId: 1n, clusterId: 5n, machineVersionMax: 9 },
       ({ machineVersionMax }) => {
         asked.push(machineVersionMax);
-        throw programTooOld('lockmgr-1', machineVersionMax, 9);
+        throw versionTooOldError('lockmgr-1', machineVersionMax, 9);
       },
     );
     const { code, log } = await runBeside(leader.address);

@@ -34,12 +34,12 @@ export type ReconcilerDeps = {
 const backoff = { initialMs: 200, maxMs: 5_000 };
 
 /** Until the next comparison if the state of some databases couldn't be read. */
-const unseenAgainMs = 15_000;
+const unreadableRetryMs = 15_000;
 
 export function startReconciler(deps: ReconcilerDeps): void {
   const { settings, store, kube, log, metrics, scope } = deps;
   const { instanceId } = settings;
-  const leads = metrics.gauge('reconciler_leads', '1 while this process is the leader, else 0.');
+  const isLeader = metrics.gauge('reconciler_leads', '1 while this process is the leader, else 0.');
   const differences = metrics.gauge(
     'database_differences',
     'Differences between databases and the cluster in the last comparison, by action.',
@@ -52,13 +52,13 @@ export function startReconciler(deps: ReconcilerDeps): void {
   const seconds = metrics.histogram('reconcile_seconds', 'Duration of a comparison.');
   const election = createElection({ settings, store, log });
   const readCluster = createClusterReader(kube);
-  const life = superviseLoop(
+  const loop = superviseLoop(
     'reconciler',
     async (signal) => {
       const term = await election.win(signal);
       if (term === null) return;
       log.info('leadership_acquired', { instance_id: instanceId, term: term.id });
-      leads.set(1);
+      isLeader.set(1);
       try {
         while (!term.signal.aborted) {
           const stopTimer = seconds.startTimer();
@@ -71,10 +71,13 @@ export function startReconciler(deps: ReconcilerDeps): void {
           for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
           await recordBackups({ store, kube, log, signal: term.signal }, term.id);
           const pauseMs = settings.reconcileIntervalSeconds * 1_000;
-          await pause(found.unseen > 0 ? Math.min(pauseMs, unseenAgainMs) : pauseMs, term.signal);
+          await pause(
+            found.unseen > 0 ? Math.min(pauseMs, unreadableRetryMs) : pauseMs,
+            term.signal,
+          );
         }
       } finally {
-        leads.set(0);
+        isLeader.set(0);
         // Otherwise, the last counts of a former leader would keep their alerts firing.
         differences.reset();
         heldBack.set(0);
@@ -84,5 +87,5 @@ export function startReconciler(deps: ReconcilerDeps): void {
     },
     { signal: scope.signal, log, backoff },
   );
-  scope.onStop('reconciler', () => life);
+  scope.onStop('reconciler', () => loop);
 }

@@ -37,10 +37,12 @@ type ElectionDeps = {
 };
 
 export function createElection(deps: ElectionDeps): Election {
-  return deps.settings.lockmgrAddress.length === 0 ? byPostgres(deps) : byLockManager(deps);
+  return deps.settings.lockmgrAddress.length === 0
+    ? createPostgresElection(deps)
+    : createLockManagerElection(deps);
 }
 
-function byPostgres(deps: ElectionDeps): Election {
+function createPostgresElection(deps: ElectionDeps): Election {
   return {
     win: async (signal) => {
       for (; !signal.aborted; await pause(standbyMs, signal)) {
@@ -53,7 +55,7 @@ function byPostgres(deps: ElectionDeps): Election {
   };
 }
 
-function byLockManager(deps: ElectionDeps): Election {
+function createLockManagerElection(deps: ElectionDeps): Election {
   const { instanceId, lockmgrAddress } = deps.settings;
   return {
     win: async (signal) => {

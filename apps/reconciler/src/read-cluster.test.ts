@@ -1,11 +1,11 @@
-import { usualSpec } from '@windlass/database-model';
+import { defaultSpec } from '@windlass/database-model';
 import { KubeError, type KubeObject } from '@windlass/kube';
 import { expect, it } from 'vitest';
 import { createClusterReader } from './read-cluster.ts';
 
 const postgres = (name: string, version: number, replicas = 1): KubeObject & { spec: object } => ({
   metadata: { name, namespace: 'default', resourceVersion: String(version) },
-  spec: { version: usualSpec.version, replicas },
+  spec: { version: defaultSpec.version, replicas },
 });
 
 /** A cluster that only has KubeDB's PostgreSQL. It records which objects were read in full. */

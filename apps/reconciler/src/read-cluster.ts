@@ -41,8 +41,8 @@ export type ClusterReader = (signal: AbortSignal) => Promise<ClusterState>;
 /** Resources contain pod templates: a page is about 2 MB of JSON, and takes 15 ms to read. */
 const pageMax = 100;
 /** If more resources have changed, reading all of them is cheaper than reading them one by one. */
-const singlesMax = 100;
-const singlesAtOnce = 8;
+const individualReadsMax = 100;
+const readConcurrency = 8;
 
 const labelSelector = `${labelNames.managedBy}=${managerName}`;
 
@@ -56,7 +56,7 @@ export function formatKind({
   return `${engine} on ${operator}`;
 }
 
-type Read = Omit<ObservedResource, 'requests'> & { readonly version: string };
+type CachedResource = Omit<ObservedResource, 'requests'> & { readonly version: string };
 
 /**
  * Remembers what it has read, in a few hundred bytes per database, and reads only resources whose
@@ -65,7 +65,7 @@ type Read = Omit<ObservedResource, 'requests'> & { readonly version: string };
  * are.
  */
 export function createClusterReader(kube: KubeClient): ClusterReader {
-  const known = new Map<Driver, ReadonlyMap<string, Read>>();
+  const known = new Map<Driver, ReadonlyMap<string, CachedResource>>();
   return async (signal) => {
     const kinds = new Set<string>();
     const failures = new Map<string, KubeError>();
@@ -98,13 +98,13 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
 async function readResources(
   kube: KubeClient,
   driver: Driver,
-  known: ReadonlyMap<string, Read>,
+  known: ReadonlyMap<string, CachedResource>,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, Read>> {
+): Promise<ReadonlyMap<string, CachedResource>> {
   if (known.size === 0) return readAll(kube, driver, signal);
   const options = { namespace: null, labelSelector, signal };
   const listed = await kube.listMetadata(driver.resource, options);
-  const read = new Map<string, Read>();
+  const read = new Map<string, CachedResource>();
   const changed: KubeObject[] = [];
   for (const object of listed) {
     const { name = '', resourceVersion } = object.metadata;
@@ -112,11 +112,11 @@ async function readResources(
     if (before !== undefined && before.version === resourceVersion) read.set(name, before);
     else changed.push(object);
   }
-  if (changed.length > singlesMax) return readAll(kube, driver, signal);
-  for (let at = 0; at < changed.length; at += singlesAtOnce) {
-    const some = changed.slice(at, at + singlesAtOnce);
+  if (changed.length > individualReadsMax) return readAll(kube, driver, signal);
+  for (let at = 0; at < changed.length; at += readConcurrency) {
+    const batch = changed.slice(at, at + readConcurrency);
     const objects = await Promise.all(
-      some.map(({ metadata: { name = '', namespace = null } }) =>
+      batch.map(({ metadata: { name = '', namespace = null } }) =>
         findObject(kube, driver.resource, { name, namespace, signal }),
       ),
     );
@@ -129,15 +129,15 @@ async function readAll(
   kube: KubeClient,
   driver: Driver,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, Read>> {
-  const read = new Map<string, Read>();
-  await eachPage(kube, driver.resource, { labelSelector }, signal, (items) => {
+): Promise<ReadonlyMap<string, CachedResource>> {
+  const read = new Map<string, CachedResource>();
+  await forEachPage(kube, driver.resource, { labelSelector }, signal, (items) => {
     for (const item of items) add(read, driver, item);
   });
   return read;
 }
 
-function add(read: Map<string, Read>, driver: Driver, object: KubeObject): void {
+function add(read: Map<string, CachedResource>, driver: Driver, object: KubeObject): void {
   const { name = '', resourceVersion: version = '' } = object.metadata;
   read.set(name, { version, reading: driver.read(object), operation: readMark(object)?.id ?? '' });
 }
@@ -156,7 +156,7 @@ async function readRequests(
   if (requests === null) return { running: new Set(), finished: new Map() };
   const { kind, read, getTargetName } = requests;
   const found: KubeObject[] = [];
-  await eachPage(kube, kind, {}, signal, (items) => found.push(...items));
+  await forEachPage(kube, kind, {}, signal, (items) => found.push(...items));
   const running = found.filter((request) => read(request).phase === RequestPhase.Progressing);
   return {
     running: new Set(running.map(getTargetName)),
@@ -164,12 +164,12 @@ async function readRequests(
   };
 }
 
-export async function eachPage(
+export async function forEachPage(
   kube: KubeClient,
   kind: ObjectKind,
   selection: { readonly labelSelector?: string },
   signal: AbortSignal,
-  take: (items: readonly KubeObject[]) => void,
+  onPage: (items: readonly KubeObject[]) => void,
 ): Promise<void> {
   let token: string | null = null;
   do {
@@ -180,7 +180,7 @@ export async function eachPage(
       continue: token,
       signal,
     });
-    take(page.items);
+    onPage(page.items);
     token = page.continue;
   } while (token !== null);
 }

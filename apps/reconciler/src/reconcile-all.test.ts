@@ -1,4 +1,4 @@
-import { type Operator, usualSpec } from '@windlass/database-model';
+import { defaultSpec, type Operator } from '@windlass/database-model';
 import type { ReconciledDatabase } from '@windlass/database-store';
 import { KubeError } from '@windlass/kube';
 import { createLog } from '@windlass/telemetry';
@@ -7,7 +7,7 @@ import { createClusterReader } from './read-cluster.ts';
 import { type ReconcileDeps, reconcileAll } from './reconcile-all.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
-const spec = { ...usualSpec, version: '17' };
+const spec = { ...defaultSpec, version: '17' };
 
 /** Both databases should have one replica, but have three. */
 async function reconcileWithout(isDown: (group: string) => boolean, rejected = '') {

@@ -2,7 +2,7 @@
 import {
   adoptedChange,
   type Difference,
-  isHeldBack,
+  isRepairThrottled,
   nextFix,
   planDatabase,
 } from '@windlass/database-model';
@@ -22,12 +22,18 @@ export type ReconcileDeps = {
 const rowsPageMax = 500;
 
 /** unseen: databases whose state in the cluster couldn't be read, or that couldn't be reconciled. */
-export type Found = Record<Difference['action'] | 'missing' | 'held-back' | 'unseen', number>;
+export type ReconcileCounts = Record<
+  Difference['action'] | 'missing' | 'held-back' | 'unseen',
+  number
+>;
 
 /** @param term null: changes nothing, and only logs the differences */
-export async function reconcileAll(deps: ReconcileDeps, term: string | null): Promise<Found> {
+export async function reconcileAll(
+  deps: ReconcileDeps,
+  term: string | null,
+): Promise<ReconcileCounts> {
   const { log } = deps;
-  const found = { fix: 0, report: 0, ignore: 0, adopt: 0, missing: 0, 'held-back': 0, unseen: 0 };
+  const counts = { fix: 0, report: 0, ignore: 0, adopt: 0, missing: 0, 'held-back': 0, unseen: 0 };
   // Read before the cluster, so that newer changes by users don't look like drift.
   const rows = await readSettled(deps);
   const cluster = await deps.readCluster(deps.signal);
@@ -37,47 +43,47 @@ export async function reconcileAll(deps: ReconcileDeps, term: string | null): Pr
     const { database } = row;
     if (!cluster.kinds.has(formatKind(database))) {
       // Without an operator, it never reached the cluster.
-      if (database.operator !== null) found.unseen += 1;
+      if (database.operator !== null) counts.unseen += 1;
       continue;
     }
     const observed = cluster.resources.get(database.resourceName);
-    if (observed === undefined) found.missing += 1;
+    if (observed === undefined) counts.missing += 1;
     if (observed === undefined || observed.reading.isPaused) continue;
     // The row is outdated, maybe because PostgreSQL was restored. A worker updates it.
     if (observed.operation > row.lastOperation) continue;
     try {
-      await reconcile(deps, term, { row, observed }, found);
+      await reconcile(deps, term, { row, observed }, counts);
     } catch (error) {
       // Only an outage of PostgreSQL stops the others.
       if (isTransient(error)) throw error;
-      found.unseen += 1;
+      counts.unseen += 1;
       log.error('database_not_reconciled', { database: database.name, error });
     }
   }
-  return found;
+  return counts;
 }
 
-/** @param found is increased by the differences of this database */
+/** @param counts is increased by the differences of this database */
 async function reconcile(
   deps: ReconcileDeps,
   term: string | null,
   { row, observed }: { readonly row: ReconciledDatabase; readonly observed: ObservedResource },
-  found: Found,
+  counts: ReconcileCounts,
 ): Promise<void> {
   const { store, log } = deps;
   const { database } = row;
   const { spec, driftPolicy, name } = database;
   const plan = planDatabase(spec, observed.reading.spec, driftPolicy, observed.requests);
   for (const difference of plan) {
-    found[difference.action] += 1;
+    counts[difference.action] += 1;
     log.info('database_differs', { database: name, ...difference });
   }
   if (term === null) return;
   const adopted = adoptedChange(plan);
   const fix = nextFix(plan);
   if (adopted !== null) await store.adopt(term, database, adopted, findReason(plan, 'adopt'));
-  else if (fix !== null && isHeldBack(row, Date.now())) {
-    found['held-back'] += 1;
+  else if (fix !== null && isRepairThrottled(row, Date.now())) {
+    counts['held-back'] += 1;
     log.warn('repair_held_back', { database: name, fixes: row.fixes });
   } else if (fix !== null) {
     const deadlineMs = deps.settings.operationDeadlineMs;

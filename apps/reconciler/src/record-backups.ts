@@ -3,7 +3,7 @@ import { type BackupDriver, type Driver, drivers } from '@windlass/database-mode
 import type { LastBackup, ReconcilerStore } from '@windlass/database-store';
 import { type KubeClient, KubeError } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { eachPage } from './read-cluster.ts';
+import { forEachPage } from './read-cluster.ts';
 
 export type RecordBackupsDeps = {
   readonly store: Pick<ReconcilerStore, 'recordBackups'>;
@@ -46,7 +46,7 @@ async function readLastBackups(
 ): Promise<readonly LastBackup[]> {
   const last = new Map<string, LastBackup>();
   try {
-    await eachPage(kube, kind, {}, signal, (items) => {
+    await forEachPage(kube, kind, {}, signal, (items) => {
       for (const { reference, resourceName, status, createdAt } of items.map(readBackup)) {
         // With the namespace: anybody may create a backup elsewhere that names this resource.
         const key = `${reference.namespace}/${resourceName}`;

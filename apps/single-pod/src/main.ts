@@ -72,7 +72,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     databases,
     teams,
     recovery,
-    connectBus: busConnector(context),
+    connectBus: createBusConnector(context),
     kube,
   });
   if (kube === null) return;
@@ -125,7 +125,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
 }
 
 /** One connection for all parts. The API accepts requests before it is established. */
-function busConnector({
+function createBusConnector({
   app,
   settings,
   scope,

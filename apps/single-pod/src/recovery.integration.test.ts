@@ -2,7 +2,7 @@
  * PostgreSQL goes back in time under a running pod, with a stand-in for KubeDB. The suite `recovery` of
  * `make test-cluster` does this with pg_restore, and also loses the database.
  */
-import { driverFor } from '@windlass/database-model';
+import { getDriver } from '@windlass/database-model';
 import {
   connectKube,
   deployments,
@@ -27,7 +27,7 @@ const settings = {
   WORKER_STANDING_STILL_MS: '500ms',
   WORKER_SWEEP_INTERVAL_MS: '200ms',
 };
-const driver = driverFor('postgres', 'kubedb');
+const driver = getDriver('postgres', 'kubedb');
 const old = { image: 'nginx:1' };
 const exposed = {
   image: 'nginx:2',

@@ -1,7 +1,7 @@
 /** Runs two single pods as processes, on real servers, with a stand-in for KubeDB. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { driverFor, kubeStashKinds } from '@windlass/database-model';
+import { getDriver, kubeStashKinds } from '@windlass/database-model';
 import { connectKube, type KubeClient, namespaces } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import {
@@ -276,9 +276,9 @@ describe('two single pods', { timeout: 240_000 }, () => {
       audit.text,
       ...pods.map((pod) => pod.output()),
     ];
-    const places = [...outputs, await everyRow(database.url)].join('\n');
-    expect(places).toContain('database.credentials');
-    for (const secret of [password, changed.password]) expect(places).not.toContain(secret);
+    const haystack = [...outputs, await everyRow(database.url)].join('\n');
+    expect(haystack).toContain('database.credentials');
+    for (const secret of [password, changed.password]) expect(haystack).not.toContain(secret);
     const foreign = await call('GET', '/databases/orders/credentials', undefined, 'bob');
     expect(foreign.status).toBe(404);
   });
@@ -296,7 +296,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const { body } = await put(expected);
     const statuses = body.operations.map(({ status }: { status: string }) => status);
     expect(statuses).toEqual(Array.from({ length: 6 }, () => 'done'));
-    const driver = driverFor('postgres', 'kubedb');
+    const driver = getDriver('postgres', 'kubedb');
     const key = { namespace: cluster.namespace, name: body.database.resourceName };
     const resource = await kube.get(driver.resource, key);
     expect(driver.read(resource).spec).toEqual({ ...compared, version: '17.2', halted: false });
@@ -334,7 +334,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const name = body.resourceName;
       const patch = [{ op: 'add', path: '/spec/replicas', value: 3 }] as const;
       const key = { namespace: cluster.namespace, name };
-      const { resource } = driverFor('postgres', 'kubedb');
+      const { resource } = getDriver('postgres', 'kubedb');
       await kube.jsonPatch(resource, key, patch, { fieldManager: 'somebody' });
     };
     const repairs = async () => {

@@ -27,7 +27,7 @@ const publishBackoff = { initialMs: 100, maxMs: 5_000 };
 const drainDeadlineMs = 3_000;
 
 /** The watcher isn't ready if it gets no event, bookmark or list for this long: see the runbook. */
-const silentMsMax = 60_000;
+const eventAgeMsMax = 60_000;
 
 export function startWatcher(deps: WatcherDeps): void {
   const { settings, kube, log, scope } = deps;
@@ -66,9 +66,9 @@ export function startWatcher(deps: WatcherDeps): void {
   watch.stopped.catch(scope.fail);
   deps.health.readiness('kubernetes-watch', () => {
     if (!watch.isSynced()) throw new Error('the first list is not complete');
-    const silentMs = watch.signalAgeMs();
-    if (silentMs > silentMsMax)
-      throw new Error(`no event from Kubernetes for ${Math.round(silentMs)} ms`);
+    const eventAgeMs = watch.signalAgeMs();
+    if (eventAgeMs > eventAgeMsMax)
+      throw new Error(`no event from Kubernetes for ${Math.round(eventAgeMs)} ms`);
   });
   const relists = superviseLoop(
     'relist announcements',

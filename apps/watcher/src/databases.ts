@@ -4,7 +4,7 @@
  * after their installation.
  */
 import { labelNames, managerName, newUuid, pause, systemRandom } from '@windlass/base';
-import { drivers, type ObjectKind, resourceNameIn } from '@windlass/database-model';
+import { drivers, type ObjectKind, parseResourceName } from '@windlass/database-model';
 import { isDenied, listAndWatch } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
@@ -25,7 +25,7 @@ export function watchDatabases(deps: WatcherDeps): void {
   const { settings, bus, kube, log, scope } = deps;
   const announcer = createAnnouncer({
     publish: async ({ name }) => {
-      const resourceName = resourceNameIn(name);
+      const resourceName = parseResourceName(name);
       await publishOrThrow(bus, {
         subject: subjects.database(settings.natsSubjectPrefix, resourceName),
         id: newUuid(),
@@ -76,7 +76,7 @@ export function watchDatabases(deps: WatcherDeps): void {
       denied.add(kind);
     }
   };
-  const search = superviseLoop(
+  const discovery = superviseLoop(
     'database-kinds',
     async (signal) => {
       while (!signal.aborted) {
@@ -92,5 +92,5 @@ export function watchDatabases(deps: WatcherDeps): void {
     },
     { signal: scope.signal, log, backoff: publishBackoff },
   );
-  scope.onStop('database kinds', () => search);
+  scope.onStop('database kinds', () => discovery);
 }

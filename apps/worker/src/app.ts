@@ -6,7 +6,7 @@
  *     databases stream → advanceDatabase → Kubernetes, PostgreSQL
  *     sweeper          → revisions stream
  *     namespaces       → copyTeams → PostgreSQL
- *     a restore        → keepCheckingRecords → PostgreSQL
+ *     a restore        → runRecoveryLoop → PostgreSQL
  *
  * You can run any number of workers: claims in PostgreSQL keep them from doing the same work twice.
  * Read next: revisions/handle-wake.ts, revisions/try-revision.ts, sync/handle-sync.ts,
@@ -44,14 +44,14 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { createBulkhead, slowAfterMs } from './bulkhead.ts';
 import type { WorkerSettings } from './config.ts';
 import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
-import { createDeadLetterOffice, type DeadLetterOffice } from './dead-letters.ts';
+import { createDeadLetterWriter, type DeadLetterWriter } from './dead-letters.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './meters.ts';
-import { keepCheckingRecords } from './recovery/check-loop.ts';
+import { runRecoveryLoop } from './recovery/check-loop.ts';
 import { handleWake } from './revisions/handle-wake.ts';
 import { sweep } from './revisions/sweep.ts';
 import { type AttemptDeps, attemptRevision } from './revisions/try-revision.ts';
-import { readDeployments, readingValidMs } from './sync/cluster-reading.ts';
+import { getReadingValidMs, readDeployments } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
 import {
   catchUp,
@@ -63,7 +63,7 @@ import {
 } from './sync/handle-sync.ts';
 import { recheckDue } from './sync/rechecks.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
-import { keepCopyingTeams } from './teams/copy-teams.ts';
+import { runTeamSyncLoop } from './teams/copy-teams.ts';
 
 export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
   readonly settings: Pick<
@@ -114,14 +114,14 @@ const recheckIntervalMs = 500;
 /** Share of the grace period for handlers to finish. Unfinished messages are delivered again. */
 const stopShare = 0.5;
 
-export function startWorker(given: WorkerDeps): void {
-  const deps = { ...given, kube: withDeletedNamespaces(given.kube) };
+export function startWorker(givenDeps: WorkerDeps): void {
+  const deps = { ...givenDeps, kube: withDeletedNamespaces(givenDeps.kube) };
   const { settings, bus, revisions, observed, kube, log, scope } = deps;
   const prefix = settings.natsSubjectPrefix;
   const metrics = createWorkerMetrics(deps.metrics);
   const activity = createActivityPublisher(bus, prefix);
   scope.onStop('activity publisher', activity.stop);
-  const letters = createDeadLetterOffice(bus, prefix, deps.deadLetters);
+  const deadLetterWriter = createDeadLetterWriter(bus, prefix, deps.deadLetters);
   const stopping = scope.signal;
 
   const recorded = createRecordedVersions();
@@ -134,12 +134,12 @@ export function startWorker(given: WorkerDeps): void {
     recorded,
     wakeActivity,
   };
-  const databaseDeps = { ...deps, store: deps.databases, letters, wakeActivity };
+  const databaseDeps = { ...deps, store: deps.databases, deadLetterWriter, wakeActivity };
   const consumptions = [
-    consumeRevisions(deps, { letters, metrics, wakeActivity, sync }),
-    consumeSyncs(deps, letters, sync),
+    consumeRevisions(deps, { deadLetterWriter, metrics, wakeActivity, sync }),
+    consumeSyncs(deps, deadLetterWriter, sync),
     startDatabaseConsumer(databaseDeps),
-    watchMaxDeliveries(bus, { prefix, onDeadLetter: letters.message }),
+    watchMaxDeliveries(bus, { prefix, onDeadLetter: deadLetterWriter.message }),
   ];
   scope.onStop('consumers', async () => {
     const stopDeadlineMs = settings.shutdownGraceMs * stopShare;
@@ -179,7 +179,7 @@ export function startWorker(given: WorkerDeps): void {
     'cluster readings',
     async (signal) => {
       while (!signal.aborted) {
-        await readDeployments(kube, observed, readingValidMs(settings), signal);
+        await readDeployments(kube, observed, getReadingValidMs(settings), signal);
         await pause(settings.statusSyncIntervalSeconds * 1_000, signal);
       }
     },
@@ -187,10 +187,10 @@ export function startWorker(given: WorkerDeps): void {
   );
   scope.onStop('cluster readings', () => readings);
 
-  const teams = keepCopyingTeams(deps, stopping);
+  const teams = runTeamSyncLoop(deps, stopping);
   scope.onStop('teams', () => teams);
 
-  const records = keepCheckingRecords(deps, async (signal) => {
+  const records = runRecoveryLoop(deps, async (signal) => {
     await Promise.all([
       compareWithCluster({ ...sync, signal }),
       wakeChangedDatabases(databaseDeps),
@@ -202,13 +202,13 @@ export function startWorker(given: WorkerDeps): void {
 function consumeRevisions(
   { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
   shared: {
-    readonly letters: DeadLetterOffice;
+    readonly deadLetterWriter: DeadLetterWriter;
     readonly metrics: ReturnType<typeof createWorkerMetrics>;
     readonly wakeActivity: (identifier: string) => void;
     readonly sync: Omit<SyncDeps, 'signal'>;
   },
 ): Consumption {
-  const { letters, metrics, wakeActivity } = shared;
+  const { deadLetterWriter, metrics, wakeActivity } = shared;
   const workerId = newUuid();
   const concurrency = settings.revisionConcurrency;
   const { findNamespace } = revisions;
@@ -233,7 +233,7 @@ function consumeRevisions(
             attemptsMax: settings.attemptsMax,
             backoff: { initialMs: settings.retryInitialMs, maxMs: settings.retryMaxMs },
             wakeActivity,
-            publishDeadLetter: letters.revision,
+            publishDeadLetter: deadLetterWriter.revision,
             attemptRevision: (claim, isLeased) => {
               attempting(claim.namespace);
               const holdsClaim = async () =>
@@ -260,13 +260,14 @@ function consumeRevisions(
         ),
       ),
     ),
-    onDeadLetter: (message, reason) => letters.message(message, reason, message.deliveries),
+    onDeadLetter: (message, reason) =>
+      deadLetterWriter.message(message, reason, message.deliveries),
   });
 }
 
 function consumeSyncs(
   { settings, bus }: WorkerDeps,
-  letters: DeadLetterOffice,
+  deadLetterWriter: DeadLetterWriter,
   deps: Omit<SyncDeps, 'signal'>,
 ): Consumption {
   const handle = async (message: ReceivedMessage, signal: AbortSignal): Promise<Verdict> => {
@@ -292,13 +293,14 @@ function consumeSyncs(
     ackWaitMs,
     deliveriesMax,
     backoff: redeliveryBackoff,
-    handle: (message, { signal }) => orPostpone(deps.log, () => handle(message, signal)),
-    onDeadLetter: (message, reason) => letters.message(message, reason, message.deliveries),
+    handle: (message, { signal }) => postponeOnOutage(deps.log, () => handle(message, signal)),
+    onDeadLetter: (message, reason) =>
+      deadLetterWriter.message(message, reason, message.deliveries),
   });
 }
 
 /** During an outage of Kubernetes, the message is retried later. The worker hasn't failed. */
-async function orPostpone(log: Log, read: () => Promise<Verdict>): Promise<Verdict> {
+async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise<Verdict> {
   try {
     return await read();
   } catch (error) {

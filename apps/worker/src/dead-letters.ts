@@ -9,18 +9,18 @@ import type { ClaimedRevision, DeadLetterStore } from '@windlass/deployment-stor
 import { type Bus, publishDeadLetter, type ReceivedMessage, toDeadLetter } from '@windlass/nats';
 import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 
-export type DeadLetterOffice = {
+export type DeadLetterWriter = {
   /** For a revision without attempts left. Its row is written when the revision ends. */
   readonly revision: (claim: ClaimedRevision, reason: string, attempts: number) => Promise<void>;
   /** For a message that can't be decoded, or has reached its limit of deliveries. */
   readonly message: (message: ReceivedMessage, reason: string, attempts: number) => Promise<void>;
 };
 
-export function createDeadLetterOffice(
+export function createDeadLetterWriter(
   bus: Bus,
   prefix: string,
   store: Pick<DeadLetterStore, 'recordDeadLetter'>,
-): DeadLetterOffice {
+): DeadLetterWriter {
   return {
     revision: (claim, reason, attempts) =>
       publishDeadLetter(

@@ -23,7 +23,7 @@ export const dashboard = {
       ...variables.map(createVariable),
     ],
   },
-  panels: layOut().map((panel, index) => ({ id: index + 1, ...panel })),
+  panels: renderLayout().map((panel, index) => ({ id: index + 1, ...panel })),
 };
 
 function createVariable(name: string) {
@@ -42,7 +42,7 @@ function createVariable(name: string) {
   };
 }
 
-function layOut(): readonly object[] {
+function renderLayout(): readonly object[] {
   const panels: object[] = [];
   let y = 0;
   for (const area of areas) {

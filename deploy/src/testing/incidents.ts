@@ -15,11 +15,11 @@ function about(
   alert: string,
   afterSeconds: number,
   faults: Faults,
-  harmless: Readonly<Record<string, Faults>>,
+  sanitize: Readonly<Record<string, Faults>>,
 ): readonly Incident[] {
   return [
     { what: alert, faults, fires: { [alert]: afterSeconds } },
-    ...Object.entries(harmless).map(([what, others]) => ({
+    ...Object.entries(sanitize).map(([what, others]) => ({
       what: `not ${alert}: ${what}`,
       faults: others,
       fires: {},

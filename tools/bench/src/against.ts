@@ -12,7 +12,7 @@ import { repository } from './parts/image.ts';
 import { printResult, printTable } from './parts/report.ts';
 
 /** Both versions are equally early on average, so a machine that slows down favours neither. */
-const turns = ['theirs', 'ours', 'ours', 'theirs', 'ours', 'theirs', 'theirs', 'ours'] as const;
+const runOrder = ['theirs', 'ours', 'ours', 'theirs', 'ours', 'theirs', 'theirs', 'ours'] as const;
 
 /** @param argv the name of the benchmark, and its options */
 export async function benchAgainst(commit: string, argv: readonly string[]): Promise<void> {
@@ -21,9 +21,9 @@ export async function benchAgainst(commit: string, argv: readonly string[]): Pro
   console.log(`installing ${commit}`);
   await installCommit(repository, commit, roots.theirs);
   const runs = { ours: [] as Run[], theirs: [] as Run[] };
-  for (const [index, version] of turns.entries()) {
+  for (const [index, version] of runOrder.entries()) {
     const name = version === 'ours' ? 'this checkout' : commit;
-    console.log(`\nRun ${index + 1} of ${turns.length}: ${name}`);
+    console.log(`\nRun ${index + 1} of ${runOrder.length}: ${name}`);
     runs[version].push(await runOnce(roots[version], argv));
   }
   folder.remove();

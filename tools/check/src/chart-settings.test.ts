@@ -1,6 +1,6 @@
 import { defineSettings, setting } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
-import { chartTable, chartValues, placeSchema, valueSchema } from './chart-settings.ts';
+import { chartTable, chartValues, updateSchema, valueSchema } from './chart-settings.ts';
 
 const about = { description: 'What it does.' };
 const definition = defineSettings('demo', 'Shows settings.', {
@@ -54,7 +54,7 @@ describe('chartValues', () => {
   });
 });
 
-describe('placeSchema', () => {
+describe('updateSchema', () => {
   const group = (properties: object) => ({ additionalProperties: false, ...properties });
 
   it('replaces the settings in the schema, and keeps the rest', () => {
@@ -67,7 +67,7 @@ describe('placeSchema', () => {
         files: group({}),
       },
     };
-    expect(placeSchema(schema, definition)).toEqual({
+    expect(updateSchema(schema, definition)).toEqual({
       title: 'Values',
       properties: {
         replicas: { type: 'integer' },
@@ -87,7 +87,7 @@ describe('placeSchema', () => {
   });
 
   it.each([null, {}, { properties: { settings: {}, secrets: {} } }])('refuses %j', (schema) => {
-    expect(placeSchema(schema, definition)).toBeNull();
+    expect(updateSchema(schema, definition)).toBeNull();
   });
 });
 

@@ -7,7 +7,7 @@ import {
   type AnySettings,
   type Setting,
   type SettingsDefinition,
-  settingFileName,
+  toFileKey,
 } from '@windlass/config';
 import { isRecord, type Json } from './json.ts';
 
@@ -61,7 +61,7 @@ const listenHost: OwnValue = () => ({ path: 'listenHost', form: 'text', fallback
 
 /** A top-level value, with the same name in the chart's settings file. */
 const inFile: OwnValue = (setting) => ({
-  path: settingFileName(setting.env),
+  path: toFileKey(setting.env),
   form: setting.type,
   fallback: describeDefault(setting),
 });
@@ -157,7 +157,7 @@ export function chartTable(definition: SettingsDefinition<AnySettings>): string 
 }
 
 /** The schema with the settings of this definition. Null if it isn't the schema of a chart. */
-export function placeSchema(
+export function updateSchema(
   schema: Json,
   definition: SettingsDefinition<AnySettings>,
 ): Json | null {

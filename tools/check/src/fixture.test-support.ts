@@ -21,7 +21,7 @@ export const fixturesFolder = join(import.meta.dirname, '../fixtures');
 export function writeFixture(name: string) {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'windlass-fixture-')));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  const place = (path: string) => {
+  const preparePath = (path: string) => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     return join(root, path);
   };
@@ -32,9 +32,9 @@ export function writeFixture(name: string) {
       return [path, text];
     }),
   );
-  for (const [path, text] of files) writeFileSync(place(path), text);
+  for (const [path, text] of files) writeFileSync(preparePath(path), text);
   for (const project of readWorkspace(files).projects) {
-    symlinkSync(join(root, project.folder), place(`node_modules/${project.name}`));
+    symlinkSync(join(root, project.folder), preparePath(`node_modules/${project.name}`));
   }
   return { root, findings: files.get('findings') };
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { placeTable } from './settings.ts';
+import { replaceTable } from './settings.ts';
 
 const opening = '<!-- settings -->';
 const closing = '<!-- /settings -->';
 
-describe('placeTable', () => {
+describe('replaceTable', () => {
   it('replaces the table between the marks, and keeps the rest', () => {
     const text = `before\n${opening}\nold\n${closing}\nafter\n`;
-    const placed = placeTable(text, '| new |\n');
+    const placed = replaceTable(text, '| new |\n');
     expect(placed).toBe(`before\n${opening}\n\n| new |\n\n${closing}\nafter\n`);
-    expect(placeTable(placed ?? '', '| new |\n')).toBe(placed);
+    expect(replaceTable(placed ?? '', '| new |\n')).toBe(placed);
   });
 
   it.each([
@@ -19,6 +19,6 @@ describe('placeTable', () => {
     `${closing}${opening}`,
     `${opening}${closing}${opening}${closing}`,
   ])('refuses %j', (text) => {
-    expect(placeTable(text, 'x')).toBeNull();
+    expect(replaceTable(text, 'x')).toBeNull();
   });
 });

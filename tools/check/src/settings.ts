@@ -7,9 +7,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { type AnySettings, type SettingsDefinition, settingsTable } from '@windlass/config';
+import { type AnySettings, formatSettingsTable, type SettingsDefinition } from '@windlass/config';
 import { getKind, Kind } from './boundaries/import-rules.ts';
-import { chartTable, placeSchema } from './chart-settings.ts';
+import { chartTable, updateSchema } from './chart-settings.ts';
 import { type Finding, sortFindings } from './finding.ts';
 import { parseJson } from './json.ts';
 import type { SourceTree } from './source-tree.ts';
@@ -55,7 +55,7 @@ async function appFindings(
   const definition = await loadDefinition(root, app);
   if (definition === null) return [undefinedSettings(app)];
   return [
-    ...tableFindings(root, `${app.folder}/README.md`, settingsTable(definition), write),
+    ...tableFindings(root, `${app.folder}/README.md`, formatSettingsTable(definition), write),
     ...chartFindings(root, chartFolder(app), definition, write),
   ];
 }
@@ -96,7 +96,7 @@ function schemaFindings(
   const path = `${chart}/values.schema.json`;
   const file = join(root, path);
   const schema = existsSync(file) ? parseJson(readFileSync(file, 'utf8')) : null;
-  const expected = placeSchema(schema, definition);
+  const expected = updateSchema(schema, definition);
   if (expected === null) {
     return [{ path, line: null, message: 'needs the properties settings, secrets and files' }];
   }
@@ -118,7 +118,7 @@ function tableFindings(
 ): readonly Finding[] {
   const file = join(root, path);
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  const outcome = placeTable(text, table);
+  const outcome = replaceTable(text, table);
   if (outcome === null) {
     return [{ path, line: null, message: `needs ${openingMark} and ${closingMark}, once each` }];
   }
@@ -136,7 +136,7 @@ function tableFindings(
  * Returns the text with the table between the marks. Null unless both marks exist exactly once, in
  * the right order.
  */
-export function placeTable(text: string, table: string): string | null {
+export function replaceTable(text: string, table: string): string | null {
   const [before, between, ...more] = text.split(openingMark);
   const [old, after, ...rest] = (between ?? '').split(closingMark);
   const wellFormed =

@@ -13,7 +13,7 @@ import {
   secrets,
 } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { createTurns } from '@windlass/tool-kubedb-stand-in';
+import { createWorkQueue } from '@windlass/tool-kubedb-stand-in';
 import {
   type Cluster,
   clusterLabel,
@@ -46,7 +46,7 @@ type AllRunning = Map<string, Running>;
 export async function runInstances(options: InstancesOptions): Promise<void> {
   const { kube, log, signal } = options;
   const running: AllRunning = new Map();
-  const turns = createTurns({
+  const queue = createWorkQueue({
     work: (namespace, name) => reconcile(options, running, namespace, name),
     log,
     events: logEvents,
@@ -63,14 +63,14 @@ export async function runInstances(options: InstancesOptions): Promise<void> {
       namespace: null,
       labelSelector,
       signal,
-      onEvent: ({ namespace, name }) => turns.wake(namespace, toClusterName(name)),
+      onEvent: ({ namespace, name }) => queue.wake(namespace, toClusterName(name)),
     }).stopped;
   await Promise.all([
     watch(clusters, '', (name) => name),
     // The name of an instance is the name of its cluster and a number.
     watch(pods, instanceSelector, (name) => name.replace(/-\d+$/, '')),
   ]);
-  await turns.ended();
+  await queue.ended();
   await Promise.all([...running.values()].map(({ instance }) => instance.close()));
 }
 

@@ -10,7 +10,7 @@ import {
   type Resource,
 } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { createTurns } from '@windlass/tool-kubedb-stand-in';
+import { createWorkQueue } from '@windlass/tool-kubedb-stand-in';
 import { clusterLabel, fieldManager, logEvents } from './cluster.ts';
 
 const volumes: Resource = {
@@ -29,7 +29,7 @@ export type VolumesOptions = {
 
 /** @returns a promise that resolves after the signal, when nothing runs any more */
 export async function provideVolumes({ kube, log, signal }: VolumesOptions): Promise<void> {
-  const turns = createTurns({
+  const queue = createWorkQueue({
     work: (namespace, name) => reconcile(kube, namespace, name),
     log,
     events: logEvents,
@@ -41,9 +41,9 @@ export async function provideVolumes({ kube, log, signal }: VolumesOptions): Pro
     namespace: null,
     labelSelector: clusterLabel,
     signal,
-    onEvent: ({ namespace, name }) => turns.wake(namespace, name),
+    onEvent: ({ namespace, name }) => queue.wake(namespace, name),
   }).stopped;
-  await turns.ended();
+  await queue.ended();
 }
 
 async function reconcile(kube: KubeClient, namespace: string, name: string): Promise<void> {

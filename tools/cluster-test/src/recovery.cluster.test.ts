@@ -8,7 +8,7 @@ import { images, root } from './settings.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
 const folder = temporaryFolder();
-const patiently = { deadlineMs: 60_000 };
+const longWait = { deadlineMs: 60_000 };
 /** The old image never runs, so the suite needs no second one. */
 const old = { deployment: 'web', image: images.busybox, replicas: 0 };
 const web = { ...old, image: images.nginx, replicas: 1, service: { ports: [{ port: 80 }] } };
@@ -48,7 +48,7 @@ function findUnknown(names: string): Promise<string> {
     const { stdout } = await admin.run('status');
     expect(stdout).toContain(names);
     return /windlass takeover (\S+)/.exec(stdout)?.[1] ?? '';
-  }, patiently);
+  }, longWait);
 }
 
 it('keeps what the cluster has after a restore, and says so', async () => {
@@ -78,7 +78,7 @@ it('takes over the deployments of a lost installation, and restarts no pod', asy
   await applyAsAlice(web);
   await eventually(async () => {
     expect((await get('pods', '--output=name')).trim().split('\n')).toHaveLength(2);
-  }, patiently);
+  }, longWait);
   const before = await podsAndServices();
   const drop = ['dropdb', '-U', 'windlass', '--force', 'windlass'];
   await kubectl('-n', 'dep-manager', 'exec', 'postgres-0', '--', ...drop);
@@ -89,7 +89,7 @@ it('takes over the deployments of a lost installation, and restarts no pod', asy
     const { stderr } = await admin.run('adopt', 'default/web');
     expect(stderr).toContain('another installation');
     return stderr;
-  }, patiently);
+  }, longWait);
   expect(message).toContain('windlass takeover');
   await runbook('takeover', await findUnknown('default/later, default/web'));
 

@@ -201,7 +201,7 @@ async function runGoOnce(
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(build.signal ? { signal: build.signal } : {}),
   });
-  giveWay(child);
+  lowerPriority(child);
   const lastLines: string[] = [];
   createInterface({ input: child.stderr }).on('line', (line) => {
     onLine(line);
@@ -220,7 +220,7 @@ async function runGoOnce(
 }
 
 /** Programs that the user runs in the meantime have priority over the compiler. */
-function giveWay({ pid }: ChildProcess): void {
+function lowerPriority({ pid }: ChildProcess): void {
   if (pid !== undefined) setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
 }
 

@@ -28,7 +28,7 @@ type StashObject = KubeObject & {
 type Key = { readonly namespace: string; readonly name: string };
 
 /** When a configuration begins its next backup. */
-type Clock = { readonly schedule: string; readonly next: Date; readonly begin: () => void };
+type Timer = { readonly schedule: string; readonly next: Date; readonly begin: () => void };
 const tickMs = 1_000;
 
 export type Backups = { readonly stopped: Promise<unknown> };
@@ -36,8 +36,8 @@ export type Backups = { readonly stopped: Promise<unknown> };
 /** @param onRestored called for each database into which a backup was restored */
 export function startBackups(options: StandInOptions, onRestored: (key: Key) => void): Backups {
   const { kube, signal, log } = options;
-  const clocks = new Map<string, Clock>();
-  const ticks = setInterval(() => beginDue(clocks), tickMs);
+  const timers = new Map<string, Timer>();
+  const ticks = setInterval(() => beginDue(timers), tickMs);
   const watch = (resource: Resource, handle: (object: StashObject, key: Key) => Promise<void>) =>
     listAndWatch({
       client: kube,
@@ -49,14 +49,14 @@ export function startBackups(options: StandInOptions, onRestored: (key: Key) => 
         void (async () => {
           const object: StashObject | null = await findObject(kube, resource, key);
           if (object !== null) await handle(object, key);
-          else clocks.delete(toTimerKey(resource, key));
+          else timers.delete(toTimerKey(resource, key));
         })().catch((error: unknown) => {
           if (!signal.aborted) log.warn('backup_stand_in_failed', { ...key, error });
         });
       },
     }).stopped;
   const stopped = Promise.all([
-    watch(configurations, (object, key) => configure(options, clocks, object, key)),
+    watch(configurations, (object, key) => configure(options, timers, object, key)),
     watch(sessions, (object, key) => backUp(options, object, key)),
     watch(restores, async (object, key) => {
       const name = object.spec?.target?.name;
@@ -71,19 +71,19 @@ function toTimerKey({ plural }: Resource, { namespace, name }: Key): string {
   return `${plural}/${namespace}/${name}`;
 }
 
-function beginDue(clocks: Map<string, Clock>): void {
+function beginDue(timers: Map<string, Timer>): void {
   const now = new Date();
-  for (const [name, clock] of clocks) {
-    if (clock.next > now) continue;
-    const next = nextRun(clock.schedule, now);
-    if (next.ok) clocks.set(name, { ...clock, next: next.value });
-    clock.begin();
+  for (const [name, timerKey] of timers) {
+    if (timerKey.next > now) continue;
+    const next = nextRun(timerKey.schedule, now);
+    if (next.ok) timers.set(name, { ...timerKey, next: next.value });
+    timerKey.begin();
   }
 }
 
 async function configure(
   options: StandInOptions,
-  clocks: Map<string, Clock>,
+  timers: Map<string, Timer>,
   object: StashObject,
   key: Key,
 ): Promise<void> {
@@ -91,12 +91,12 @@ async function configure(
     ? undefined
     : object.spec?.sessions?.[0]?.scheduler?.schedule;
   const next = schedule === undefined ? null : nextRun(schedule, new Date());
-  const clock = toTimerKey(configurations, key);
-  if (clocks.get(clock)?.schedule !== schedule) {
-    clocks.delete(clock);
+  const timerKey = toTimerKey(configurations, key);
+  if (timers.get(timerKey)?.schedule !== schedule) {
+    timers.delete(timerKey);
     if (schedule !== undefined && next?.ok === true) {
-      const begin = () => void begins(options, object, key);
-      clocks.set(clock, { schedule, next: next.value, begin });
+      const begin = () => void createBackupSession(options, object, key);
+      timers.set(timerKey, { schedule, next: next.value, begin });
       // Like KubeStash, make the first backup immediately.
       begin();
     }
@@ -111,7 +111,11 @@ async function configure(
   await setStatus(options, configurations, key, status);
 }
 
-async function begins({ kube, log }: StandInOptions, object: StashObject, key: Key): Promise<void> {
+async function createBackupSession(
+  { kube, log }: StandInOptions,
+  object: StashObject,
+  key: Key,
+): Promise<void> {
   const session = object.spec?.sessions?.[0]?.name;
   const name = `${key.name}-${session}-${Math.floor(Date.now() / 1_000)}`;
   const invoker = { apiGroup: configurations.group, kind: configurations.kind, name: key.name };

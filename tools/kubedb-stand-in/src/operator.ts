@@ -39,7 +39,7 @@ import {
 } from './parts.ts';
 import { nextRequest, type OpsRequest, resourceChange } from './requests.ts';
 import type { Credentials } from './servers.ts';
-import { createTurns } from './turns.ts';
+import { createWorkQueue } from './turns.ts';
 
 type StandIn = { readonly stopped: Promise<void> };
 
@@ -53,7 +53,7 @@ type Subject = { readonly driver: KubeDbDriver; readonly namespace: string; read
 export function startStandIn(options: StandInOptions): StandIn {
   const { kube, signal, log } = options;
   const engines = kubeDbDrivers.map((driver) => {
-    const { wake } = createTurns({
+    const { wake } = createWorkQueue({
       work: async (namespace, name) => {
         if (await reconcile(options, { driver, namespace, name })) wake(namespace, name);
       },
@@ -139,10 +139,10 @@ async function reconcile(options: StandInOptions, subject: Subject): Promise<boo
     return true;
   }
   // After a restart of the stand-in, its servers don't run.
-  if (driver.engine === 'postgres' && spec?.halted !== true && servers.lacks(name)) {
+  if (driver.engine === 'postgres' && spec?.halted !== true && servers.needsStart(name)) {
     await provide(options, subject, database);
   }
-  return carryOut(options, subject, database);
+  return runNextRequest(options, subject, database);
 }
 
 async function isRestored(kube: KubeClient, namespace: string, name: string): Promise<boolean> {
@@ -187,12 +187,12 @@ async function halt(
 ): Promise<void> {
   await servers.stop(name);
   for (const resource of [statefulSets, services] as const) {
-    await kube.delete(resource, { namespace, name }).catch(unlessMissing);
+    await kube.delete(resource, { namespace, name }).catch(ignoreNotFound);
   }
 }
 
 /** Performs the next step of the oldest open request. */
-async function carryOut(
+async function runNextRequest(
   options: StandInOptions,
   subject: Subject,
   database: DatabaseObject,
@@ -307,7 +307,7 @@ async function patch(
   await kube.jsonPatch(resource, key, operations, { fieldManager });
 }
 
-function unlessMissing(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if (error instanceof KubeError && classifyKubeError(error) === 'not-found') return;
   throw error;
 }

@@ -1,4 +1,4 @@
-import { usualSpec } from '@windlass/database-model';
+import { defaultSpec } from '@windlass/database-model';
 import { expect, it } from 'vitest';
 import { kubeDbDrivers } from './drivers.ts';
 import { nextRequest, type OpsRequest, resourceChange } from './requests.ts';
@@ -48,7 +48,7 @@ it('adds parameters to the old ones, so reconfiguring removes those first', () =
     identity: { name: '', resourceName: '', namespace: '', userId: '', userLabel: '' },
     type: 'reconfigure',
     change: { config: { max_connections: '200' } },
-    spec: usualSpec,
+    spec: defaultSpec,
     resource: database,
     timeoutSeconds: 1,
   });

@@ -14,7 +14,7 @@ export type OpsRequest = KubeObject & {
   readonly status?: { readonly phase?: string };
 };
 
-const over: ReadonlySet<string> = new Set(['Successful', 'Failed', 'Skipped', 'Denied']);
+const finishedPhases: ReadonlySet<string> = new Set(['Successful', 'Failed', 'Skipped', 'Denied']);
 
 /**
  * Requests run one at a time. Of several waiting requests with the same type, only the newest runs,
@@ -24,7 +24,7 @@ export function nextRequest(
   requests: readonly OpsRequest[],
 ): { readonly request: OpsRequest; readonly isSkipped: boolean } | null {
   const open = requests
-    .filter(({ status }) => !over.has(status?.phase ?? ''))
+    .filter(({ status }) => !finishedPhases.has(status?.phase ?? ''))
     .toSorted((left, right) => (createdAt(left) < createdAt(right) ? -1 : 1));
   const progressing = open.find(({ status }) => status?.phase === 'Progressing');
   if (progressing !== undefined) return { request: progressing, isSkipped: false };
@@ -42,7 +42,7 @@ export function resourceChange(
   request: OpsRequest,
   database: DatabaseObject,
 ): readonly JsonPatchOperation[] {
-  const { version, replicas, cpu, memory, storage } = driver.requests.changeIn(request);
+  const { version, replicas, cpu, memory, storage } = driver.requests.getChange(request);
   const resources = '/spec/podTemplate/spec/containers/0/resources';
   const paths: readonly (readonly [string, unknown])[] = [
     ['/spec/version', version],

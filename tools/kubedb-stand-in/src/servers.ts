@@ -31,7 +31,7 @@ export type Servers = {
    * True if the database has data from an earlier server, which doesn't run now but could be
    * started.
    */
-  readonly lacks: (name: string) => boolean;
+  readonly needsStart: (name: string) => boolean;
   readonly stop: (name: string) => Promise<void>;
   /**
    * Copies the data of a running server. @returns size in bytes; 0 if the database has no server
@@ -71,7 +71,7 @@ export function createServers(folder: string): Servers {
       await setPassword(server.url, credentials);
       return { port: server.port };
     },
-    lacks: (name) =>
+    needsStart: (name) =>
       !running.has(name) && running.size < serversMax && existsSync(join(folder, name)),
     stop,
     save: async (name, backup) => {

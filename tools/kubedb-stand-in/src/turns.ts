@@ -6,13 +6,13 @@ import { pause } from '@windlass/base';
 import { KubeError } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 
-type Turns = {
+type WorkQueue = {
   readonly wake: (namespace: string, name: string) => void;
   /** Resolves after the signal, when nothing runs any more. */
   readonly ended: () => Promise<void>;
 };
 
-type TurnsOptions = {
+type WorkQueueOptions = {
   readonly work: (namespace: string, name: string) => Promise<void>;
   readonly log: Log;
   /** Names of the log events for a task that failed: by a call to Kubernetes, or by anything else. */
@@ -21,15 +21,15 @@ type TurnsOptions = {
 };
 
 /** `again`: woken since the task started. */
-type Turn = { again: boolean; ended: Promise<void> };
+type Task = { again: boolean; ended: Promise<void> };
 
 const retryMs = 500;
 
-export function createTurns({ work, log, events, signal }: TurnsOptions): Turns {
-  const running = new Map<string, Turn>();
-  const run = async (key: string, turn: Turn, namespace: string, name: string) => {
-    while (turn.again && !signal.aborted) {
-      turn.again = false;
+export function createWorkQueue({ work, log, events, signal }: WorkQueueOptions): WorkQueue {
+  const running = new Map<string, Task>();
+  const run = async (key: string, task: Task, namespace: string, name: string) => {
+    while (task.again && !signal.aborted) {
+      task.again = false;
       try {
         await work(namespace, name);
       } catch (error) {
@@ -37,7 +37,7 @@ export function createTurns({ work, log, events, signal }: TurnsOptions): Turns 
         // The object was changed in the meantime, or the API server isn't available.
         if (error instanceof KubeError) log.debug(events.retry, { name, error });
         else log.error(events.failed, { name, error });
-        turn.again = true;
+        task.again = true;
         await pause(retryMs, signal);
       }
     }
@@ -51,9 +51,9 @@ export function createTurns({ work, log, events, signal }: TurnsOptions): Turns 
         present.again = true;
         return;
       }
-      const turn: Turn = { again: true, ended: Promise.resolve() };
-      running.set(key, turn);
-      turn.ended = run(key, turn, namespace, name);
+      const task: Task = { again: true, ended: Promise.resolve() };
+      running.set(key, task);
+      task.ended = run(key, task, namespace, name);
     },
     ended: async () => {
       await Promise.all([...running.values()].map((each) => each.ended));

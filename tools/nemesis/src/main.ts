@@ -6,7 +6,7 @@ import { connectKube } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import {
-  appOfComponent,
+  getComponentApp,
   getLockAddresses,
   runningState,
   type StackFolder,
@@ -24,7 +24,7 @@ import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
 import { createLocksWorkload } from './workloads/locks/locks.ts';
 import { createPeopleWorkload } from './workloads/people/people.ts';
-import { together } from './workloads/together.ts';
+import { combineWorkloads } from './workloads/together.ts';
 
 /** An operation on a database takes seconds, a change of a deployment less than one. */
 const databasesShare = 0.25;
@@ -56,16 +56,16 @@ async function main(): Promise<number> {
     print(`Start it first: STACK=${options.stack} make run`);
     return exitCodes.usage;
   }
-  return hurt(options, folder, {
+  return runOnStack(options, folder, {
     apiUrls: listApiUrls(state),
-    lockAddresses: getLockAddresses(state) ?? fromUser('LOCKMGR_ADDRESS').split(','),
-    databaseUrl: state.connections.databaseUrl ?? fromUser('DATABASE_URL'),
-    natsUrl: state.connections.natsUrl ?? fromUser('NATS_URL'),
-    kubeconfigPath: state.connections.kubeconfig ?? fromUser('KUBECONFIG'),
+    lockAddresses: getLockAddresses(state) ?? requireEnv('LOCKMGR_ADDRESS').split(','),
+    databaseUrl: state.connections.databaseUrl ?? requireEnv('DATABASE_URL'),
+    natsUrl: state.connections.natsUrl ?? requireEnv('NATS_URL'),
+    kubeconfigPath: state.connections.kubeconfig ?? requireEnv('KUBECONFIG'),
   });
 }
 
-type Reached = {
+type Endpoints = {
   readonly apiUrls: readonly string[];
   readonly lockAddresses: readonly string[];
   readonly databaseUrl: string;
@@ -73,10 +73,10 @@ type Reached = {
   readonly kubeconfigPath: string;
 };
 
-async function hurt(
+async function runOnStack(
   options: Options,
   folder: StackFolder,
-  { apiUrls, databaseUrl, kubeconfigPath, lockAddresses, natsUrl }: Reached,
+  { apiUrls, databaseUrl, kubeconfigPath, lockAddresses, natsUrl }: Endpoints,
 ): Promise<number> {
   const processes = stackProcesses(folder);
   // Runs whenever this process ends, except after SIGKILL. For that, there are the guards.
@@ -84,7 +84,7 @@ async function hurt(
   const own = processes.own();
   const crashes = watchCrashes(
     folder.logs,
-    own.filter((name) => appOfComponent(name) !== null),
+    own.filter((name) => getComponentApp(name) !== null),
   );
   const interrupted = interruption();
   const random = seededRandom(options.seed);
@@ -111,7 +111,7 @@ async function hurt(
   });
   const locks = createLocksWorkload({
     addresses: lockAddresses,
-    components: own.filter((name) => appOfComponent(name) === 'lockmgr'),
+    components: own.filter((name) => getComponentApp(name) === 'lockmgr'),
     runId,
     metrics,
     random: random.child('locks'),
@@ -135,7 +135,7 @@ async function hurt(
     runId,
     random: random.child('people'),
   });
-  const workload = together([deployments, people, locks, ...databases]);
+  const workload = combineWorkloads([deployments, people, locks, ...databases]);
   const durationMs = options.minutes * 60_000;
   const faults = [...processFaults(own, outageMs), ...workload.faults];
   print(`nemesis on stack ${options.stack}, seed ${options.seed}`);
@@ -176,7 +176,7 @@ async function hurt(
 /** Each replica of the single pod has an API. With separate apps, there is only one. */
 function listApiUrls({ plan }: StackState): readonly string[] {
   const ports = Object.entries(plan.ports).flatMap(([name, port]) =>
-    port > 0 && (name === 'api' || appOfComponent(name) === 'app') ? [port] : [],
+    port > 0 && (name === 'api' || getComponentApp(name) === 'app') ? [port] : [],
   );
   return [...new Set(ports)].map((port) => `http://127.0.0.1:${port}`);
 }
@@ -200,7 +200,7 @@ function quietLog(path: string) {
   return createLog({ app: 'nemesis', level: LogLevel.Info, format: 'json', destination });
 }
 
-function fromUser(name: string): string {
+function requireEnv(name: string): string {
   const value = process.env[name];
   if (value !== undefined) return value;
   throw new Error(

@@ -18,7 +18,7 @@ function setUp(results: readonly (readonly Violation[])[]) {
     name: 'test',
     faults: [],
     start: () => record('start'),
-    stir: () => undefined,
+    burst: () => undefined,
     stop: () => record('stop'),
     progress: () => Promise.resolve(''),
     check: async () => {

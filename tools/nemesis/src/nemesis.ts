@@ -40,16 +40,18 @@ export async function runNemesis(options: RunOptions): Promise<RunResult> {
   const { workload, schedule, durationMs, signal, print, processes } = options;
   print(`${schedule.length} faults in ${durationMs / 60_000} min:`);
   for (const { number, atMs, holdMs, fault } of schedule) {
-    print(`  ${number}. ${clock(atMs)} ${fault.name}${holdMs > 0 ? ` for ${clock(holdMs)}` : ''}`);
+    print(
+      `  ${number}. ${formatClock(atMs)} ${fault.name}${holdMs > 0 ? ` for ${formatClock(holdMs)}` : ''}`,
+    );
   }
   const startedMs = performance.now();
-  const log = (line: string) => print(`${clock(performance.now() - startedMs)} ${line}`);
+  const log = (line: string) => print(`${formatClock(performance.now() - startedMs)} ${line}`);
   await workload.start();
   const quiet = new AbortController();
   const progressing = reportProgress(workload, log, quiet.signal);
   const faultCounts = new Map<string, number>();
   try {
-    await carryOut({ ...options, log, startedMs, faultCounts });
+    await runSchedule({ ...options, log, startedMs, faultCounts });
   } finally {
     processes.thawAll();
     log('ending all faults');
@@ -63,14 +65,14 @@ export async function runNemesis(options: RunOptions): Promise<RunResult> {
   return { ...settled, faultCounts };
 }
 
-type CarryOut = RunOptions & {
+type ScheduleOptions = RunOptions & {
   readonly log: (line: string) => void;
   readonly startedMs: number;
   readonly faultCounts: Map<string, number>;
 };
 
 /** Starts and ends each fault on time. Resolves when all have ended. */
-async function carryOut(options: CarryOut): Promise<void> {
+async function runSchedule(options: ScheduleOptions): Promise<void> {
   const { schedule, signal, startedMs, durationMs } = options;
   const until = (atMs: number) =>
     sleep(Math.max(0, startedMs + atMs - performance.now()), undefined, { signal });
@@ -78,7 +80,7 @@ async function carryOut(options: CarryOut): Promise<void> {
   try {
     for (const scheduled of schedule) {
       await until(scheduled.atMs);
-      held.push(doOne(scheduled, options));
+      held.push(runFault(scheduled, options));
     }
     await until(durationMs);
   } catch (error) {
@@ -88,13 +90,13 @@ async function carryOut(options: CarryOut): Promise<void> {
   }
 }
 
-async function doOne(scheduled: ScheduledFault, options: CarryOut): Promise<void> {
+async function runFault(scheduled: ScheduledFault, options: ScheduleOptions): Promise<void> {
   const { number, holdMs, fault } = scheduled;
   const { log, signal, faultCounts, processes, random, workload } = options;
   const note = (text: string) => log(`fault ${number} ${fault.name}: ${text}`);
   faultCounts.set(fault.name, (faultCounts.get(fault.name) ?? 0) + 1);
   const undo: Undo = await fault.inject(
-    { processes, note, stir: workload.stir },
+    { processes, note, burst: workload.burst },
     random.child(`fault/${number}`),
   );
   await pause(holdMs, signal);
@@ -153,7 +155,7 @@ export async function settle(
 }
 
 /** Minutes and seconds: 1:05.3 */
-export function clock(durationMs: number): string {
+export function formatClock(durationMs: number): string {
   const minutes = Math.floor(durationMs / 60_000);
   const seconds = ((durationMs % 60_000) / 1_000).toFixed(1).padStart(4, '0');
   return `${minutes}:${seconds}`;

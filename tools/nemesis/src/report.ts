@@ -1,5 +1,5 @@
 /** Formats the results at the end of a run. */
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import type { RunResult } from './nemesis.ts';
 import type { SummaryRow, Violation } from './workloads/workload.ts';
 
@@ -18,7 +18,7 @@ export function summaryLines(result: RunResult, rows: readonly SummaryRow[]): re
     },
     { name: 'violations', value: String(result.violations.length) },
   ];
-  return table(all.map(({ name, value }) => [name, value])).map((line) => `  ${line}`);
+  return formatTable(all.map(({ name, value }) => [name, value])).map((line) => `  ${line}`);
 }
 
 export function violationLines(violations: readonly Violation[], logFolder: string): string[] {

@@ -7,19 +7,19 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Failure } from './run-seed.ts';
 
-export type KeptSeed = {
+export type RegressionSeed = {
   readonly seed: number;
   readonly ticks: number;
   readonly isSteady: boolean;
 };
 
-export function readKeptSeeds(scenario: string): readonly KeptSeed[] {
+export function readRegressionSeeds(scenario: string): readonly RegressionSeed[] {
   const path = getSeedsPath(scenario);
-  return existsSync(path) ? parseKeptSeeds(readFileSync(path, 'utf8')) : [];
+  return existsSync(path) ? parseRegressionSeeds(readFileSync(path, 'utf8')) : [];
 }
 
 /** @throws Error for a line that isn't a seed and its ticks */
-export function parseKeptSeeds(text: string): readonly KeptSeed[] {
+export function parseRegressionSeeds(text: string): readonly RegressionSeed[] {
   return text.split('\n').flatMap((line) => {
     const content = line.replace(/#.*/, '').trim();
     if (content === '') return [];
@@ -30,8 +30,8 @@ export function parseKeptSeeds(text: string): readonly KeptSeed[] {
 }
 
 export function keepSeed({ scenario, seed, ticks, isSteady, invariant }: Failure): void {
-  const known = readKeptSeeds(scenario);
-  const isKnown = (each: KeptSeed) =>
+  const known = readRegressionSeeds(scenario);
+  const isKnown = (each: RegressionSeed) =>
     each.seed === seed && each.ticks === ticks && each.isSteady === isSteady;
   if (known.some(isKnown)) return;
   const steady = isSteady ? ' steady' : '';

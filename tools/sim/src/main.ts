@@ -10,6 +10,6 @@ if (!parsed.ok) {
 const { value: options } = parsed;
 let failed = 0;
 for (const scenario of options.scenarios) failed += await runScenario(scenario, options);
-const isHunt = Object.keys(options.bugs).length > 0;
+const hasBug = Object.keys(options.bugs).length > 0;
 // A deliberate bug must be found.
-process.exitCode = failed > 0 === isHunt ? 0 : 1;
+process.exitCode = failed > 0 === hasBug ? 0 : 1;

@@ -1,14 +1,14 @@
 /** Formats the results for the terminal. */
 import { execFileSync } from 'node:child_process';
 import type { Failure } from './run-seed.ts';
-import type { Bugs, Figures } from './scenario.ts';
+import type { Bugs, Stats } from './scenario.ts';
 
 export function describeFailure(failure: Failure, bugs: Bugs): string {
   const { atTick, events, invariant, isSteady, message, scenario, seed, stack, ticks } = failure;
   const bug = Object.keys(bugs).map((name) => ` --bug=${name}`);
   const steady = isSteady ? ' --steady' : '';
   return [
-    `FAILED ${scenario}, seed ${seed}, commit ${commit()}, tick ${atTick.toFixed(2)}`,
+    `FAILED ${scenario}, seed ${seed}, commit ${getCommit()}, tick ${atTick.toFixed(2)}`,
     `broken: ${invariant}`,
     message,
     'last events (tick, event):',
@@ -18,15 +18,15 @@ export function describeFailure(failure: Failure, bugs: Bugs): string {
   ].join('\n');
 }
 
-export function addFigures(sum: Map<string, number>, figures: Figures): void {
-  for (const [name, value] of Object.entries(figures)) sum.set(name, (sum.get(name) ?? 0) + value);
+export function addStats(sum: Map<string, number>, stats: Stats): void {
+  for (const [name, value] of Object.entries(stats)) sum.set(name, (sum.get(name) ?? 0) + value);
 }
 
-export function showFigures(sum: ReadonlyMap<string, number>): string {
+export function formatStats(sum: ReadonlyMap<string, number>): string {
   return [...sum].map(([name, value]) => `${value} ${name}`).join(', ');
 }
 
-function commit(): string {
+function getCommit(): string {
   try {
     const args = ['describe', '--always', '--dirty'];
     return execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe' }).trim();

@@ -1,8 +1,8 @@
 /** Runs a scenario with many seeds, on all cores, and prints the progress. */
 import { availableParallelism } from 'node:os';
-import { type KeptSeed, keepSeed, readKeptSeeds } from './kept-seeds.ts';
+import { keepSeed, type RegressionSeed, readRegressionSeeds } from './kept-seeds.ts';
 import type { Options } from './options.ts';
-import { addFigures, describeFailure, showFigures } from './report.ts';
+import { addStats, describeFailure, formatStats } from './report.ts';
 import type { SeedOutcome } from './run-seed.ts';
 import type { Scenario } from './scenario.ts';
 import { type SeedRunner, startSeedRunner } from './seed-runner.ts';
@@ -14,33 +14,33 @@ const failuresMax = 3;
 /** @returns how many seeds failed */
 export async function runScenario({ name }: Scenario, options: Options): Promise<number> {
   const { bugs, keepsSeeds, secondsMax, ticks } = options;
-  const isHunt = Object.keys(bugs).length > 0;
-  const seeds = listSeeds(name, options, isHunt);
+  const hasBug = Object.keys(bugs).length > 0;
+  const seeds = listSeeds(name, options, hasBug);
   const left = seeds.values();
   const startedMs = performance.now();
   const endMs = startedMs + (secondsMax ?? Number.POSITIVE_INFINITY) * 1_000;
-  const figures = new Map<string, number>();
+  const stats = new Map<string, number>();
   let shownMs = startedMs;
   let done = 0;
   let failed = 0;
 
-  function note(outcome: SeedOutcome): void {
+  function record(outcome: SeedOutcome): void {
     done += 1;
-    if (outcome.ok) addFigures(figures, outcome.figures);
+    if (outcome.ok) addStats(stats, outcome.stats);
     else {
       failed += 1;
       console.log(describeFailure(outcome.failure, bugs));
-      if (keepsSeeds && !isHunt) keepSeed(outcome.failure);
+      if (keepsSeeds && !hasBug) keepSeed(outcome.failure);
     }
     if (performance.now() - shownMs < progressEveryMs) return;
     shownMs = performance.now();
     console.log(`${name}: ${done} of ${seeds.length} seeds, ${failed} failed`);
   }
 
-  const isOver = () => failed >= (isHunt ? 1 : failuresMax) || performance.now() > endMs;
-  async function runSome(runner: SeedRunner): Promise<void> {
+  const isOver = () => failed >= (hasBug ? 1 : failuresMax) || performance.now() > endMs;
+  async function runSeeds(runner: SeedRunner): Promise<void> {
     for (const { seed, ...run } of left) {
-      note(await runner.run({ scenario: name, seed, options: { ...run, bugs } }));
+      record(await runner.run({ scenario: name, seed, options: { ...run, bugs } }));
       if (isOver()) return;
     }
   }
@@ -48,13 +48,13 @@ export async function runScenario({ name }: Scenario, options: Options): Promise
   const threads = Math.min(availableParallelism(), seeds.length);
   const runners = Array.from({ length: threads }, startSeedRunner);
   try {
-    await Promise.all(runners.map(runSome));
+    await Promise.all(runners.map(runSeeds));
   } finally {
     await Promise.all(runners.map((runner) => runner.close()));
   }
   const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1);
   console.log(
-    `${name}: ${done} seeds of ${ticks} ticks in ${seconds} s, ${failed} failed; ${showFigures(figures)}`,
+    `${name}: ${done} seeds of ${ticks} ticks in ${seconds} s, ${failed} failed; ${formatStats(stats)}`,
   );
   return failed;
 }
@@ -63,11 +63,11 @@ export async function runScenario({ name }: Scenario, options: Options): Promise
 function listSeeds(
   name: string,
   { firstSeed, isSteady, seedsCount, ticks }: Options,
-  isHunt: boolean,
-): readonly KeptSeed[] {
-  const kept = isHunt || seedsCount === 1 ? [] : readKeptSeeds(name);
-  const drawn = Array.from({ length: seedsCount }, (_, place) => ({
-    seed: firstSeed + place,
+  hasBug: boolean,
+): readonly RegressionSeed[] {
+  const kept = hasBug || seedsCount === 1 ? [] : readRegressionSeeds(name);
+  const drawn = Array.from({ length: seedsCount }, (_, position) => ({
+    seed: firstSeed + position,
     ticks,
     isSteady,
   }));

@@ -1,7 +1,7 @@
 /** Runs a scenario with one seed, and returns its figures or its failure. */
 import { AssertionError } from '@windlass/base';
-import type { Figures, Scenario, ScenarioOptions } from './scenario.ts';
-import { InvariantBroken, newWorld } from './world/world.ts';
+import type { Scenario, ScenarioOptions, Stats } from './scenario.ts';
+import { InvariantViolation, newWorld } from './world/world.ts';
 
 export type Failure = {
   readonly scenario: string;
@@ -19,7 +19,7 @@ export type Failure = {
 };
 
 export type SeedOutcome =
-  | { readonly ok: true; readonly figures: Figures }
+  | { readonly ok: true; readonly stats: Stats }
   | { readonly ok: false; readonly failure: Failure };
 
 export async function runSeed(
@@ -29,7 +29,7 @@ export async function runSeed(
 ): Promise<SeedOutcome> {
   const world = newWorld(scenario.name, seed);
   try {
-    return { ok: true, figures: await scenario.run(world, options) };
+    return { ok: true, stats: await scenario.run(world, options) };
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     return {
@@ -51,6 +51,6 @@ export async function runSeed(
 
 /** The code under test has its own assertions, too. */
 function getInvariantName(error: Error): string {
-  if (error instanceof InvariantBroken) return error.invariant;
+  if (error instanceof InvariantViolation) return error.invariant;
   return error instanceof AssertionError ? 'assertion' : error.name;
 }

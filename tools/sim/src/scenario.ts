@@ -15,8 +15,8 @@ export type Scenario = {
   readonly name: string;
   /** Bugs that this scenario can find. */
   readonly bugs: readonly (keyof Bugs)[];
-  /** @throws InvariantBroken, or any error of the code under test */
-  readonly run: (world: World, options: ScenarioOptions) => Figures | Promise<Figures>;
+  /** @throws InvariantViolation, or any error of the code under test */
+  readonly run: (world: World, options: ScenarioOptions) => Stats | Promise<Stats>;
 };
 
 export type ScenarioOptions = {
@@ -28,4 +28,4 @@ export type ScenarioOptions = {
 };
 
 /** How much a run did, to notice runs in which nothing happened. */
-export type Figures = Readonly<Record<string, number>>;
+export type Stats = Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
 /** Runs each scenario with some seeds, and with its deliberate bugs. Too slow for a unit test. */
 import { describe, expect, it } from 'vitest';
-import { readKeptSeeds } from './kept-seeds.ts';
+import { readRegressionSeeds } from './kept-seeds.ts';
 import { runSeed, type SeedOutcome } from './run-seed.ts';
 import type { Bugs, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
@@ -61,8 +61,8 @@ describe.each([...scenarios])('the scenario %s', { timeout }, (name, scenario) =
   it('passes with some seeds, and does something in each run', async () => {
     for await (const outcome of outcomes(scenario, seedsCount)) {
       if (!outcome.ok) throw new Error(`${outcome.failure.seed}: ${outcome.failure.message}`);
-      expect(Math.min(...Object.values(outcome.figures))).toBeGreaterThanOrEqual(0);
-      expect(Math.max(...Object.values(outcome.figures))).toBeGreaterThan(100);
+      expect(Math.min(...Object.values(outcome.stats))).toBeGreaterThanOrEqual(0);
+      expect(Math.max(...Object.values(outcome.stats))).toBeGreaterThan(100);
     }
   });
 
@@ -83,6 +83,6 @@ describe.each([...scenarios])('the scenario %s', { timeout }, (name, scenario) =
   });
 
   it('keeps failing seeds in a file that can be read', () => {
-    expect(readKeptSeeds(name)).toBeInstanceOf(Array);
+    expect(readRegressionSeeds(name)).toBeInstanceOf(Array);
   });
 });

@@ -1,6 +1,6 @@
 import { documentedArguments } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { parseKeptSeeds } from './kept-seeds.ts';
+import { parseRegressionSeeds } from './kept-seeds.ts';
 import { parseOptions } from './options.ts';
 
 describe('the command line', () => {
@@ -23,10 +23,10 @@ describe('the command line', () => {
   );
 
   it('reads kept seeds, without comments, and refuses anything else', () => {
-    expect(parseKeptSeeds('# why\n42 10000 # election safety\n7 2000 steady\n\n')).toEqual([
+    expect(parseRegressionSeeds('# why\n42 10000 # election safety\n7 2000 steady\n\n')).toEqual([
       { seed: 42, ticks: 10_000, isSteady: false },
       { seed: 7, ticks: 2_000, isSteady: true },
     ]);
-    expect(() => parseKeptSeeds('42')).toThrow('not a kept seed');
+    expect(() => parseRegressionSeeds('42')).toThrow('not a kept seed');
   });
 });

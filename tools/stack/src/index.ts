@@ -4,6 +4,6 @@ export { type Kubectl, kubectl } from './kubectl.ts';
 export { type ConsumerRow, readConsumers } from './state/consumers.ts';
 export { type StackFolder, stackFolder } from './state/folder.ts';
 export { readHold } from './state/holds.ts';
-export { appOfComponent } from './state/plan.ts';
+export { getComponentApp } from './state/plan.ts';
 export { runningState } from './state/stack.ts';
 export { ComponentState, type ComponentStatus, type StackState } from './state/state-file.ts';

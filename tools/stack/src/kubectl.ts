@@ -28,11 +28,12 @@ export function hasOwnKubectl(): boolean {
 
 /** @param cluster if a path or context is null, kubectl uses its default */
 export function kubectl(cluster: {
-  readonly isTheirs: boolean;
+  readonly isExternal: boolean;
   readonly kubeconfig: string | null;
   readonly context: string | null;
 }): Kubectl {
-  const program = cluster.isTheirs && hasOwnKubectl() ? 'kubectl' : locateServers().path('kubectl');
+  const program =
+    cluster.isExternal && hasOwnKubectl() ? 'kubectl' : locateServers().path('kubectl');
   const base: string[] = [`--request-timeout=${deadlineMs / 1_000}s`];
   if (cluster.context !== null) base.push(`--context=${cluster.context}`);
   const env = { ...process.env };
@@ -57,7 +58,7 @@ export function kubectl(cluster: {
 
 /** Names the cluster of a kubeconfig, so that the user sees which one is used. */
 export async function describeCluster(kubeconfig: string, context: string | null): Promise<string> {
-  const { run } = kubectl({ isTheirs: true, kubeconfig, context });
+  const { run } = kubectl({ isExternal: true, kubeconfig, context });
   const used = context ?? (await run('config', 'current-context'));
   const server = await run(
     'config',

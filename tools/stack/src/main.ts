@@ -13,11 +13,11 @@ import { leader } from './commands/leader.ts';
 import { logs } from './commands/logs.ts';
 import { restartApp } from './commands/restart-app.ts';
 import { run } from './commands/run.ts';
-import { appOfCommand, runApp } from './commands/run-app.ts';
+import { getCommandApp, runApp } from './commands/run-app.ts';
 import { status } from './commands/status.ts';
 import { stop } from './commands/stop.ts';
 import { runLeaseConsumer, runStreamsScript, streamsScript } from './commands/streams.ts';
-import { bad } from './print.ts';
+import { printError } from './print.ts';
 import { type StackSettings, settingsFor, stackSettings } from './settings.ts';
 import { repositoryDir, type StackFolder, stackFolder } from './state/folder.ts';
 
@@ -43,7 +43,7 @@ try {
   process.exit(exitCode);
 } catch (error) {
   if (!(error instanceof CommandFailure)) throw error;
-  bad(error.message);
+  printError(error.message);
   process.exit(1);
 }
 
@@ -52,7 +52,7 @@ async function perform(
   folder: StackFolder,
   settings: StackSettings,
 ): Promise<number> {
-  const app = appOfCommand(name);
+  const app = getCommandApp(name);
   if (app !== null) return runApp(folder, settings, app);
   const script = streamsScript(name);
   if (script !== null) return runStreamsScript(folder, script);
@@ -84,7 +84,9 @@ async function perform(
     case 'clean':
       return clean(folder);
     default:
-      bad(`${name === '' ? 'a command is missing' : `${name} is not a command`}; see make help`);
+      printError(
+        `${name === '' ? 'a command is missing' : `${name} is not a command`}; see make help`,
+      );
       return exitUsage;
   }
 }

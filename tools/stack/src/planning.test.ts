@@ -1,26 +1,26 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseSettings, settingsTable } from '@windlass/config';
+import { formatSettingsTable, parseSettings } from '@windlass/config';
 import { freePorts } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import {
   getLockAddresses,
   lockManagerNames,
-  loneEnvironment,
   memberEnvironment,
+  standaloneEnvironment,
   toLockCluster,
 } from './components/lock-managers.ts';
 import {
   describePortProblem,
+  listPortRequests,
   lockClusterProblem,
   makePlan,
-  portWishes,
   withoutSecrets,
 } from './planning.ts';
 import { choosePorts } from './ports/choose.ts';
 import { preferredPorts, stackSettings } from './settings.ts';
 import { repositoryDir, stackFolder } from './state/folder.ts';
-import { appComponentNames, appOfComponent, portNames } from './state/plan.ts';
+import { appComponentNames, getComponentApp, portNames } from './state/plan.ts';
 
 const settings = (env: Record<string, string>) => {
   const parsed = parseSettings(stackSettings, env);
@@ -30,11 +30,11 @@ const settings = (env: Record<string, string>) => {
 
 const toVariableName = (name: string) => `${name.replaceAll('-', '_').toUpperCase()}_PORT`;
 
-describe('portWishes', () => {
+describe('listPortRequests', () => {
   const parts = portNames.filter((name) => name !== 'app');
 
   it('prefers the usual ports if nothing is set', () => {
-    expect(portWishes(settings({ LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
+    expect(listPortRequests(settings({ LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
       parts.map((name) => ({
         name,
         preferred: preferredPorts[name],
@@ -45,16 +45,18 @@ describe('portWishes', () => {
   });
 
   it('requires only the port of the API for the single pod', () => {
-    const wishes = portWishes(settings({ LOCKMGRS: '1', API_PORT: '9000', WORKER_PORT: '9001' }));
-    expect(wishes[0]).toEqual({
+    const requests = listPortRequests(
+      settings({ LOCKMGRS: '1', API_PORT: '9000', WORKER_PORT: '9001' }),
+    );
+    expect(requests[0]).toEqual({
       name: 'app',
       preferred: 9000,
       explicit: true,
       variable: 'API_PORT',
     });
-    expect(wishes.some(({ name }) => name === 'api')).toBe(false);
+    expect(requests.some(({ name }) => name === 'api')).toBe(false);
     // Used while a part runs in a terminal.
-    const worker = wishes.find(({ name }) => name === 'worker');
+    const worker = requests.find(({ name }) => name === 'worker');
     expect(worker).toMatchObject({ preferred: 9001, explicit: false });
   });
 
@@ -62,7 +64,7 @@ describe('portWishes', () => {
     const env = Object.fromEntries(
       parts.map((name, index) => [toVariableName(name), `${9000 + index}`]),
     );
-    expect(portWishes(settings({ ...env, LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
+    expect(listPortRequests(settings({ ...env, LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
       parts.map((name, index) => ({
         name,
         preferred: 9000 + index,
@@ -75,10 +77,10 @@ describe('portWishes', () => {
 
 describe('several workers and watchers', () => {
   it('have a port each, near the first one', () => {
-    const wishes = portWishes(
+    const requests = listPortRequests(
       settings({ SPLIT: '1', WORKERS: '3', WATCHERS: '2', WORKER_PORT: '9000', LOCKMGRS: '1' }),
     );
-    const copies = wishes.filter(({ name }) => /-[0-9]$/.test(name));
+    const copies = requests.filter(({ name }) => /-[0-9]$/.test(name));
     expect(copies).toMatchObject([
       { name: 'worker-2', preferred: 9010, explicit: false },
       { name: 'worker-3', preferred: 9020, explicit: false },
@@ -93,7 +95,7 @@ describe('several workers and watchers', () => {
     const lockmgrs = ['lockmgr', 'lockmgr-2', 'lockmgr-3'];
     const others = ['api', 'worker', 'worker-2', 'worker-3', 'watcher', 'watcher-2', 'reconciler'];
     expect(names).toEqual([...others, ...lockmgrs]);
-    expect(names.map(appOfComponent)).toEqual([
+    expect(names.map(getComponentApp)).toEqual([
       'api',
       ...Array.from({ length: 3 }, () => 'worker'),
       ...Array.from({ length: 2 }, () => 'watcher'),
@@ -122,7 +124,7 @@ describe('several workers and watchers', () => {
     'kube-apiserver',
     'etcd-2',
   ])("doesn't count %s as an app", (name) => {
-    expect(appOfComponent(name)).toBeNull();
+    expect(getComponentApp(name)).toBeNull();
   });
 });
 
@@ -142,12 +144,12 @@ describe('the lock managers', () => {
   });
 
   it('keep the ports from their data, or the start is refused', async () => {
-    const wishes = portWishes(settings({}), cluster);
-    expect(wishes.filter(({ isKept }) => isKept)).toMatchObject(
+    const requests = listPortRequests(settings({}), cluster);
+    expect(requests.filter(({ isFixed }) => isFixed)).toMatchObject(
       Object.entries(cluster).map(([name, preferred]) => ({ name, preferred, explicit: true })),
     );
     const taken = await choosePorts(
-      wishes,
+      requests,
       {},
       (port) => Promise.resolve(port !== 9200),
       () => Promise.resolve(40_000),
@@ -157,7 +159,7 @@ describe('the lock managers', () => {
 
   it('keep their number and ports if they have data', () => {
     const five = { ...cluster, 'lockmgr-4': 9220, 'lockmgr-5': 9230 };
-    const names = portWishes(settings({}), five).filter(({ name }) =>
+    const names = listPortRequests(settings({}), five).filter(({ name }) =>
       /^lockmgr[-0-9]*$/.test(name),
     );
     expect(names).toHaveLength(5);
@@ -183,7 +185,9 @@ describe('the lock managers', () => {
     expect(getLockAddresses({ plan: plan.value })).toHaveLength(3);
 
     const kept = toLockCluster(plan.value);
-    const names = portWishes(settings({}), kept).flatMap((wish) => (wish.isKept ? wish.name : []));
+    const names = listPortRequests(settings({}), kept).flatMap((request) =>
+      request.isFixed ? request.name : [],
+    );
     expect(names.toSorted()).toEqual(Object.keys(kept).toSorted());
     expect(lockClusterProblem(settings({ REGIONS: '3', LOCKMGRS: '3' }), kept)).toBeNull();
     expect(lockClusterProblem(settings({ REGIONS: '1' }), kept)).toMatch(/data of 3/);
@@ -217,7 +221,7 @@ describe('the lock managers', () => {
         DATA_FOLDER: `/x/.windlass/test/data/${name}`,
       });
     }
-    expect(loneEnvironment(folder, 9090)).toMatchObject({
+    expect(standaloneEnvironment(folder, 9090)).toMatchObject({
       LOCKMGR_PEERS: '',
       DATA_FOLDER: '/x/.windlass/test/data/lockmgr-alone',
     });
@@ -277,7 +281,7 @@ function tableRows(markdown: string): string[] {
 describe('docs/setup.md', () => {
   it('has an up-to-date table of settings', () => {
     const text = readFileSync(join(repositoryDir, 'docs', 'setup.md'), 'utf8');
-    const expected = tableRows(settingsTable(stackSettings));
+    const expected = tableRows(formatSettingsTable(stackSettings));
     const rows = tableRows(text);
     const begin = rows.indexOf(expected[0] ?? '');
     expect(rows.slice(begin, begin + expected.length)).toEqual(expected);

@@ -1,14 +1,19 @@
 /** Plans a start of the stack: its ports, and which of the user's servers it uses. */
 import { fail, ok, type Result } from '@windlass/base';
-import { type ChosenPort, choosePorts, type PortProblem, type PortWish } from './ports/choose.ts';
+import {
+  type ChosenPort,
+  choosePorts,
+  type PortProblem,
+  type PortRequest,
+} from './ports/choose.ts';
 import { anyFreePort, isPortFree } from './ports/probe.ts';
 import { makeCommand } from './print.ts';
 import { preferredPorts, type StackSettings } from './settings.ts';
 import type { LockCluster } from './state/lock-cluster.ts';
 import {
-  appOfComponent,
   type CopiedApp,
   copyName,
+  getComponentApp,
   httpPortName,
   type PortName,
   partNames,
@@ -29,10 +34,10 @@ const lockManagersDefault = 3;
  *
  * @param lockCluster the lock managers that have data
  */
-export function portWishes(
+export function listPortRequests(
   settings: StackSettings,
   lockCluster: LockCluster | null = null,
-): PortWish[] {
+): PortRequest[] {
   const set: Readonly<Record<PortName, number | null>> = {
     app: settings.apiPort,
     api: settings.apiPort,
@@ -65,7 +70,7 @@ export function portWishes(
     dynamodb: aws === 'external' || !hasStreams(settings),
     streams: !hasStreams(settings),
   };
-  const wish = (name: PortName): PortWish => ({
+  const request = (name: PortName): PortRequest => ({
     name,
     preferred: set[name] ?? preferredPorts[name],
     explicit: set[name] !== null && !isSpare(name, split),
@@ -74,18 +79,18 @@ export function portWishes(
   const names = portNames.filter((name) => absent[name] !== true);
   const lockManagers = absent.lockmgr === true ? [1] : lockManagerCounts(settings, lockCluster);
   const lockManagersTotal = lockManagers.reduce((sum, count) => sum + count, 0);
-  const wishes = [
-    ...names.map(wish),
-    ...copyWishes(wish('app'), 'app', split ? 1 : settings.replicas),
-    ...copyWishes(wish('worker'), 'worker', split ? settings.workers : 1),
-    ...copyWishes(wish('watcher'), 'watcher', split ? settings.watchers : 1),
-    ...copyWishes(wish('lockmgr'), 'lockmgr', lockManagersTotal),
-    ...copyWishes(wish('lockmgr-http'), 'lockmgr', lockManagersTotal, httpPortName),
-    ...regionWishes(wish('lockmgr'), lockManagers),
+  const requests = [
+    ...names.map(request),
+    ...listCopyPortRequests(request('app'), 'app', split ? 1 : settings.replicas),
+    ...listCopyPortRequests(request('worker'), 'worker', split ? settings.workers : 1),
+    ...listCopyPortRequests(request('watcher'), 'watcher', split ? settings.watchers : 1),
+    ...listCopyPortRequests(request('lockmgr'), 'lockmgr', lockManagersTotal),
+    ...listCopyPortRequests(request('lockmgr-http'), 'lockmgr', lockManagersTotal, httpPortName),
+    ...listRegionPortRequests(request('lockmgr'), lockManagers),
   ];
-  return wishes.map((each) => {
+  return requests.map((each) => {
     const port = lockCluster?.[each.name];
-    return port === undefined ? each : { ...each, preferred: port, explicit: true, isKept: true };
+    return port === undefined ? each : { ...each, preferred: port, explicit: true, isFixed: true };
   });
 }
 
@@ -101,7 +106,7 @@ function lockManagerCounts(
 ): number[] {
   if (lockCluster !== null) {
     const names = Object.keys(lockCluster);
-    const nodes = names.filter((name) => appOfComponent(name) !== null).length;
+    const nodes = names.filter((name) => getComponentApp(name) !== null).length;
     const others = Math.max(names.length - nodes - 1, 0);
     return [nodes - others, ...Array.from({ length: others }, () => 1)];
   }
@@ -110,7 +115,7 @@ function lockManagerCounts(
 }
 
 /** The ports on which regions reach each other, at the first lock manager of each region. */
-function regionWishes(first: PortWish, counts: readonly number[]): PortWish[] {
+function listRegionPortRequests(first: PortRequest, counts: readonly number[]): PortRequest[] {
   if (counts.length === 1) return [];
   return counts.map((_count, index) => {
     const before = counts.slice(0, index).reduce((sum, count) => sum + count, 0);
@@ -145,12 +150,12 @@ export function lockClusterProblem(
 }
 
 /** Further copies of an app listen near the first one, on ports that are free. */
-function copyWishes(
-  first: PortWish,
+function listCopyPortRequests(
+  first: PortRequest,
   app: CopiedApp,
   count: number,
   toName = (component: string) => component,
-): PortWish[] {
+): PortRequest[] {
   return Array.from({ length: count - 1 }, (_unused, index) => ({
     ...first,
     name: toName(copyName(app, index + 2)),
@@ -174,10 +179,10 @@ export async function makePlan(
   lockCluster: LockCluster | null = null,
   avoided: ReadonlySet<number> = new Set(),
 ): Promise<Result<StackPlan, PortProblem[]>> {
-  const wishes = portWishes(settings, lockCluster);
-  const chosen = await choosePorts(wishes, remembered, isPortFree, anyFreePort, avoided);
+  const requests = listPortRequests(settings, lockCluster);
+  const chosen = await choosePorts(requests, remembered, isPortFree, anyFreePort, avoided);
   if (!chosen.ok) return fail(chosen.error);
-  const { moved, ports } = portsOfPlan(chosen.value);
+  const { moved, ports } = toPlanPorts(chosen.value);
   return ok({
     split: settings.split,
     ports,
@@ -234,7 +239,7 @@ export function withoutSecrets(urls: string): string {
     .join(',');
 }
 
-function portsOfPlan(
+function toPlanPorts(
   chosen: Readonly<Record<string, ChosenPort>>,
 ): Pick<StackPlan, 'ports' | 'moved'> {
   const of = (name: string): ChosenPort => chosen[name] ?? { port: 0, insteadOf: null };

@@ -15,7 +15,7 @@ export function print(line = ''): void {
 }
 
 /** A success. */
-export function good(line: string): void {
+export function printSuccess(line: string): void {
   print(`${paint('green', '✓')} ${line}`);
 }
 
@@ -25,7 +25,7 @@ export function warn(line: string): void {
 }
 
 /** A failure. It goes to standard error. */
-export function bad(line: string): void {
+export function printError(line: string): void {
   process.stderr.write(`${paint('red', '✗')} ${keepOnlyColours(line)}\n`);
 }
 

@@ -2,11 +2,11 @@
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import {
   type Fleet,
+  readShardCount,
+  readWorkerCount,
   scaleShards,
   scaleWorkers,
-  shardsNow,
   untilSettled,
-  workersNow,
 } from '../fleet/scenarios.ts';
 import { showMetadata } from './open.ts';
 import { print, seconds } from './print.ts';
@@ -16,7 +16,10 @@ export async function change(
   fleet: Fleet,
   desired: { readonly shards: number | null; readonly workers: number | null },
 ): Promise<number> {
-  const [shardsBefore, workersBefore] = await Promise.all([shardsNow(fleet), workersNow(fleet)]);
+  const [shardsBefore, workersBefore] = await Promise.all([
+    readShardCount(fleet),
+    readWorkerCount(fleet),
+  ]);
   const shards = desired.shards ?? shardsBefore;
   const workers = desired.workers ?? workersBefore;
   const expected = maxLeasesPerWorker(shards, workers);

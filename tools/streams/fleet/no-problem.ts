@@ -8,7 +8,7 @@ const pollMs = 150;
  *
  * @throws Error with the last problem, after the deadline
  */
-export async function untilNoProblem(
+export async function pollUntilOk(
   deadlineMs: number,
   problem: () => Promise<string | null>,
   startedMs = performance.now(),

@@ -47,7 +47,7 @@ export async function readLag(
     consumersFile === null
       ? names
           .filter((name) => name.startsWith(`${statefulSetName}-`))
-          .map((name) => kubectl('get', '--raw', metricsOfPod(namespace, name)))
+          .map((name) => kubectl('get', '--raw', getMetricsPath(namespace, name)))
       : consumers.map(readMetrics);
   // A consumer that is starting or stopping has no lag to show.
   const texts = await Promise.all(reads.map((read) => read.catch(() => '')));
@@ -67,6 +67,6 @@ async function readMetrics({ port }: ConsumerRow): Promise<string> {
 }
 
 /** Path in the Kubernetes API, which forwards the request to the first port of the pod. */
-function metricsOfPod(namespace: string, pod: string): string {
+function getMetricsPath(namespace: string, pod: string): string {
   return `/api/v1/namespaces/${namespace}/pods/${pod}/proxy/metrics`;
 }

@@ -1,6 +1,6 @@
 /** Formats the output of `make metadata` and `make monitor`. Pure. */
 
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import {
   type CoordinatorRow,
   currentOwner,
@@ -71,7 +71,7 @@ export function metadataLines(metadata: Metadata): readonly string[] {
   const rows = metadataRows(metadata);
   if (rows.length === 0) return ['no worker has written anything yet'];
   const cells = rows.map((row) => columns.map((name) => String(row[name] ?? '-')));
-  return [...table([columns, ...cells]), ...describeOverCapacity(metadata)];
+  return [...formatTable([columns, ...cells]), ...describeOverCapacity(metadata)];
 }
 
 /** Why workers hold more leases than their maximum. Empty if the maximum covers all shards. */
@@ -128,7 +128,7 @@ export function fleetLines(seen: FleetSeen): readonly string[] {
   return [
     'PODS',
     ...seen.pods.split('\n').map(indented),
-    ...(processes.length === 0 ? [] : ['CONSUMERS', ...table(processes).map(indented)]),
+    ...(processes.length === 0 ? [] : ['CONSUMERS', ...formatTable(processes).map(indented)]),
     'METADATA',
     ...metadataLines(seen.metadata).map(indented),
     'LEASES',

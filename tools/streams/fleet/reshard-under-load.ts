@@ -20,9 +20,9 @@ import {
 } from '@windlass/testkit/streams';
 import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
-import { untilNoProblem } from './no-problem.ts';
+import { pollUntilOk } from './no-problem.ts';
 import { readRun } from './read-run.ts';
-import { disagreement } from './scenarios.ts';
+import { describeMismatch } from './scenarios.ts';
 import { type FleetTables, openFleetTables } from './tables.ts';
 
 export type ReshardOptions = {
@@ -134,8 +134,8 @@ async function makeSteps(
     ]);
     must(resharded);
     const changedMs = performance.now();
-    await untilNoProblem(deadlineMs, async () =>
-      disagreement(await metadata(), shards, workersCount),
+    await pollUntilOk(deadlineMs, async () =>
+      describeMismatch(await metadata(), shards, workersCount),
     );
     onStep?.(
       `${shards} shards after ${secondsSince(startedMs)} s, agreed in ${secondsSince(changedMs)} s`,

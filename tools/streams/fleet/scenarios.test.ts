@@ -2,7 +2,7 @@ import { parseSettings } from '@windlass/config';
 import { maxLeasesPerWorker, type WorkerRow } from '@windlass/stream-model';
 import { shellExamples } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { computeTarget, disagreement, isBalanced, scenarios } from './scenarios.ts';
+import { computeTarget, describeMismatch, isBalanced, scenarios } from './scenarios.ts';
 import { type StreamsSettings, streamsSettings } from './settings.ts';
 
 const row = (shardCount: number, workerCount: number, maxLeases: number) => ({
@@ -54,14 +54,14 @@ describe('the scenarios', () => {
   it('are over only when the coordinator and every worker have the maximum', () => {
     const coordinator = row(60, 2, 30);
     const workers = [worker(0, 30), worker(1, 30)];
-    expect(disagreement({ coordinator, workers }, 60, 2)).toBeNull();
-    expect(disagreement({ coordinator: null, workers }, 60, 2)).toMatch('no coordinator');
-    expect(disagreement({ coordinator: row(30, 2, 15), workers }, 60, 2)).toMatch('30/2: 15');
-    expect(disagreement({ coordinator, workers: [worker(0, 30)] }, 60, 2)).toMatch('1 of 2');
+    expect(describeMismatch({ coordinator, workers }, 60, 2)).toBeNull();
+    expect(describeMismatch({ coordinator: null, workers }, 60, 2)).toMatch('no coordinator');
+    expect(describeMismatch({ coordinator: row(30, 2, 15), workers }, 60, 2)).toMatch('30/2: 15');
+    expect(describeMismatch({ coordinator, workers: [worker(0, 30)] }, 60, 2)).toMatch('1 of 2');
     const late = [worker(0, 30), worker(1, 20)];
-    expect(disagreement({ coordinator, workers: late }, 60, 2)).toMatch('c-1 has 20');
+    expect(describeMismatch({ coordinator, workers: late }, 60, 2)).toMatch('c-1 has 20');
     const leaving = [worker(0, 30), worker(1, 30), { ...worker(2, 20), state: 'leaving' as const }];
-    expect(disagreement({ coordinator, workers: leaving }, 60, 2)).toBeNull();
+    expect(describeMismatch({ coordinator, workers: leaving }, 60, 2)).toBeNull();
   });
 });
 

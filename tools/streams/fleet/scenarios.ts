@@ -2,7 +2,7 @@
 import { reshardTo } from '@windlass/kinesis/testing';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import { kubectl } from '../pods/kubectl.ts';
-import { untilNoProblem } from './no-problem.ts';
+import { pollUntilOk } from './no-problem.ts';
 import type { FleetConnections } from './read-fleet.ts';
 import { leaseCounts } from './render.ts';
 import type { StreamsSettings } from './settings.ts';
@@ -26,11 +26,11 @@ export const scenarios = [
  * @returns null for a number that stays unchanged
  */
 export function computeTarget(
-  { isStandIn, replicasAtFirst, shardsAtFirst }: StreamsSettings,
+  { isStandIn, initialReplicas, initialShards }: StreamsSettings,
   desired: { readonly shards: number } | { readonly workers: number },
 ): { readonly shards: number | null; readonly workers: number } {
-  if ('shards' in desired) return { shards: desired.shards, workers: replicasAtFirst };
-  return { shards: isStandIn ? shardsAtFirst : null, workers: desired.workers };
+  if ('shards' in desired) return { shards: desired.shards, workers: initialReplicas };
+  return { shards: isStandIn ? initialShards : null, workers: desired.workers };
 }
 
 export async function scaleShards({ settings, stream }: Fleet, count: number): Promise<void> {
@@ -46,14 +46,14 @@ export async function scaleWorkers({ settings }: Fleet, count: number): Promise<
   await kubectl('scale', set, '-n', namespace, `--replicas=${count}`);
 }
 
-export async function workersNow({ settings }: Fleet): Promise<number> {
+export async function readWorkerCount({ settings }: Fleet): Promise<number> {
   const { namespace, statefulSetName } = settings;
   const replicas = 'jsonpath={.spec.replicas}';
   const set = `statefulset/${statefulSetName}`;
   return Number(await kubectl('get', set, '-n', namespace, '-o', replicas));
 }
 
-export async function shardsNow({ settings, stream }: Fleet): Promise<number> {
+export async function readShardCount({ settings, stream }: Fleet): Promise<number> {
   const wait = { deadlineMs: settings.settleMs, signal: AbortSignal.timeout(settings.settleMs) };
   const summary = await stream.directory.whenActive(wait);
   if (!summary.ok) throw new Error(`${settings.streamName}: ${summary.error.message}`);
@@ -73,8 +73,8 @@ export type Settled = {
  * @throws Error with the last state, if it takes longer than SETTLE_MS
  */
 export function untilAgreed(fleet: Fleet, shards: number, workers: number): Promise<number> {
-  return untilNoProblem(fleet.settings.settleMs, async () =>
-    disagreement(await fleet.metadata(), shards, workers),
+  return pollUntilOk(fleet.settings.settleMs, async () =>
+    describeMismatch(await fleet.metadata(), shards, workers),
   );
 }
 
@@ -94,14 +94,14 @@ export async function untilSettled(
     if (!byOwner.has('-') && byOwner.size === workers && isEven) return null;
     return `leases ${JSON.stringify(Object.fromEntries(byOwner))} of ${shards}`;
   };
-  const balanced = await untilNoProblem(settleMs, imbalance, startedMs);
+  const balanced = await pollUntilOk(settleMs, imbalance, startedMs);
   // The workers' rows show this after the next heartbeat.
   const outdatedRows = async () => {
     const { workers: rows } = await fleet.metadata();
     const held = rows.filter(({ state }) => state === 'live').map(({ leasesHeld }) => leasesHeld);
     return isBalanced(held, shards) ? null : `the rows show ${held.join(', ')} leases of ${shards}`;
   };
-  await untilNoProblem(settleMs, outdatedRows, startedMs);
+  await pollUntilOk(settleMs, outdatedRows, startedMs);
   return { max, agreedMs: agreed, balancedMs: balanced };
 }
 
@@ -112,7 +112,7 @@ export function isBalanced(held: readonly number[], shards: number): boolean {
 }
 
 /** What isn't as expected yet, or null. Pure. */
-export function disagreement(
+export function describeMismatch(
   { coordinator, workers }: Metadata,
   shardCount: number,
   workerCount: number,

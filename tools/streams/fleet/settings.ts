@@ -40,14 +40,14 @@ export const streamsSettings = defineSettings(
       form: 'a Kubernetes name',
       description: 'The StatefulSet of the consumers.',
     }),
-    shardsAtFirst: setting.integer({
+    initialShards: setting.integer({
       env: 'INITIAL_SHARDS',
       default: 30,
       min: 1,
       max: 1_000,
       description: 'Number of shards of a new stream.',
     }),
-    replicasAtFirst: setting.integer({
+    initialReplicas: setting.integer({
       env: 'INITIAL_REPLICAS',
       default: 3,
       min: 1,

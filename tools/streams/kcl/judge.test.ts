@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Delivery, judge, lostMarks, silences } from './judge.ts';
+import { compareDeliveries, type Delivery, findDeliveryGaps, lostMarks } from './judge.ts';
 
 const delivery = (by: Delivery['by'], number: number, atMs = 0): Delivery => ({
   by,
@@ -14,7 +14,7 @@ describe('judge', () => {
   const written = ['k 0', 'k 1', 'k 2', 'k 3'];
 
   it('finds missing records', () => {
-    const { missing } = judge(written, [delivery('kcl', 0), delivery('windlass', 2)]);
+    const { missing } = compareDeliveries(written, [delivery('kcl', 0), delivery('windlass', 2)]);
     expect(missing).toEqual(['k 1', 'k 3']);
   });
 
@@ -28,7 +28,7 @@ describe('judge', () => {
       delivery('windlass', 3),
       delivery('windlass', 3),
     ];
-    expect(judge(written, deliveries)).toEqual({
+    expect(compareDeliveries(written, deliveries)).toEqual({
       written: 4,
       byKcl: 2,
       byWindlass: 3,
@@ -42,20 +42,20 @@ describe('judge', () => {
 
   it('finds a wrong order in JetStream, but accepts that KCL repeats records', () => {
     const repeated = [delivery('kcl', 1), delivery('kcl', 0), delivery('windlass', 2)];
-    expect(judge(written, repeated)).toMatchObject({ outOfOrder: 0 });
+    expect(compareDeliveries(written, repeated)).toMatchObject({ outOfOrder: 0 });
     const swapped = [delivery('windlass', 1), delivery('windlass', 0)];
-    expect(judge(written, swapped)).toMatchObject({ outOfOrder: 1 });
+    expect(compareDeliveries(written, swapped)).toMatchObject({ outOfOrder: 1 });
   });
 });
 
 describe('silences', () => {
   it('are the longest gaps, including those at both ends', () => {
     const deliveries = [delivery('kcl', 0, 300), delivery('windlass', 1, 400)];
-    expect(silences(deliveries, ['s', 't'], 0, 1_000)).toEqual([
+    expect(findDeliveryGaps(deliveries, ['s', 't'], 0, 1_000)).toEqual([
       { shardId: 't', ms: 1_000 },
       { shardId: 's', ms: 600 },
     ]);
-    expect(silences(deliveries, ['s'], 0, 500)).toEqual([{ shardId: 's', ms: 300 }]);
+    expect(findDeliveryGaps(deliveries, ['s'], 0, 500)).toEqual([{ shardId: 's', ms: 300 }]);
   });
 });
 

@@ -1,5 +1,5 @@
 /** Compares the records that were written with those that were delivered. Pure. */
-import { checkPlaces, type PlacedRecord } from '@windlass/testkit/streams';
+import { checkPositions, type PlacedRecord } from '@windlass/testkit/streams';
 
 /** A record that a KCL worker has processed, or that our worker has stored in JetStream. */
 export type Delivery = PlacedRecord & {
@@ -8,7 +8,7 @@ export type Delivery = PlacedRecord & {
   readonly atMs: number;
 };
 
-export type Judgement = {
+export type DeliveryReport = {
   readonly written: number;
   readonly byKcl: number;
   readonly byWindlass: number;
@@ -25,12 +25,15 @@ export type Judgement = {
 };
 
 /** @param written names of all records */
-export function judge(written: readonly string[], deliveries: readonly Delivery[]): Judgement {
+export function compareDeliveries(
+  written: readonly string[],
+  deliveries: readonly Delivery[],
+): DeliveryReport {
   const got = new Set(deliveries.map(({ name }) => name));
   const kcl = listIds(deliveries, 'kcl');
   const kclOnce = new Set(kcl);
   const windlassOnce = new Set(listIds(deliveries, 'windlass'));
-  const { doubled, outOfOrder } = checkPlaces(deliveries.filter(({ by }) => by === 'windlass'));
+  const { doubled, outOfOrder } = checkPositions(deliveries.filter(({ by }) => by === 'windlass'));
   return {
     written: written.length,
     byKcl: kclOnce.size,
@@ -51,18 +54,18 @@ function listIds(deliveries: readonly Delivery[], by: Delivery['by']): readonly 
     );
 }
 
-export type Silence = { readonly shardId: string; readonly ms: number };
+export type DeliveryGap = { readonly shardId: string; readonly ms: number };
 
 /**
  * The longest time without a delivery for each shard, between two times. This is an upper limit,
  * because a shard may have had no records. Sorted, the longest first.
  */
-export function silences(
+export function findDeliveryGaps(
   deliveries: readonly Delivery[],
   shardIds: readonly string[],
   fromMs: number,
   toMs: number,
-): readonly Silence[] {
+): readonly DeliveryGap[] {
   return shardIds
     .map((shardId) => {
       const times = deliveries

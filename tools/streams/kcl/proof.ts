@@ -12,7 +12,13 @@ import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
 import { collectDeliveries, type Deliveries } from './deliveries.ts';
-import { judge, lostMarks, type Silence, silences, type TableRows } from './judge.ts';
+import {
+  compareDeliveries,
+  type DeliveryGap,
+  findDeliveryGaps,
+  lostMarks,
+  type TableRows,
+} from './judge.ts';
 import {
   type KclVersion,
   startKcl,
@@ -44,8 +50,8 @@ type StepReport = {
   /** From the start of the step until every shard had delivered a record after that. */
   readonly deliveringMs: number;
   /** The longest and the median silence of all shards during the step. */
-  readonly silenceMaxMs: number;
-  readonly silenceMedianMs: number;
+  readonly gapMaxMs: number;
+  readonly gapMedianMs: number;
   readonly owners: string;
 };
 
@@ -122,22 +128,22 @@ export class Proof {
     await action();
     const ownedMs = await this.#whenOwned(label, beganMs);
     const deliveringMs = await this.#whenDelivering(label, beganMs, beganMs + ownedMs);
-    const quiet = this.#silences(beganMs, Date.now());
+    const quiet = this.#findGaps(beganMs, Date.now());
     const report = {
       label,
       ownedMs,
       deliveringMs,
-      silenceMaxMs: quiet[0]?.ms ?? 0,
-      silenceMedianMs: quiet[Math.floor(quiet.length / 2)]?.ms ?? 0,
+      gapMaxMs: quiet[0]?.ms ?? 0,
+      gapMedianMs: quiet[Math.floor(quiet.length / 2)]?.ms ?? 0,
       owners: this.#owners(),
     };
     print(stepLine(report));
   }
 
   /** Waits for something that may not happen. Returns the time until then, or null. */
-  async watch(what: string, deadlineMs: number, isThere: () => boolean): Promise<number | null> {
+  async watch(what: string, deadlineMs: number, isReached: () => boolean): Promise<number | null> {
     const beganMs = Date.now();
-    while (!isThere()) {
+    while (!isReached()) {
       if (Date.now() - beganMs > deadlineMs) {
         print(`  ${what}: not within ${seconds(deadlineMs)}; ${this.#owners()}`);
         return null;
@@ -157,11 +163,11 @@ export class Proof {
     const written = recordNames(produced.value.counts);
     const deadline = Date.now() + drainDeadlineMs;
     for (;;) {
-      const { missing } = judge(written, this.#deliveries.all());
+      const { missing } = compareDeliveries(written, this.#deliveries.all());
       if (missing.length === 0 || Date.now() > deadline) break;
       await sleep(pollMs * 10);
     }
-    const { missing, ...totals } = judge(written, this.#deliveries.all());
+    const { missing, ...totals } = compareDeliveries(written, this.#deliveries.all());
     print(`  ${JSON.stringify(totals)}`);
     const lost = lostMarks(this.#marked, this.table.rows());
     if (missing.length > 0) {
@@ -228,8 +234,8 @@ export class Proof {
       }
       if (first.size === shardsCount) return Math.max(...first.values()) - beganMs;
       if (Date.now() - beganMs > stepDeadlineMs) {
-        const silent = [...this.table.leases()].filter(([key]) => !first.has(key));
-        const examples = silent.map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
+        const stalled = [...this.table.leases()].filter(([key]) => !first.has(key));
+        const examples = stalled.map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
         throw new ProofError(
           `${label}: ${examples.length} shards deliver nothing after ${seconds(stepDeadlineMs)}, ` +
             `such as ${examples[0]}`,
@@ -240,8 +246,8 @@ export class Proof {
     }
   }
 
-  #silences(fromMs: number, toMs: number): readonly Silence[] {
-    return silences(this.#deliveries.all(), [...this.table.leases().keys()], fromMs, toMs);
+  #findGaps(fromMs: number, toMs: number): readonly DeliveryGap[] {
+    return findDeliveryGaps(this.#deliveries.all(), [...this.table.leases().keys()], fromMs, toMs);
   }
 
   /** A worker that exits by itself is always a failure. */
@@ -265,7 +271,7 @@ function stepLine(step: StepReport): string {
   const times = [
     `owned ${seconds(step.ownedMs)}`,
     `delivering ${seconds(step.deliveringMs)}`,
-    `silence ${seconds(step.silenceMedianMs)} / ${seconds(step.silenceMaxMs)}`,
+    `silence ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
   ];
   return `  ${step.label}: ${times.join(', ')}; ${step.owners}`;
 }

@@ -95,8 +95,8 @@ async function startKclFleet(
   const [first = '', ...more] = names;
   await proof.step(`${names.length} KCL workers start`, async () => {
     await proof.startKcl(first, version);
-    const isThere = () => proof.table.rows().size > 0;
-    await proof.watch(`${first} has written a row`, joinDeadlineMs, isThere);
+    const isReached = () => proof.table.rows().size > 0;
+    await proof.watch(`${first} has written a row`, joinDeadlineMs, isReached);
     for (const name of more) await proof.startKcl(name, version);
   });
   for (const name of names) await untilItReads(proof, name);

@@ -29,7 +29,7 @@ export type ConsumersOptions = {
   readonly note: (line: string) => void;
 };
 
-type Failures = { count: number; restUntilMs: number };
+type Failures = { count: number; backoffUntilMs: number };
 
 export class Consumers {
   readonly #options: ConsumersOptions;
@@ -67,9 +67,9 @@ export class Consumers {
       this.#unreadySinceMs = performance.now();
       return null;
     }
-    const isNews =
+    const isStarting =
       this.#unreadySinceMs !== null && performance.now() - this.#unreadySinceMs < startMsMax;
-    return isNews ? null : `${ready} of ${replicas} consumers are ready`;
+    return isStarting ? null : `${ready} of ${replicas} consumers are ready`;
   }
 
   reconcile(): void {
@@ -82,7 +82,9 @@ export class Consumers {
         pods: [...this.#pods.values()],
         processes: [...this.#processes.values(), ...starting],
         held: new Set(names.filter(isHeld)),
-        restUntilMs: new Map([...this.#failures].map(([uid, each]) => [uid, each.restUntilMs])),
+        backoffUntilMs: new Map(
+          [...this.#failures].map(([uid, each]) => [uid, each.backoffUntilMs]),
+        ),
       },
       performance.now(),
     );
@@ -129,9 +131,9 @@ export class Consumers {
 
   #failed(uid: string): void {
     const count = (this.#failures.get(uid)?.count ?? 0) + 1;
-    const restMs = backoffDelayMs(count, restartBackoff, this.#options.random);
-    this.#failures.set(uid, { count, restUntilMs: performance.now() + restMs });
-    setTimeout(() => this.reconcile(), restMs + 1);
+    const backoffMs = backoffDelayMs(count, restartBackoff, this.#options.random);
+    this.#failures.set(uid, { count, backoffUntilMs: performance.now() + backoffMs });
+    setTimeout(() => this.reconcile(), backoffMs + 1);
   }
 
   async #probe(running: ConsumerProcess): Promise<void> {

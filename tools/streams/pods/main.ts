@@ -103,7 +103,7 @@ const watch = listAndWatch({
 });
 while (!stopping.signal.aborted) {
   consumers.reconcile();
-  problem = await whyUnready();
+  problem = await checkReadiness();
   await new Promise((resolve) => setTimeout(resolve, problem === null ? pollMs : pollMs / 5));
 }
 
@@ -111,10 +111,10 @@ async function makeStream(): Promise<void> {
   const connection = connectKinesis();
   const directory = streamDirectory(connection, { streamName: settings.streamName });
   const wait = { deadlineMs: setupDeadlineMs, signal: stopping.signal };
-  const there = await directory.whenActive(wait);
-  const made = there.ok
-    ? there
-    : await createStream({ connection, directory }, settings.shardsAtFirst, wait);
+  const existing = await directory.whenActive(wait);
+  const made = existing.ok
+    ? existing
+    : await createStream({ connection, directory }, settings.initialShards, wait);
   connection.close();
   if (!made.ok) throw new Error(`stream ${settings.streamName}: ${made.error.message}`);
   log.info('stream_ready', { stream: settings.streamName, shards: made.value.openShardCount });
@@ -130,11 +130,11 @@ async function makeStatefulSet(client: KubeClient): Promise<void> {
     ...call,
   });
   if (found !== null) return;
-  const object = statefulSetObject(settings, settings.replicasAtFirst);
+  const object = statefulSetObject(settings, settings.initialReplicas);
   await client.create(statefulSets, object, { fieldManager, ...call });
 }
 
-async function whyUnready(): Promise<string | null> {
+async function checkReadiness(): Promise<string | null> {
   try {
     const key = { namespace, name: statefulSetName, signal: stopping.signal };
     const found = await findObject(kube, statefulSets, key);

@@ -11,7 +11,7 @@ const view = (change: Partial<PodsView>): PodsView => ({
   pods: [],
   processes: [],
   held: new Set(),
-  restUntilMs: new Map(),
+  backoffUntilMs: new Map(),
   ...change,
 });
 
@@ -58,10 +58,10 @@ describe('planProcesses', () => {
   it('waits after an unexpected exit, but only for that pod', () => {
     const restUntilMs = new Map([['a', 1_000]]);
     const pods = [pod('c-0', 'a'), pod('c-1', 'b')];
-    expect(planProcesses(view({ pods, restUntilMs }), 999)).toEqual([
+    expect(planProcesses(view({ pods, backoffUntilMs: restUntilMs }), 999)).toEqual([
       { kind: 'start', pod: 'c-1', uid: 'b' },
     ]);
-    expect(planProcesses(view({ pods, restUntilMs }), 1_000)).toHaveLength(2);
+    expect(planProcesses(view({ pods, backoffUntilMs: restUntilMs }), 1_000)).toHaveLength(2);
   });
 
   it('stops its own process if the user runs the consumer in a terminal', () => {

@@ -22,7 +22,7 @@ export type PodsView = {
   /** Pods whose consumer a user runs in a terminal. */
   readonly held: ReadonlySet<string>;
   /** When a process that exited by itself may restart, by the pod's UID. Monotonic milliseconds. */
-  readonly restUntilMs: ReadonlyMap<string, number>;
+  readonly backoffUntilMs: ReadonlyMap<string, number>;
 };
 
 export type ProcessAction =
@@ -48,8 +48,8 @@ export function planProcesses(view: PodsView, nowMs: number): readonly ProcessAc
     }
   }
   for (const { isDeleting, name, uid } of view.pods) {
-    const rests = (view.restUntilMs.get(uid) ?? 0) > nowMs;
-    if (isDeleting || rests || view.held.has(name) || processes.has(name)) continue;
+    const isBackingOff = (view.backoffUntilMs.get(uid) ?? 0) > nowMs;
+    if (isDeleting || isBackingOff || view.held.has(name) || processes.has(name)) continue;
     actions.push({ kind: 'start', pod: name, uid });
   }
   return actions.sort((a, b) => (a.pod < b.pod ? -1 : a.pod > b.pod ? 1 : 0));

@@ -2,7 +2,7 @@
 import { PutRecordsCommand, type PutRecordsRequestEntry } from '@aws-sdk/client-kinesis';
 import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import {
-  callRepeatedly,
+  callWithRetries,
   type KinesisConnection,
   type KinesisFailure,
   systemTiming,
@@ -16,7 +16,7 @@ export type BatchReport = {
 /** Throttling ends within seconds. A reshard takes slightly longer. */
 const batchDeadlineMs = 60_000;
 const attemptTimeoutMs = 10_000;
-const repeatDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
+const retryDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 /**
  * If a call gets no answer, it is repeated as a whole. Its records may then be in the stream twice,
@@ -35,7 +35,7 @@ export async function putBatch(
   for (let rounds = 1; ; rounds += 1) {
     const deadlineMs = endMs - timing.clock.monotonicMs();
     const command = new PutRecordsCommand({ StreamName: streamName, Records: waiting });
-    const response = await callRepeatedly((how) => client.send(command, how), {
+    const response = await callWithRetries((sendOptions) => client.send(command, sendOptions), {
       attemptTimeoutMs,
       deadlineMs,
       signal,
@@ -47,7 +47,7 @@ export async function putBatch(
     if (failed.length === 0) return ok({ repeated });
     repeated += failed.length;
     waiting = failed;
-    const pauseMs = fullJitterMs(rounds, repeatDelays, timing.random);
+    const pauseMs = fullJitterMs(rounds, retryDelays, timing.random);
     if (timing.clock.monotonicMs() + pauseMs > endMs) {
       const reason = results.find(({ ErrorCode }) => ErrorCode !== undefined)?.ErrorCode;
       const message = `${failed.length} records refused for ${batchDeadlineMs} ms: ${reason}`;

@@ -21,13 +21,16 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 
 /** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
 function getAuditTarget(request: FastifyRequest): string {
-  const fromPath = textMember(request.params, 'id');
+  const fromPath = getStringProperty(request.params, 'id');
   return (
-    fromPath ?? textMember(request.body, 'identifier') ?? textMember(request.body, 'key') ?? ''
+    fromPath ??
+    getStringProperty(request.body, 'identifier') ??
+    getStringProperty(request.body, 'key') ??
+    ''
   );
 }
 
-function textMember(value: unknown, name: string): string | null {
+function getStringProperty(value: unknown, name: string): string | null {
   if (value === null || typeof value !== 'object') return null;
   const member: unknown = Object.entries(value).find(([key]) => key === name)?.[1];
   return typeof member === 'string' ? member : null;

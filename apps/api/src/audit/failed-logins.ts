@@ -34,14 +34,14 @@ export function createFailedLogins(options: {
       }
       options.log.warn('login_failed', {
         remote_address: remoteAddress,
-        claimed_user: harmless(claimedUser),
-        reason: harmless(reason),
+        claimed_user: sanitize(claimedUser),
+        reason: sanitize(reason),
       });
     },
   };
 }
 
 /** Text from the client, without characters that could hide or change lines in a terminal. */
-function harmless(text: string): string {
+function sanitize(text: string): string {
   return text.slice(0, userIdLengthMax).replaceAll(/[^ -~]/g, '?');
 }

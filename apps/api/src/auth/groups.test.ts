@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { groupLengthMax, groupsMax, groupsOfToken } from './groups.ts';
+import { getTokenGroups, groupLengthMax, groupsMax } from './groups.ts';
 
 it.each([
   [
@@ -10,18 +10,20 @@ it.each([
   [{ a: true }, []],
   [undefined, []],
 ])('reads the claim %j', (claim, groups) => {
-  expect(groupsOfToken(claim, {})).toEqual({ groups, groupsOmitted: false });
+  expect(getTokenGroups(claim, {})).toEqual({ groups, groupsOmitted: false });
 });
 
 it("notices Entra ID's overage", () => {
-  expect(groupsOfToken(undefined, { _claim_names: { groups: 'src1' } }).groupsOmitted).toBe(true);
-  expect(groupsOfToken(undefined, { hasgroups: true }).groupsOmitted).toBe(true);
-  expect(groupsOfToken(undefined, { _claim_names: { address: 'src1' } }).groupsOmitted).toBe(false);
+  expect(getTokenGroups(undefined, { _claim_names: { groups: 'src1' } }).groupsOmitted).toBe(true);
+  expect(getTokenGroups(undefined, { hasgroups: true }).groupsOmitted).toBe(true);
+  expect(getTokenGroups(undefined, { _claim_names: { address: 'src1' } }).groupsOmitted).toBe(
+    false,
+  );
 });
 
 it('leaves out what exceeds the limits, and says so', () => {
   const many = Array.from({ length: groupsMax + 1 }, (_, index) => `group-${index}`);
-  expect(groupsOfToken(many, {})).toEqual({ groups: many.slice(0, -1), groupsOmitted: true });
+  expect(getTokenGroups(many, {})).toEqual({ groups: many.slice(0, -1), groupsOmitted: true });
   const long = 'x'.repeat(groupLengthMax + 1);
-  expect(groupsOfToken([long, 'a'], {})).toEqual({ groups: ['a'], groupsOmitted: true });
+  expect(getTokenGroups([long, 'a'], {})).toEqual({ groups: ['a'], groupsOmitted: true });
 });

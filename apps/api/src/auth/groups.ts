@@ -12,16 +12,16 @@ export const groupLengthMax = 512;
 export const noGroups: Groups = { groups: [], groupsOmitted: false };
 
 /** Leaves out what exceeds the limits. That is safe, because groups only give access. */
-export function boundedGroups(names: readonly string[]): Groups {
+export function limitGroups(names: readonly string[]): Groups {
   const distinct = [...new Set(names)].filter((name) => name !== '');
   const groups = distinct.filter((name) => name.length <= groupLengthMax).slice(0, groupsMax);
   return { groups, groupsOmitted: groups.length < distinct.length };
 }
 
 /** @param claim a list of groups, or one group, whose name can contain spaces */
-export function groupsOfToken(claim: unknown, payload: Readonly<Record<string, unknown>>): Groups {
+export function getTokenGroups(claim: unknown, payload: Readonly<Record<string, unknown>>): Groups {
   const names: readonly unknown[] = Array.isArray(claim) ? claim : [claim];
-  const { groups, groupsOmitted } = boundedGroups(names.filter((name) => typeof name === 'string'));
+  const { groups, groupsOmitted } = limitGroups(names.filter((name) => typeof name === 'string'));
   return { groups, groupsOmitted: groupsOmitted || hasOverage(payload) };
 }
 

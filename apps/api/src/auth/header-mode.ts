@@ -8,10 +8,10 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { type Authenticate, getClientAddress, type Identity, parseUserId } from '../http/caller.ts';
 import { createHostCheck } from './allowed-hosts.ts';
-import { boundedGroups, groupLengthMax, groupsMax, noGroups } from './groups.ts';
+import { groupLengthMax, groupsMax, limitGroups, noGroups } from './groups.ts';
 import { type RoleSettings, resolveRole } from './roles.ts';
 import {
-  createPeerJudge,
+  createPeerClassifier,
   proxySecretHeader,
   type Trust,
   type TrustRules,
@@ -30,11 +30,14 @@ type HeaderModeOptions = TrustRules &
 const groupsValidMs = 3_600_000;
 
 export function createHeaderMode(options: HeaderModeOptions): Authenticate {
-  const judge = createPeerJudge(options);
+  const classifyPeer = createPeerClassifier(options);
   const isAllowedHost = createHostCheck(options.allowedHosts);
   const readsRoles = options.adminRole !== null || options.viewerRole !== null;
   return (request: FastifyRequest): Identity => {
-    const trust = judge(request.socket.remoteAddress ?? '', header(request, proxySecretHeader));
+    const trust = classifyPeer(
+      request.socket.remoteAddress ?? '',
+      getHeader(request, proxySecretHeader),
+    );
     const userId = claimedUser(request);
     if (userId === '') {
       throw new WindlassError('unauthenticated', 'The header X-User-ID is missing or empty.');
@@ -73,10 +76,10 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
 export function createAnyNameCheck(
   options: TrustRules & Pick<HeaderModeOptions, 'allowedHosts'>,
 ): (request: FastifyRequest) => boolean {
-  const judge = createPeerJudge(options);
+  const classifyPeer = createPeerClassifier(options);
   const isAllowedHost = createHostCheck(options.allowedHosts);
   return (request) => {
-    const trust = judge(request.socket.remoteAddress ?? '', undefined);
+    const trust = classifyPeer(request.socket.remoteAddress ?? '', undefined);
     if (trust === 'none' || claimedUser(request) !== '') return false;
     return ([trust, 'neighbour'] as const).every(
       (each) => findUntrustedOrigin(each, request.headers, isAllowedHost) === null,
@@ -86,7 +89,7 @@ export function createAnyNameCheck(
 
 /** The user ID in the request, which isn't checked yet. Empty if there is none. */
 export function claimedUser(request: FastifyRequest): string {
-  return header(request, 'x-user-id') ?? '';
+  return getHeader(request, 'x-user-id') ?? '';
 }
 
 const rolesHeader = 'X-User-Roles';
@@ -117,12 +120,9 @@ function findUntrustedOrigin(
     : null;
 }
 
-function parseGroupsHeader(
-  request: FastifyRequest,
-  name: string,
-): ReturnType<typeof boundedGroups> {
+function parseGroupsHeader(request: FastifyRequest, name: string): ReturnType<typeof limitGroups> {
   const { names, rejected } = parseListHeader(request, name);
-  const found = boundedGroups(names);
+  const found = limitGroups(names);
   if (!found.groupsOmitted) return { ...found, groupsOmitted: rejected.length > 0 };
   const message = `must have at most ${groupsMax} groups, of at most ${groupLengthMax} characters each`;
   throw invalidHeaderError(name, 'has too many groups, or one that is too long', message);
@@ -136,7 +136,7 @@ function parseListHeader(request: FastifyRequest, name: string): ReturnType<type
     throw invalidHeaderError(name, 'was sent more than once', message);
   }
   // Node.js reads headers as Latin-1, but proxies send names in UTF-8.
-  const text = Buffer.from(header(request, lowerName) ?? '', 'latin1').toString('utf8');
+  const text = Buffer.from(getHeader(request, lowerName) ?? '', 'latin1').toString('utf8');
   return parseNameList(text);
 }
 
@@ -146,7 +146,7 @@ function invalidHeaderError(name: string, problem: string, message: string): Win
   });
 }
 
-function header(request: FastifyRequest, name: string): string | undefined {
+function getHeader(request: FastifyRequest, name: string): string | undefined {
   const value = request.headers[name];
   return Array.isArray(value) ? value[0] : value;
 }

@@ -14,7 +14,7 @@ import {
   jwtVerify,
 } from 'jose';
 import { type Authenticate, getClientAddress, type Identity, parseUserId } from '../http/caller.ts';
-import { groupsOfToken } from './groups.ts';
+import { getTokenGroups } from './groups.ts';
 import { type RoleSettings, resolveRole } from './roles.ts';
 import { tokenTypeProblem } from './token-type.ts';
 
@@ -74,7 +74,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
       tokenTypeProblem(protectedHeader, payload, options.idTokensAllowed) ??
       emailProblem(payload, options);
     if (problem !== null) throw new WindlassError('unauthenticated', problem);
-    const userId = claimAt(payload, options.userClaim);
+    const userId = getClaim(payload, options.userClaim);
     const parsed = typeof userId === 'string' ? parseUserId(userId) : null;
     if (parsed === null || !parsed.ok) {
       throw new WindlassError(
@@ -82,16 +82,16 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
         `The token's claim ${options.userClaim} is not a valid user ID.`,
       );
     }
-    const groups = payload[options.groupsClaim] ?? claimAt(payload, options.groupsClaim);
+    const groups = payload[options.groupsClaim] ?? getClaim(payload, options.groupsClaim);
     // A single group is one name, so "Shop admin" must not give the role "admin".
     const areGroups = options.rolesClaim === options.groupsClaim;
-    const roles = parseRoles(areGroups ? [groups].flat() : claimAt(payload, options.rolesClaim));
+    const roles = parseRoles(areGroups ? [groups].flat() : getClaim(payload, options.rolesClaim));
     return {
       userId: parsed.value,
       role: resolveRole(options, parsed.value, roles),
       remoteAddress: getClientAddress(request),
       expiresAtMs: payload.exp === undefined ? null : payload.exp * 1000,
-      ...groupsOfToken(groups, payload),
+      ...getTokenGroups(groups, payload),
     };
   };
 
@@ -113,7 +113,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
 /** The user ID in the request's token, which isn't checked. Empty if there is none. */
 export function claimedTokenUser({ headers }: FastifyRequest, userClaim: string): string {
   try {
-    const userId = claimAt(decodeJwt(bearerToken(headers.authorization) ?? ''), userClaim);
+    const userId = getClaim(decodeJwt(bearerToken(headers.authorization) ?? ''), userClaim);
     return typeof userId === 'string' ? userId : '';
   } catch {
     return '';
@@ -126,7 +126,7 @@ export function emailProblem(
   { userClaim, emailVerifiedRequired }: Pick<JwtModeOptions, 'userClaim' | 'emailVerifiedRequired'>,
 ): string | null {
   if (userClaim.split('.').at(-1) !== 'email') return null;
-  const verified = claimAt(payload, `${userClaim}_verified`) ?? payload['email_verified'];
+  const verified = getClaim(payload, `${userClaim}_verified`) ?? payload['email_verified'];
   // Amazon Cognito sends a string.
   if (verified === true || verified === 'true') return null;
   if (verified !== undefined) return "The provider has not verified the token's e-mail address.";
@@ -160,7 +160,7 @@ function bearerToken(header: string | undefined): string | null {
   return /^Bearer +([\w~+/.=-]+) *$/i.exec(header ?? '')?.[1] ?? null;
 }
 
-function claimAt(payload: JWTPayload, path: string): unknown {
+function getClaim(payload: JWTPayload, path: string): unknown {
   let value: unknown = payload;
   for (const name of path.split('.')) {
     if (value === null || typeof value !== 'object') return undefined;

@@ -1,42 +1,45 @@
 import { describe, expect, it } from 'vitest';
-import { createPeerJudge, isAddressRange, isLoopback } from './trusted-proxies.ts';
+import { createPeerClassifier, isAddressRange, isLoopback } from './trusted-proxies.ts';
 
-const nobody = { proxies: [], sharedSecret: null, loopbackOnly: false };
+const noProxies = { proxies: [], sharedSecret: null, loopbackOnly: false };
 
 describe('peers', () => {
   it('are trusted inside the configured ranges, even if IPv4 addresses are mapped to IPv6', () => {
-    const judge = createPeerJudge({ ...nobody, proxies: ['10.1.0.0/16', 'fd00::/8', '192.0.2.7'] });
+    const classifyPeer = createPeerClassifier({
+      ...noProxies,
+      proxies: ['10.1.0.0/16', 'fd00::/8', '192.0.2.7'],
+    });
     for (const peer of ['10.1.2.3', '::ffff:10.1.2.3', 'fd12::1', '192.0.2.7']) {
-      expect({ peer, trust: judge(peer, undefined) }).toEqual({ peer, trust: 'address' });
+      expect({ peer, trust: classifyPeer(peer, undefined) }).toEqual({ peer, trust: 'address' });
     }
     for (const peer of ['192.0.2.8', '10.2.0.1', '127.0.0.1', '']) {
-      expect({ peer, trust: judge(peer, undefined) }).toEqual({ peer, trust: 'none' });
+      expect({ peer, trust: classifyPeer(peer, undefined) }).toEqual({ peer, trust: 'none' });
     }
   });
 
   it('are trusted from any address with the exact shared secret', () => {
     const sharedSecret = 'correct horse battery';
-    const judge = createPeerJudge({ ...nobody, sharedSecret });
-    expect(judge('203.0.113.9', sharedSecret)).toBe('secret');
+    const classifyPeer = createPeerClassifier({ ...noProxies, sharedSecret });
+    expect(classifyPeer('203.0.113.9', sharedSecret)).toBe('secret');
     // With a rule, a local process is no longer trusted.
     for (const shown of ['correct horse batterz', '', undefined]) {
-      expect({ shown, trust: judge('127.0.0.1', shown) }).toEqual({ shown, trust: 'none' });
+      expect({ shown, trust: classifyPeer('127.0.0.1', shown) }).toEqual({ shown, trust: 'none' });
     }
-    const both = createPeerJudge({ ...nobody, sharedSecret, proxies: ['10.0.0.1'] });
+    const both = createPeerClassifier({ ...noProxies, sharedSecret, proxies: ['10.0.0.1'] });
     expect(both('10.0.0.1', sharedSecret)).toBe('secret');
     expect(both('10.0.0.1', undefined)).toBe('address');
   });
 
   it('on loopback are neighbours if nothing is configured', () => {
-    const judge = createPeerJudge({ ...nobody, loopbackOnly: true });
+    const classifyPeer = createPeerClassifier({ ...noProxies, loopbackOnly: true });
     for (const peer of ['127.0.0.1', '::1', '::ffff:127.0.0.1']) {
-      expect({ peer, trust: judge(peer, undefined) }).toEqual({ peer, trust: 'neighbour' });
+      expect({ peer, trust: classifyPeer(peer, undefined) }).toEqual({ peer, trust: 'neighbour' });
     }
-    expect(judge('192.0.2.1', undefined)).toBe('none');
+    expect(classifyPeer('192.0.2.1', undefined)).toBe('none');
   });
 
   it('are never trusted if nothing is configured and other machines have access', () => {
-    expect(createPeerJudge(nobody)('127.0.0.1', undefined)).toBe('none');
+    expect(createPeerClassifier(noProxies)('127.0.0.1', undefined)).toBe('none');
   });
 });
 

@@ -26,15 +26,15 @@ export type TrustRules = {
  */
 export type Trust = 'secret' | 'address' | 'neighbour' | 'none';
 
-type JudgePeer = (peerAddress: string, shownSecret: string | undefined) => Trust;
+type ClassifyPeer = (peerAddress: string, presentedSecret: string | undefined) => Trust;
 
-export function createPeerJudge(rules: TrustRules): JudgePeer {
+export function createPeerClassifier(rules: TrustRules): ClassifyPeer {
   const ranges = rules.proxies.map(parseRange);
   const trustsNeighbours = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
-  return (peerAddress, shownSecret) => {
+  return (peerAddress, presentedSecret) => {
     const secret = rules.sharedSecret;
     // Digests have the same length, so the comparison always takes the same time.
-    if (secret !== null && timingSafeEqual(digest(shownSecret ?? ''), digest(secret))) {
+    if (secret !== null && timingSafeEqual(digest(presentedSecret ?? ''), digest(secret))) {
       return 'secret';
     }
     if (isInside(peerAddress, ranges)) return 'address';

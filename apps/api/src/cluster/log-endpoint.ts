@@ -96,7 +96,7 @@ export async function sendLogs(
   if (targets.length === 0) {
     throw new WindlassError('not-found', 'There is no such pod or container.');
   }
-  const read = { kube, namespace, targets, options, namesPods: allPods };
+  const read = { kube, namespace, targets, options, prefixWithPod: allPods };
   const { caller } = reply.request;
   const body = follow
     ? await streams.open({ caller, read, isVisible, signal: whenClosed(reply) })

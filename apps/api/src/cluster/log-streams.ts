@@ -11,7 +11,7 @@ import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { heartbeatFrame } from '../events/frames.ts';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { createPlaces } from '../http/places.ts';
+import { createSlots } from '../http/places.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
 
@@ -58,19 +58,19 @@ type LogStreamOptions = {
 };
 
 export function createLogStreams(options: LogStreamOptions): LogStreams {
-  const places = createPlaces(logStreamLimits);
+  const slots = createSlots(logStreamLimits);
   return {
     open: async (follow) => {
       const { caller, read } = follow;
-      const place = places.take(caller.userId);
-      if (!place.ok) throw tooMany(place.error);
+      const slot = slots.take(caller.userId);
+      if (!slot.ok) throw tooManyStreamsError(slot.error);
       const output = createOutput(follow.signal);
-      output.stream.once('close', place.value);
+      output.stream.once('close', slot.value);
       const fail = (error: unknown) => {
         options.log.warn('log_stream_failed', { user_id: caller.userId, error });
         output.end('unavailable');
       };
-      endInTime(output, caller, options);
+      scheduleEnd(output, caller, options);
       const logs = read.targets.map((target) => ({
         target,
         opened: followLog(read, target, output.ended),
@@ -89,7 +89,7 @@ export function createLogStreams(options: LogStreamOptions): LogStreams {
   };
 }
 
-function tooMany(whose: 'user' | 'process'): WindlassError {
+function tooManyStreamsError(whose: 'user' | 'process'): WindlassError {
   const detail =
     whose === 'user'
       ? `You already follow ${logStreamLimits.perUserMax} logs. Close one of them.`
@@ -134,7 +134,7 @@ function createOutput(left: AbortSignal): Output {
 }
 
 /** Sends heartbeats until the time is over, the token expires, or the process stops. */
-function endInTime(output: Output, caller: Caller, options: LogStreamOptions): void {
+function scheduleEnd(output: Output, caller: Caller, options: LogStreamOptions): void {
   const { stream } = output;
   const tokenMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
   const limit = setTimeout(

@@ -126,7 +126,7 @@ function createLogRead(names: readonly string[], kube: Partial<KubeClient>): Log
     previous: false,
     absence: null,
   }));
-  return { kube: kube as KubeClient, namespace: 'shop', targets, options: {}, namesPods: true };
+  return { kube: kube as KubeClient, namespace: 'shop', targets, options: {}, prefixWithPod: true };
 }
 
 it('names the pod in each line, and only fails if all pods do', async () => {

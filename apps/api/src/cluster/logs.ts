@@ -21,7 +21,7 @@ export type LogRead = {
   readonly targets: readonly LogTarget[];
   readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'>;
   /** Whether each line begins with its pod. */
-  readonly namesPods: boolean;
+  readonly prefixWithPod: boolean;
 };
 
 /** One pod after the other. Only fails if no log can be read. */
@@ -35,7 +35,7 @@ export async function readLogs(read: LogRead): Promise<string> {
   if (logs.every(({ log }) => log instanceof WindlassError)) throw logs[0]?.log;
   const texts = logs.map(({ target, log }) => {
     const text = typeof log === 'string' ? log : `windlass: ${log.detail}`;
-    if (!read.namesPods || text === '') return text;
+    if (!read.prefixWithPod || text === '') return text;
     return `${splitLines(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
   });
   return texts.join('');
@@ -90,9 +90,13 @@ function toLogOptions({ namespace, options }: LogRead, { pod, container, previou
 }
 
 /** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
-function splitLines({ namesPods }: LogRead, { pod }: LogTarget, text: string): readonly string[] {
+function splitLines(
+  { prefixWithPod }: LogRead,
+  { pod }: LogTarget,
+  text: string,
+): readonly string[] {
   const lines = text.replace(/\r$/, '').split(/\r\n|\r|\n/);
-  return namesPods ? lines.map((line) => `${pod} ${line}`) : lines;
+  return prefixWithPod ? lines.map((line) => `${pod} ${line}`) : lines;
 }
 
 async function* completeLines(

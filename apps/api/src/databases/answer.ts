@@ -8,13 +8,13 @@ import { getErrorCode } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { toScope } from '../http/caller.ts';
 import { toRelativeUrl } from '../http/relative-url.ts';
-import type { WaitPlace, WaitPlaces } from '../http/wait-places.ts';
+import type { WaitSlot, WaitSlots } from '../http/wait-places.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { toRejectionError } from './refusals.ts';
 import { databaseTag, presentDatabase } from './schemas/database.ts';
 import { presentOperation } from './schemas/operation.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
-import { nullInOutage, waitForOperation, waitForOperations } from './wait-for-operation.ts';
+import { nullIfUnavailable, waitForOperation, waitForOperations } from './wait-for-operation.ts';
 
 export const databasesPath = '/api/v1/databases';
 export const operationsPath = '/api/v1/operations';
@@ -41,12 +41,12 @@ export async function sendAccepted(
   const { kind } = outcome;
   if (kind === 'accepted') deps.onCommitted(outcome.database.name);
   const operation = await waitForOperation(deps.databases, request, outcome.operation, query, () =>
-    placeFor(deps.waits, request.caller.userId),
+    tryReserve(deps.waits, request.caller.userId),
   );
   const scope = toScope(request.caller);
   const isOld = operation !== outcome.operation;
   const now = isOld
-    ? await nullInOutage(deps.databases.getDatabase(scope, operation.databaseId))
+    ? await nullIfUnavailable(deps.databases.getDatabase(scope, operation.databaseId))
     : null;
   if (operation.endedAt === null) reply.header('retry-after', retryAfterSeconds);
   return reply
@@ -68,9 +68,10 @@ export async function sendPut(
   if (kind === 'accepted') deps.onCommitted(database.name);
   const before = [...earlier, ...added];
   const operations = await waitForOperations(deps.databases, request, before, query, () =>
-    placeFor(deps.waits, request.caller.userId),
+    tryReserve(deps.waits, request.caller.userId),
   );
-  const read = () => nullInOutage(deps.databases.getDatabase(toScope(request.caller), database.id));
+  const read = () =>
+    nullIfUnavailable(deps.databases.getDatabase(toScope(request.caller), database.id));
   const current = (operations === before ? null : await read()) ?? database;
   if (operations.some(({ endedAt }) => endedAt === null)) {
     reply.header('retry-after', retryAfterSeconds);
@@ -85,7 +86,7 @@ export async function sendPut(
 }
 
 /** Null if too many clients wait. The change is already accepted, so it can't be refused now. */
-function placeFor(waits: WaitPlaces, userId: string): WaitPlace | null {
+function tryReserve(waits: WaitSlots, userId: string): WaitSlot | null {
   try {
     return waits.reserve(userId);
   } catch (error) {

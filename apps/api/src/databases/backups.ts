@@ -1,5 +1,5 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
-import { type Backup, type BackupDriver, driverFor, nextRun } from '@windlass/database-model';
+import { type Backup, type BackupDriver, getDriver, nextRun } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
@@ -7,7 +7,7 @@ import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
 
 /** @throws WindlassError if Windlass can't make backups with the database's operator */
 export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {
-  const backups = operator === null ? null : driverFor(engine, operator).backups;
+  const backups = operator === null ? null : getDriver(engine, operator).backups;
   if (backups !== null) return backups;
   const reason =
     operator === null

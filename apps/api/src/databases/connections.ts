@@ -1,12 +1,12 @@
 /** How to connect to databases, for the `env` of deployments. app.ts passes this to deployments. */
-import { type ConnectionInfo, driverFor } from '@windlass/database-model';
+import { type ConnectionInfo, getDriver } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope } from '@windlass/postgres';
 
 type Connection = ConnectionInfo & { readonly namespace: string };
 
 /** Databases outside the scope are left out. Null: it has no operator yet, which decides the address. */
-export async function connectionsOfDatabases(
+export async function readConnections(
   databases: Pick<DatabaseStore, 'getDatabase'>,
   scope: Scope,
   names: readonly string[],
@@ -19,7 +19,7 @@ export async function connectionsOfDatabases(
     const { engine, operator, namespace } = database;
     connections.set(
       name,
-      operator && { ...driverFor(engine, operator).connection(database), namespace },
+      operator && { ...getDriver(engine, operator).connection(database), namespace },
     );
   }
   return connections;

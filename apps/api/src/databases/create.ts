@@ -4,13 +4,13 @@ import {
   type BackupReference,
   checkChange,
   type DatabaseSpec,
+  defaultSpec,
   newestVersion,
   OperationType,
   reservedNames,
   resolveVersion,
   type SpecChange,
   toResourceName,
-  usualSpec,
   versionAt,
   versionProblem,
 } from '@windlass/database-model';
@@ -62,7 +62,7 @@ export async function prepareCreation(
   const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(request.caller, namespace));
-  if (rejection !== null && !(await hasKeptData(deps, request, body.name, namespace))) {
+  if (rejection !== null && !(await hasRetainedData(deps, request, body.name, namespace))) {
     throw rejection;
   }
   await requireNoUnknownObject(deps, body.name, namespace);
@@ -92,17 +92,17 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
 }
 
 /** A deleted database can be created again in its namespace, even if that is no longer allowed. */
-async function hasKeptData(
+async function hasRetainedData(
   { databases }: DatabaseDeps,
   { caller }: FastifyRequest,
   name: string,
   namespace: string,
 ): Promise<boolean> {
-  const former = await databases.lastDatabase(toScope(caller), name);
+  const former = await databases.getLastDatabase(toScope(caller), name);
   return former?.status === DatabaseStatus.Deleted && former.namespace === namespace;
 }
 
-type Source = {
+type RestoreSource = {
   readonly database: DatabaseRecord;
   readonly backup: BackupReference;
   /** The version from which the backup was made; null if it isn't known. */
@@ -117,7 +117,7 @@ async function findSource(
   deps: DatabaseDeps,
   request: FastifyRequest,
   { restore, engine, namespace }: CreateDatabaseBody,
-): Promise<Source | null> {
+): Promise<RestoreSource | null> {
   if (restore === undefined) return null;
   const database = await requireSource(deps, request, restore.database);
   if (database.engine !== engine) {
@@ -145,10 +145,10 @@ async function findSource(
 function buildSpec(
   body: CreateDatabaseBody,
   offer: EngineOffer | null,
-  source: Source | null,
+  source: RestoreSource | null,
 ): DatabaseSpec {
   const version = offer === null ? null : newestVersion(offer.offers);
-  const usual = source?.database.spec ?? { ...usualSpec, version };
+  const usual = source?.database.spec ?? { ...defaultSpec, version };
   return {
     ...usual,
     ...getRequestedFields(body),
@@ -158,14 +158,14 @@ function buildSpec(
 }
 
 export function getRequestedFields(body: CreateDatabaseBody): SpecChange {
-  return Object.fromEntries(Object.entries(body).filter(([field]) => field in usualSpec));
+  return Object.fromEntries(Object.entries(body).filter(([field]) => field in defaultSpec));
 }
 
 function requireValidSpec(
   { name, version }: CreateDatabaseBody,
   spec: DatabaseSpec,
   offer: EngineOffer | null,
-  source: Source | null,
+  source: RestoreSource | null,
 ): void {
   const problems: FieldProblem[] = reservedNames.includes(name)
     ? [{ field: 'name', message: `must not be ${name}, because the API uses this path` }]

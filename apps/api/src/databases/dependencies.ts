@@ -4,7 +4,7 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { NamespaceAdmission } from '../auth/namespaces.ts';
 import type { LogStreams } from '../cluster/log-streams.ts';
-import type { WaitPlaces } from '../http/wait-places.ts';
+import type { WaitSlots } from '../http/wait-places.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;
@@ -12,7 +12,7 @@ export type DatabaseDeps = {
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
-  readonly waits: WaitPlaces;
+  readonly waits: WaitSlots;
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (name: string) => void;

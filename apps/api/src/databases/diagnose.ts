@@ -1,9 +1,9 @@
 /** Says what is wrong with a database. Pure. The store's `listSuspects` must find all of these. */
 import { canonicalJson, formatAge, formatCount, namespaceDeletedReason } from '@windlass/base';
 import {
+  countMissedBackups,
   describeSchedule,
   isCreation,
-  missedBackups,
   missedBackupsMax,
   repairsPerHourMax,
 } from '@windlass/database-model';
@@ -46,7 +46,7 @@ export function diagnoseDatabase(found: DatabaseWithOperations, nowMs: number): 
       : [...failureFindings(context), backupFinding(context), driftFinding(context)]),
   ].filter((finding) => finding !== null);
   const { name, namespace, userId } = database;
-  const stillWorks = first.severity === 'none' ? null : whatWorks(database);
+  const stillWorks = first.severity === 'none' ? null : describeAvailability(database);
   return toDiagnosis({ kind: 'database', name, namespace, userId, stillWorks }, first, others);
 }
 
@@ -61,7 +61,7 @@ export function describeOperation({ type, change, origin }: DatabaseOperation): 
   return origin === 'drift' ? `${what}, to undo a direct edit` : what;
 }
 
-function whatWorks({ health, status, unreadSince }: DatabaseRecord): string | null {
+function describeAvailability({ health, status, unreadSince }: DatabaseRecord): string | null {
   if (status !== 'present' || unreadSince !== null) return null;
   if (health === 'degraded') return 'it still accepts connections';
   return health === 'healthy' ? 'the database is healthy' : null;
@@ -133,8 +133,8 @@ function stuckFinding({ database, operations, nowMs, age }: Context): Finding | 
   const oldest = open.at(-1);
   if (oldest === undefined) return null;
   const since = oldest.startedAt === null ? oldest.createdAt : oldest.deadline;
-  const patienceMs = oldest.startedAt === null ? problemThresholds.waitingMs : 0;
-  if (nowMs - since.getTime() < patienceMs) return null;
+  const gracePeriodMs = oldest.startedAt === null ? problemThresholds.waitingMs : 0;
+  if (nowMs - since.getTime() < gracePeriodMs) return null;
   const what = oldest.startedAt === null ? 'has not started for' : 'is past its deadline by';
   const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;
   const behind = formatCount(open.length - 1, 'operation waits', 'operations wait');
@@ -204,7 +204,7 @@ function backupFinding({ database, operations, age }: Context): Finding | null {
   )?.endedAt;
   const lastBackupAt = made && made > backupsReadAt ? made : database.lastBackupAt;
   const sinceMs = Math.max(backupScheduleSince.getTime(), lastBackupAt?.getTime() ?? 0);
-  const missed = missedBackups({ schedule, sinceMs, nowMs: backupsReadAt.getTime() });
+  const missed = countMissedBackups({ schedule, sinceMs, nowMs: backupsReadAt.getTime() });
   if (missed < missedBackupsMin) return null;
   const last = lastBackupAt === null ? 'at all' : `for ${age(lastBackupAt)}`;
   const count = missed === missedBackupsMax ? `${missed} or more` : missed;
@@ -216,7 +216,7 @@ function backupFinding({ database, operations, age }: Context): Finding | null {
     causes: [`${count} scheduled backups in a row have failed or didn't start`],
     next: [
       { action: 'backups', label: 'backups' },
-      ...(whatWorks(database) === null
+      ...(describeAvailability(database) === null
         ? []
         : [{ action: 'backup', label: 'back up now' } as const]),
       runbook('backups-missing'),

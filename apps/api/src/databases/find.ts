@@ -1,5 +1,5 @@
 /** Finds the database or operation that a call refers to. Those out of the scope are a 404. */
-import { type Driver, driverFor } from '@windlass/database-model';
+import { type Driver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
@@ -23,24 +23,24 @@ export async function requireSource(
   request: FastifyRequest,
   target: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.lastDatabase(toScope(request.caller), target);
+  const database = await databases.getLastDatabase(toScope(request.caller), target);
   if (database === null) throw noDatabase(target);
   return database;
 }
 
-type Found = { readonly database: DatabaseRecord; readonly driver: Driver };
+type RunningDatabase = { readonly database: DatabaseRecord; readonly driver: Driver };
 
 /** @throws WindlassError if there is no such database, or no operator runs it yet */
-export async function findRunning(
+export async function requireRunning(
   deps: DatabaseDeps,
   request: FastifyRequest,
   target: string,
-): Promise<Found> {
+): Promise<RunningDatabase> {
   const database = await requireDatabase(deps, request, target);
   if (database.operator === null) {
     throw new WindlassError('conflict', 'The cluster has no operator for this database yet.');
   }
-  return { database, driver: driverFor(database.engine, database.operator) };
+  return { database, driver: getDriver(database.engine, database.operator) };
 }
 
 export async function requireOperation(

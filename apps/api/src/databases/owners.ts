@@ -4,13 +4,13 @@ import type { DatabaseStore } from '@windlass/database-store';
 import type { Queryable } from '@windlass/postgres/sql';
 
 /** The users whose databases each object may belong to, by its name. Other objects are left out. */
-export async function ownersOfObjects(
-  databases: Pick<DatabaseStore, 'ownersOfResources'>,
+export async function readObjectOwners(
+  databases: Pick<DatabaseStore, 'readResourceOwners'>,
   objectNames: readonly string[],
   transaction?: Queryable,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const resources = new Set(objectNames.flatMap(possibleResourceNames));
-  const owners = await databases.ownersOfResources([...resources], transaction);
+  const owners = await databases.readResourceOwners([...resources], transaction);
   return new Map(
     objectNames.flatMap((name) => {
       const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);

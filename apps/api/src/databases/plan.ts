@@ -3,8 +3,8 @@ import { fail, ok, type Result } from '@windlass/base';
 import {
   checkChange,
   type DatabaseSpec,
-  driverFor,
   drivers,
+  getDriver,
   type Offer,
   OperationType,
   type SpecChange,
@@ -30,7 +30,7 @@ export function plannedDeletion(removesData: boolean): OperationInput['plan'] {
   };
 }
 
-const leaving = 'The database is being deleted, with its data.';
+const beingDeletedMessage = 'The database is being deleted, with its data.';
 
 function deletionConflict(
   { name, status, deletionProtection, engine, operator }: DatabaseRecord,
@@ -38,10 +38,10 @@ function deletionConflict(
 ): string | null {
   if (deletionProtection)
     return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${name}\`.`;
-  if (status === DatabaseStatus.Gone) return leaving;
+  if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';
-  if (operator === null || driverFor(engine, operator).keepData !== null) return null;
+  if (operator === null || getDriver(engine, operator).keepData !== null) return null;
   return (
     `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${name}\` instead. ` +
     `To remove it permanently, run \`windlass db delete ${name} --delete-data\`.`
@@ -84,7 +84,7 @@ export function canRetry(
 
 function findConflict(type: OperationType, database: DatabaseRecord): string | null {
   const { name, status, spec, health } = database;
-  if (status === DatabaseStatus.Gone) return leaving;
+  if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (status !== DatabaseStatus.Present) {
     return `The database is deleted. ${adviseCreateAgain(database)}`;
   }

@@ -34,7 +34,7 @@ export function toRejectionError(outcome: Rejection, name: string): unknown {
       });
     }
     case 'name-taken':
-      return new WindlassError('identifier-taken', nameTaken(outcome.own), {
+      return new WindlassError('identifier-taken', describeNameTaken(outcome.own), {
         fields: [{ field: 'name', message: 'is taken' }],
       });
     case 'busy': {
@@ -71,7 +71,7 @@ export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): 
   return `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\`.`;
 }
 
-function nameTaken(own: DatabaseRecord | null): string {
+function describeNameTaken(own: DatabaseRecord | null): string {
   if (own === null) return 'The name is taken.';
   if (own.status === DatabaseStatus.Present) {
     const present = `The database ${own.name} already exists.`;

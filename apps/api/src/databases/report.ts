@@ -3,14 +3,14 @@ import { formatNumber } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope } from '@windlass/postgres';
 import {
-  countsInWords,
+  formatCounts,
   type JobReports,
   namespaceDeletedState,
   problemThresholds,
 } from '../overview/diagnosis.ts';
 import { describeOperation, diagnoseDatabase } from './diagnose.ts';
 
-export function databaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
+export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {
     report: (scope) => report(store, scope, nowMs()),
     diagnose: async (scope, name) => {
@@ -54,7 +54,7 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
     words,
     count: diagnoses.filter((each) => each.state === state).length,
   }));
-  const words = countsInWords(counted.map((each) => [each.words, each.count])) ?? 'no problems';
+  const words = formatCounts(counted.map((each) => [each.words, each.count])) ?? 'no problems';
   return {
     summary: total === 0 ? 'none' : `${formatNumber(total)} in total, ${words}`,
     counts: { total, ...Object.fromEntries(counted.map(({ key, count }) => [key, count])) },

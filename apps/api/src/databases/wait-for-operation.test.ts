@@ -2,7 +2,7 @@ import type { DatabaseOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { expect, it } from 'vitest';
-import { createWaitPlaces } from '../http/wait-places.ts';
+import { createWaitSlots } from '../http/wait-places.ts';
 import { testCaller } from '../testing/teams.ts';
 import { waitForOperation } from './wait-for-operation.ts';
 
@@ -17,7 +17,7 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
     return finished;
   };
   const { signal } = new AbortController();
-  const waits = createWaitPlaces({
+  const waits = createWaitSlots({
     feed: { listen: () => () => undefined },
     waitsMax: 1,
     timeoutMaxMs: 20_000,

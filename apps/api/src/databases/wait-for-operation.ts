@@ -4,7 +4,7 @@ import { isTransient } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../http/refusals.ts';
-import type { WaitPlace } from '../http/wait-places.ts';
+import type { WaitSlot } from '../http/wait-places.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 /**
@@ -16,7 +16,7 @@ export async function waitForOperation(
   request: FastifyRequest,
   operation: DatabaseOperation,
   query: OperationWaitQuery,
-  reserve: () => WaitPlace | null,
+  reserve: () => WaitSlot | null,
 ): Promise<DatabaseOperation> {
   const [current] = await waitForOperations(databases, request, [operation], query, reserve);
   return current ?? operation;
@@ -28,11 +28,11 @@ export async function waitForOperations(
   { caller, signal }: FastifyRequest,
   operations: readonly DatabaseOperation[],
   { wait, timeoutSeconds = 0 }: OperationWaitQuery,
-  reserve: () => WaitPlace | null,
+  reserve: () => WaitSlot | null,
 ): Promise<readonly DatabaseOperation[]> {
   const first = operations.find(({ endedAt }) => endedAt === null);
-  const place = wait === undefined || first === undefined ? null : reserve();
-  if (first === undefined || place === null) return operations;
+  const slot = wait === undefined || first === undefined ? null : reserve();
+  if (first === undefined || slot === null) return operations;
   const current = [...operations];
   const readAgain = async ({ id }: DatabaseOperation) => {
     const read = await databases.getOperation(getCurrentScope(caller), id);
@@ -42,7 +42,7 @@ export async function waitForOperations(
   const isDone = async () => {
     for (const [index, operation] of current.entries()) {
       if (operation.endedAt !== null) continue;
-      const read = await nullInOutage(readAgain(operation));
+      const read = await nullIfUnavailable(readAgain(operation));
       current[index] = read ?? operation;
       // The others wait behind this one.
       if (read === null || read.endedAt === null) return false;
@@ -50,12 +50,12 @@ export async function waitForOperations(
     return true;
   };
   const { expiresAtMs } = caller;
-  await place.wait({ identifier: first.database, isDone, timeoutSeconds, expiresAtMs, signal });
+  await slot.wait({ identifier: first.database, isDone, timeoutSeconds, expiresAtMs, signal });
   return current;
 }
 
 /** For reads after an operation was accepted. An error would make the client send it again. */
-export function nullInOutage<Value>(read: Promise<Value>): Promise<Value | null> {
+export function nullIfUnavailable<Value>(read: Promise<Value>): Promise<Value | null> {
   return read.catch((error: unknown) => {
     if (isTransient(error)) return null;
     throw error;

@@ -41,7 +41,7 @@ export async function adoptDeployment(
   const managing = await deps.requests.findManaging(toScope(caller), namespace, adopted.name);
   if (managing?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, call, adopted);
-    const change = adoptionAgain(caller, call, read.value, serviceRequest);
+    const change = buildReadoption(caller, call, read.value, serviceRequest);
     return carryOutChange(deps, request, reply, query, change);
   }
   const rejection = managing === null ? null : objectTaken(managing);
@@ -65,7 +65,7 @@ export async function adoptDeployment(
  *
  * @param serviceRequest see `readServiceRequest`
  */
-function adoptionAgain(
+function buildReadoption(
   caller: Caller,
   { identifier, body }: AdoptCall,
   { spec, adopted, isMarked, former }: Adoption,
@@ -87,11 +87,11 @@ function adoptionAgain(
         current.namespace === body.namespace &&
         (current.adopted?.name ?? identifier) === adopted.name;
       if (!isSameName) return fail(identifierTaken(current.id));
-      if (!isLost || current.status === RequestStatus.Created) return fail(notLost(current));
+      if (!isLost || current.status === RequestStatus.Created) return fail(alreadyManaged(current));
       // Without a team, the request's user would get the Deployment, and anybody can send a request for it.
       const owner = former?.userId ?? caller.userId;
       if (caller.teams.findTeam(current.namespace) === null && current.userId !== owner)
-        return fail(heldByOther(current));
+        return fail(heldByAnotherUser(current));
       // The spec may never have been applied, or its Service was deleted with the former Deployment.
       if (serviceRequest !== current.id) return ok({ spec, patch: null });
       // Without these, the next change would delete the objects that we have created.
@@ -102,7 +102,7 @@ function adoptionAgain(
   };
 }
 
-function notLost({ id, identifier, status }: RequestRecord): WindlassError {
+function alreadyManaged({ id, identifier, status }: RequestRecord): WindlassError {
   const detail =
     status === RequestStatus.Created
       ? `Request ${id} for the identifier ${identifier} is still being applied. Wait until it has ended.`
@@ -111,7 +111,7 @@ function notLost({ id, identifier, status }: RequestRecord): WindlassError {
 }
 
 /** Unlike a deletion, an unadoption can't remove the Deployment that the caller wants. */
-function heldByOther({ id, userId }: RequestRecord): WindlassError {
+function heldByAnotherUser({ id, userId }: RequestRecord): WindlassError {
   const detail = `The identifier belongs to request ${id} of the user ${userId}, who would get the Deployment. Unadopt that request first, then try again.`;
   return new WindlassError('identifier-taken', detail, { extra: { request: id } });
 }

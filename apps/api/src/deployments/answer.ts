@@ -35,7 +35,7 @@ export async function respondWithRequest(
     const { status, record } = await produce();
     return sendRequest(reply, status, record);
   }
-  const place = deps.waits.reserve(request.caller.userId);
+  const slot = deps.waits.reserve(request.caller.userId);
   try {
     const { status, record } = await produce();
     const isOwn = status === 202 || query.revision !== undefined;
@@ -52,10 +52,10 @@ export async function respondWithRequest(
       timeoutSeconds,
       signal: request.signal,
     };
-    const finished = await waitForRollout(deps.requests, place, wait);
+    const finished = await waitForRollout(deps.requests, slot, wait);
     return await sendRequest(reply, status, finished.record, finished.waited);
   } finally {
-    place.release();
+    slot.release();
   }
 }
 

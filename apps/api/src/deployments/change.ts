@@ -28,7 +28,7 @@ import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
 import { findRequest } from './find.ts';
 import { invalidChange } from './patched-spec.ts';
-import { ownersSeenBy } from './policy.ts';
+import { classifyOwners } from './policy.ts';
 import { toRejectionError } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
@@ -124,7 +124,7 @@ export function admitChange(
   if (fixed.length > 0) return invalidChange(fixed);
   return deps.admission(spec, current.identifier, {
     ...buildNamespaceContext(caller, current.namespace),
-    databaseOwners: ownersSeenBy(current.userId, owners),
+    databaseOwners: classifyOwners(current.userId, owners),
     present: findPresent(current, patch),
   });
 }

@@ -1,6 +1,6 @@
 import { type KubeClient, KubeError, type KubeObject } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { createPlaces } from '../http/places.ts';
+import { createSlots } from '../http/places.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 
 const rejection = (status: number, reason: string) =>
@@ -44,9 +44,9 @@ it('limits the dry runs of one user that wait for the cluster', async () => {
     get: () => Promise.reject(rejection(404, 'NotFound')),
     create: (_resource: unknown, object: KubeObject) => webhook.promise.then(() => object),
   } as unknown as KubeClient;
-  const places = createPlaces({ max: 2, perUserMax: 1 });
+  const slots = createSlots({ max: 2, perUserMax: 1 });
   const start = (userId: string) =>
-    limitedDryRun(kube, places, { ...input, identity: { ...input.identity, userId } });
+    limitedDryRun(kube, slots, { ...input, identity: { ...input.identity, userId } });
   const first = start('alice');
   expect(() => start('alice')).toThrow('Too many dry runs');
   const other = start('bob');

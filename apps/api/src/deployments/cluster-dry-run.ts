@@ -27,11 +27,11 @@ import {
   toUserLabel,
 } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
-import type { Places } from '../http/places.ts';
+import type { Slots } from '../http/places.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
-type Shown = Omit<DryRun, 'valid' | 'changes'>;
+type ClusterDryRun = Omit<DryRun, 'valid' | 'changes'>;
 
 const obstacleCodes: Readonly<Record<Obstacle, string>> = {
   [Obstacle.Foreign]: 'foreign-object',
@@ -59,17 +59,17 @@ export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
  */
 export function limitedDryRun(
   kube: KubeClient,
-  places: Places,
+  slots: Slots,
   input: DryRunChange,
-): Promise<Shown> {
-  const place = places.take(input.identity.userId);
-  if (place.ok) return dryRun(kube, input).finally(place.value);
+): Promise<ClusterDryRun> {
+  const slot = slots.take(input.identity.userId);
+  if (slot.ok) return dryRun(kube, input).finally(slot.value);
   const detail = 'Too many dry runs are waiting for the cluster.';
   throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
 }
 
 /** The manifests, the problems that the cluster reports, and the diff. */
-export async function dryRun(kube: KubeClient, input: DryRunChange): Promise<Shown> {
+export async function dryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
   for (let attempts = 1; ; attempts += 1) {
     try {
       return await attemptDryRun(kube, input);
@@ -83,7 +83,7 @@ function isOutdated(error: unknown): boolean {
   return error instanceof KubeError && classifyKubeError(error) === 'conflict';
 }
 
-async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Shown> {
+async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
   const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
   const change = { ...input, identity };
   const { spec } = change;
@@ -96,7 +96,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Sho
     ingress: sendsNoSpec ? null : toIngress(spec, identity),
   };
   // Only teams and admins adopt, and they may read the object.
-  if (!identity.adopted && isOthers(state, identity))
+  if (!identity.adopted && isOwnedByAnotherUser(state, identity))
     return { ...manifests, problems: [], diff: [] };
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') {
@@ -119,7 +119,7 @@ async function dryRunCall(
   call: PlannedCall,
   state: DeploymentState,
   identity: DeploymentIdentity,
-): Promise<Pick<Shown, 'problems' | 'diff'>> {
+): Promise<Pick<ClusterDryRun, 'problems' | 'diff'>> {
   const live: Readonly<Record<PlannedKind, object | null>> = {
     Deployment: state.deployment,
     Service: state.service,
@@ -143,7 +143,7 @@ async function dryRunCall(
  * True if the object belongs to another user, because the identifier is taken or was reused. A diff
  * would then show data that the caller may not read.
  */
-function isOthers(
+function isOwnedByAnotherUser(
   { deployment, service, ingress }: DeploymentState,
   { userId }: DeploymentIdentity,
 ): boolean {

@@ -4,11 +4,11 @@ import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-sto
 import {
   type Deployment,
   deployments,
+  formatSelector,
   type KubeClient,
   type KubeObject,
   type Pod,
   type ReplicaSet,
-  selectorText,
 } from '@windlass/kube';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import { eventsOfAll } from '../cluster/events.ts';
@@ -52,7 +52,7 @@ export async function readDeploymentObjects(
   const selected = await listPods(
     kube,
     namespace,
-    selectorText(deployment.spec?.selector),
+    formatSelector(deployment.spec?.selector),
     options,
   );
   const replicaSets = await fromCluster(listReplicaSets(kube, deployment, options));

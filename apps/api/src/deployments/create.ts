@@ -13,7 +13,7 @@ import { respondWithRequest, sendDryRun } from './answer.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreate } from './dry-run.ts';
-import { ownersSeenBy } from './policy.ts';
+import { classifyOwners } from './policy.ts';
 import { identifierTaken, toRejectionError } from './refusals.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
@@ -80,7 +80,7 @@ export async function checkCreation(
   const namespace = body.namespace ?? deps.defaultNamespace;
   const { filled: spec, checkNamespace } = await fillVariables(deps, caller, specOfBody(body));
   const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
-  const databaseOwners = ownersSeenBy(caller.userId, owners);
+  const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     checkNamespace(namespace) ??

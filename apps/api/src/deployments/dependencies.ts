@@ -5,8 +5,8 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { LogStreams } from '../cluster/log-streams.ts';
-import type { Places } from '../http/places.ts';
-import type { WaitPlaces } from '../http/wait-places.ts';
+import type { Slots } from '../http/places.ts';
+import type { WaitSlots } from '../http/wait-places.ts';
 import type { Admission } from './policy.ts';
 
 export type DeploymentDeps = {
@@ -18,8 +18,8 @@ export type DeploymentDeps = {
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
-  readonly waits: WaitPlaces;
-  readonly dryRuns: Places;
+  readonly waits: WaitSlots;
+  readonly dryRuns: Slots;
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;

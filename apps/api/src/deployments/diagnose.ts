@@ -60,11 +60,11 @@ export function diagnoseDeployment(
 function withOpenRevision(health: Finding, { deployment, revisions }: DeploymentStatus): Finding {
   const open = revisions.findLast(({ status }) => status === 'OPEN');
   if (open === undefined || open.operation === 'DELETE' || deployment === null) return health;
-  const cause = `revision ${open.revision} isn't applied yet: ${waitsFor(open)}`;
+  const cause = `revision ${open.revision} isn't applied yet: ${describeDelay(open)}`;
   return { ...health, causes: [...(health.causes ?? []), cause] };
 }
 
-function waitsFor({ error }: ListedRevision): string {
+function describeDelay({ error }: ListedRevision): string {
   return error?.message ?? 'that needs NATS and a worker';
 }
 
@@ -106,10 +106,10 @@ function healthFinding(
     } as const;
     const [newest] = status.revisions;
     if (newest?.status !== 'OPEN' || request.type === 'DELETE') return pending;
-    const causes = [`it isn't applied yet: ${waitsFor(newest)}`];
+    const causes = [`it isn't applied yet: ${describeDelay(newest)}`];
     return { ...pending, causes, next: [runbook('changes-not-applied')] };
   }
-  const found = lastKnownHealth(deployment, status, pods, nowMs, age);
+  const found = checkLastKnownHealth(deployment, status, pods, nowMs, age);
   const { unreadSince } = deployment;
   if (unreadSince === null) return found;
   const unread = `the cluster has not been read for ${age(unreadSince)}`;
@@ -121,7 +121,7 @@ function healthFinding(
   return { severity: 'none', state: 'unknown', since: unreadSince, summary, next };
 }
 
-function lastKnownHealth(
+function checkLastKnownHealth(
   deployment: DeploymentRecord,
   status: DeploymentStatus,
   pods: readonly Pod[] | null,

@@ -16,10 +16,10 @@ type ShapeError = {
   readonly params: Readonly<Record<string, unknown>>;
 };
 
-export function patchedSpec(
+export function applyPatch(
   current: RequestRecord,
   patch: PatchBody,
-  isShapedRight: ShapeCheck,
+  validateSpec: ShapeCheck,
   admit: (change: SpecChange) => WindlassError | null,
 ): Result<SpecChange, WindlassError> {
   const { identifier, namespace, ...changes } = patch;
@@ -29,8 +29,8 @@ export function patchedSpec(
   ];
   if (immutable.length > 0) return fail(invalidChange(immutable));
   const merged = mergeSpec(current.spec, changes);
-  if (!isShapedRight(merged))
-    return fail(invalidChange((isShapedRight.errors ?? []).map(toFieldProblem)));
+  if (!validateSpec(merged))
+    return fail(invalidChange((validateSpec.errors ?? []).map(toFieldProblem)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
   const rejection = admit({ spec, patch: changes });

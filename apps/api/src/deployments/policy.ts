@@ -46,7 +46,7 @@ export function createAdmission(policy: SafetyPolicy): Admission {
  *
  * @param owners from `readDatabaseOwners`
  */
-export function ownersSeenBy(
+export function classifyOwners(
   userId: string,
   owners: ReadonlyMap<string, readonly string[]>,
 ): PolicyContext['databaseOwners'] {

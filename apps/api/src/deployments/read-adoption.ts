@@ -80,10 +80,10 @@ export async function readAdoption(
       )
     : podsSpec;
   // Otherwise, each later change would be refused. What the pods have counts as allowed.
-  const isShapedRight: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
-  if (!isShapedRight(podsSpec)) {
+  const validateSpec: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
+  if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
-    return fail(invalid(detail, (isShapedRight.errors ?? []).map(toFieldProblem)));
+    return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
   const rejection =

@@ -7,7 +7,7 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../cluster/schemas.ts';
 import {
-  countsInWords,
+  formatCounts,
   type JobReports,
   problemsShownMax,
   problemThresholds,
@@ -23,7 +23,7 @@ type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'nowMs'> & {
 /** The pods only add a detail, so /why doesn't wait long for the cluster. */
 const podsDeadlineMs = 500;
 
-export function deploymentReports(deps: Deps): JobReports {
+export function createDeploymentReports(deps: Deps): JobReports {
   const { status, nowMs } = deps;
   return {
     report: (scope) => report(deps, scope),
@@ -63,7 +63,7 @@ async function report({ status, nowMs }: Deps, scope: Scope) {
     stopped: byHealth.Stopped ?? 0,
     unknown: byHealth.Unknown ?? 0,
   };
-  const words = countsInWords(Object.entries(unusual)) ?? 'all healthy';
+  const words = formatCounts(Object.entries(unusual)) ?? 'all healthy';
   return {
     summary: total === 0 ? 'none' : `${formatNumber(total)} in total, ${words}`,
     counts: { total, healthy: byHealth.Healthy ?? 0, ...unusual },

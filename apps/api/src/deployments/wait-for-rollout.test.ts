@@ -3,7 +3,7 @@ import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createActivityFeed } from '../events/activity-feed.ts';
-import { createWaitPlaces } from '../http/wait-places.ts';
+import { createWaitSlots } from '../http/wait-places.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
 import { testCaller } from '../testing/teams.ts';
 import { WaitFor } from './schemas/parameters.ts';
@@ -47,7 +47,7 @@ function waitOn(
   const { signal } = new AbortController();
   const monotonicMs = () => performance.now();
   const timeoutMaxMs = 20_000;
-  const waits = createWaitPlaces({
+  const waits = createWaitSlots({
     feed,
     waitsMax: 1,
     timeoutMaxMs,

@@ -20,7 +20,7 @@ import { isTransient, WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../http/refusals.ts';
-import type { WaitPlace } from '../http/wait-places.ts';
+import type { WaitSlot } from '../http/wait-places.ts';
 import { presentHealth } from './schemas/deployment.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
@@ -51,11 +51,11 @@ type Progress = {
 /** Returns the request as it is after the wait, and why the wait ended. Releases the place. */
 export async function waitForRollout(
   requests: Store,
-  place: WaitPlace,
+  slot: WaitSlot,
   wait: RolloutWait,
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
-  const result = await place.wait({
+  const result = await slot.wait({
     identifier: wait.record.identifier,
     timeoutSeconds: wait.timeoutSeconds,
     expiresAtMs: wait.caller.expiresAtMs,

@@ -56,24 +56,24 @@ export function createActivityFeed(options: {
   let position: string | null = null;
   const stopping = new AbortController();
   let failures = 0;
-  const bell = createBell();
+  const wakeSignal = createWakeSignal();
   const finished = run();
 
   return {
     listen: (listener) => {
       listeners.add(listener);
-      bell.ring();
+      wakeSignal.notify();
       return () => listeners.delete(listener);
     },
     join: (listener, signal) =>
       new Promise((resolve) => {
         joiners.push({ listener, signal, resolve });
-        bell.ring();
+        wakeSignal.notify();
       }),
-    wake: () => bell.ring(),
+    wake: () => wakeSignal.notify(),
     stop: async () => {
       stopping.abort();
-      bell.ring();
+      wakeSignal.notify();
       await finished;
     },
   };
@@ -83,13 +83,13 @@ export function createActivityFeed(options: {
       joiners = joiners.filter(({ signal }) => signal?.aborted !== true);
       if (listeners.size === 0 && joiners.length === 0) {
         position = null;
-        await bell.heard(null);
+        await wakeSignal.wait(null);
         continue;
       }
       try {
         await drain();
         failures = 0;
-        await bell.heard(pollMs);
+        await wakeSignal.wait(pollMs);
         await pause(spacingMs, stopping.signal);
       } catch (error) {
         failures += 1;
@@ -130,17 +130,17 @@ export function createActivityFeed(options: {
 }
 
 /** Wakes a waiting loop. If nothing waits, the next wait returns at once. */
-function createBell() {
-  let rung = false;
+function createWakeSignal() {
+  let notified = false;
   let wakeUp: (() => void) | null = null;
   return {
-    ring: () => {
-      rung = true;
+    notify: () => {
+      notified = true;
       wakeUp?.();
     },
     /** Resolves when `ring` is called, or after the timeout; null: no timeout. */
-    heard: async (timeoutMs: number | null): Promise<void> => {
-      if (!rung) {
+    wait: async (timeoutMs: number | null): Promise<void> => {
+      if (!notified) {
         await new Promise<void>((resolve) => {
           const timer = timeoutMs === null ? null : setTimeout(resolve, timeoutMs);
           wakeUp = () => {
@@ -150,7 +150,7 @@ function createBell() {
         });
         wakeUp = null;
       }
-      rung = false;
+      notified = false;
     },
   };
 }

@@ -17,7 +17,7 @@ import {
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { createPlaces } from '../http/places.ts';
+import { createSlots } from '../http/places.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
 
@@ -65,7 +65,7 @@ type EventStreamOptions = {
 export function createEventStreams(options: EventStreamOptions): EventStreams {
   const { feed, log } = options;
   const open = new Set<PassThrough>();
-  const places = createPlaces({ max: options.streamsMax, perUserMax: options.streamsPerUserMax });
+  const slots = createSlots({ max: options.streamsMax, perUserMax: options.streamsPerUserMax });
   let stopped = false;
   const ended = options.metrics.counter(
     'event_streams_ended_total',
@@ -126,9 +126,9 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
   };
 
   function reserve(userId: string): () => void {
-    const place = places.take(userId);
-    if (place.ok) return place.value;
-    const whose = place.error === 'user' ? 'You have' : 'The server has';
+    const slot = slots.take(userId);
+    if (slot.ok) return slot.value;
+    const whose = slot.error === 'user' ? 'You have' : 'The server has';
     throw new WindlassError('rate-limited', `${whose} too many event streams open.`, {
       retryAfterMs: 5_000,
     });

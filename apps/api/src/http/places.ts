@@ -1,15 +1,12 @@
 /** Limits calls that stay open, such as waits and streams: per user, and for the whole process. */
 import { fail, ok, type Result } from '@windlass/base';
 
-export type Places = {
+export type Slots = {
   /** The function that releases the place, or whose limit is reached. It can be called more than once. */
   readonly take: (userId: string) => Result<() => void, 'user' | 'process'>;
 };
 
-export function createPlaces(limits: {
-  readonly max: number;
-  readonly perUserMax: number;
-}): Places {
+export function createSlots(limits: { readonly max: number; readonly perUserMax: number }): Slots {
   const perUser = new Map<string, number>();
   let taken = 0;
   return {

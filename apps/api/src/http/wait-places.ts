@@ -4,24 +4,24 @@
  */
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { createPlaces } from './places.ts';
+import { createSlots } from './places.ts';
 
 /** The state is checked at least this often, because the feed may have missed something. */
 const pollMs = 1_000;
 /** Pause between checks, so that a busy rollout doesn't cause one query per pod. */
 const spacingMs = 10;
 
-export type WaitPlaces = {
+export type WaitSlots = {
   /**
    * Reserves a place for waiting. Call this before anything is queued, so that a request that can't
    * wait is refused without side effects.
    *
    * @throws WindlassError `rate-limited` if all places are taken, or too many by this user
    */
-  readonly reserve: (userId: string) => WaitPlace;
+  readonly reserve: (userId: string) => WaitSlot;
 };
 
-export type WaitPlace = {
+export type WaitSlot = {
   /** Waits, then releases the place. */
   readonly wait: (options: WaitOptions) => Promise<WaitResult>;
   /** Releases the place without waiting. Can be called more than once. */
@@ -51,7 +51,7 @@ type Feed = {
   ) => () => void;
 };
 
-export function createWaitPlaces(options: {
+export function createWaitSlots(options: {
   readonly feed: Feed;
   readonly waitsMax: number;
   readonly timeoutMaxMs: number;
@@ -59,24 +59,24 @@ export function createWaitPlaces(options: {
   readonly stopping: AbortSignal;
   readonly monotonicMs: () => number;
   readonly nowMs: () => number;
-}): WaitPlaces {
+}): WaitSlots {
   const { feed, monotonicMs } = options;
   /** A single user can't take all places. */
-  const places = createPlaces({
+  const slots = createSlots({
     max: options.waitsMax,
     perUserMax: Math.ceil(options.waitsMax / 4),
   });
 
   return { reserve };
 
-  function reserve(userId: string): WaitPlace {
-    const place = places.take(userId);
-    if (!place.ok) {
+  function reserve(userId: string): WaitSlot {
+    const slot = slots.take(userId);
+    if (!slot.ok) {
       throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
         retryAfterMs: 1_000,
       });
     }
-    const release = place.value;
+    const release = slot.value;
     return { release, wait: (waitOptions) => wait(waitOptions).finally(release) };
   }
 

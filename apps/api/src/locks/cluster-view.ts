@@ -29,7 +29,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly StatusRespons
   const all = statuses
     .filter((status) => !isOff(scope, status))
     .flatMap((status) => (status.leader === undefined ? [status] : [status, status.leader]));
-  const [best] = all.toSorted(byKnowledge);
+  const [best] = all.toSorted(compareFreshness);
   if (best === undefined) {
     const nothing = { leader: null, mayFail: 0, commitIndex: 0, lockCount: 0, waiterCount: 0 };
     return { scope, region, state: 'off', summary: noRegions, ...nothing, nodes: [], regions: [] };
@@ -50,8 +50,8 @@ export function toClusterView(scope: ScopeName, statuses: readonly StatusRespons
     waiterCount: Number(best.waiterCount),
     nodes,
     ...(scope === 'REGIONAL'
-      ? { ...quorumOfNodes(state, nodes, best), regions: [] }
-      : quorumOfRegions(state, best)),
+      ? { ...describeNodeQuorum(state, nodes, best), regions: [] }
+      : describeRegionQuorum(state, best)),
   };
 }
 
@@ -72,7 +72,7 @@ function isOff(scope: ScopeName, { name }: StatusResponse): boolean {
   return scope === 'GLOBAL' && !name.includes('/');
 }
 
-function byKnowledge(left: StatusResponse, right: StatusResponse): number {
+function compareFreshness(left: StatusResponse, right: StatusResponse): number {
   const roles = ['candidate', 'follower', 'leader'];
   return (
     Number(right.term - left.term) ||
@@ -81,7 +81,7 @@ function byKnowledge(left: StatusResponse, right: StatusResponse): number {
   );
 }
 
-type Known = {
+type ClusterFacts = {
   readonly scope: ScopeName;
   readonly region: string;
   readonly all: readonly StatusResponse[];
@@ -91,14 +91,17 @@ type Known = {
   readonly leaderId: bigint;
 };
 
-function listNodes(known: Known): LockNode[] {
+function listNodes(known: ClusterFacts): LockNode[] {
   const isLeader = ({ id }: Member) => Number(id === known.leaderId);
   return known.best.members
     .toSorted((left, right) => isLeader(right) - isLeader(left) || compare(left.name, right.name))
     .map((member) => toLockNode(member, known));
 }
 
-function toLockNode(member: Member, { scope, region, all, best, leaderId }: Known): LockNode {
+function toLockNode(
+  member: Member,
+  { scope, region, all, best, leaderId }: ClusterFacts,
+): LockNode {
   const { id, name, matchIndex } = member;
   const own = all.find(({ memberId }) => memberId === id);
   // Only a leader has match indexes. 0 also means that the node has no data yet.
@@ -124,7 +127,7 @@ function toLockNode(member: Member, { scope, region, all, best, leaderId }: Know
   };
 }
 
-function quorumOfNodes(
+function describeNodeQuorum(
   state: ClusterView['state'],
   nodes: readonly LockNode[],
   best: StatusResponse,
@@ -144,7 +147,7 @@ function quorumOfNodes(
   return { summary: `${count}, ${who} may fail`, mayFail };
 }
 
-function quorumOfRegions(
+function describeRegionQuorum(
   state: ClusterView['state'],
   { members, regions }: StatusResponse,
 ): Pick<ClusterView, 'summary' | 'mayFail' | 'regions'> {
@@ -153,7 +156,7 @@ function quorumOfRegions(
     const unknown = [...names]
       .toSorted(compare)
       .map((name): LockRegion => ({ name, state: 'unknown', summary: 'unknown' }));
-    return { summary: whyUnknown(state, names.size), mayFail: 0, regions: unknown };
+    return { summary: describeUnknownRegions(state, names.size), mayFail: 0, regions: unknown };
   }
   const available = regions.filter((each) => each.available).length;
   const mayFail = Math.max(0, available - getQuorumSize(regions.length));
@@ -173,7 +176,7 @@ function quorumOfRegions(
   };
 }
 
-function whyUnknown(state: ClusterView['state'], regionCount: number): string {
+function describeUnknownRegions(state: ClusterView['state'], regionCount: number): string {
   if (state === 'stopped') return 'stopped: another group would grant the same locks';
   if (state === 'working') return 'the leader has not said which regions answer';
   if (regionCount === 0) return 'the regions do not work together yet';

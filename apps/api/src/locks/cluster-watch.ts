@@ -4,7 +4,7 @@ import { pause, systemClock } from '@windlass/base';
 import type { PartReport } from '../overview/diagnosis.ts';
 import { toClusterView } from './cluster-view.ts';
 import type { LockNodes } from './nodes.ts';
-import { diagnoseCluster, type History, historyWith, reportLocks } from './problems.ts';
+import { diagnoseCluster, type History, reportLocks, updateHistory } from './problems.ts';
 import type { LockCluster, ScopeName } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
@@ -33,7 +33,7 @@ export function watchCluster(
 
   async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
     const view = toClusterView(scope, await nodes.statuses(scope));
-    const history = historyWith(histories.get(scope) ?? null, view, systemClock.nowMs());
+    const history = updateHistory(histories.get(scope) ?? null, view, systemClock.nowMs());
     histories.set(scope, history);
     const readAt = new Date(history.readAtMs).toISOString();
     return { ...view, problems: diagnoseCluster(view, history), readAt };

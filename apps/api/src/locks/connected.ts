@@ -130,7 +130,7 @@ async function diagnose({ nodes, cluster }: Connection, key: string): Promise<Di
   );
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
   const failed = results.find((result) => result.status === 'rejected');
-  if (found.length === 0 && failed !== undefined) throw listFailure(failed.reason);
+  if (found.length === 0 && failed !== undefined) throw toListError(failed.reason);
   return found;
 }
 
@@ -141,7 +141,7 @@ async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Prom
   const page = await nodes
     .call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }))
     .catch((error: unknown) => {
-      throw listFailure(error);
+      throw toListError(error);
     });
   const readAtMs = systemClock.nowMs();
   return {
@@ -180,7 +180,7 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
       calls.forceRelease(message, { deadlineMs: callDeadlineMs, metadata }),
     );
   } catch (error) {
-    const failure = releaseFailure(error, request, locksToken !== null);
+    const failure = toReleaseError(error, request, locksToken !== null);
     const outcome = getErrorCode(failure);
     // ../audit/audit-hook.ts records conflicts, as for all endpoints.
     if (outcome !== 'conflict') {
@@ -205,10 +205,10 @@ async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<voi
       if (!(cause instanceof GrpcError)) throw cause;
       throw new WindlassError('unavailable', `Nothing was released: ${cause.message}`, { cause });
     });
-  if (!valid) throw notHeld(request);
+  if (!valid) throw toNotHeldError(request);
 }
 
-function notHeld({ key, token }: ForceRelease): WindlassError {
+function toNotHeldError({ key, token }: ForceRelease): WindlassError {
   const detail = `Nothing was released: ${key} is not held with token ${token}. That hold has already ended, or the key, scope or token is wrong.`;
   return new WindlassError('conflict', detail);
 }
@@ -222,7 +222,7 @@ async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<
   }
 }
 
-function listFailure(cause: unknown): unknown {
+function toListError(cause: unknown): unknown {
   if (!(cause instanceof GrpcError)) return cause;
   if (cause.message.startsWith('page_token:')) {
     return new WindlassError('invalid-cursor', 'The cursor is not from this list.', {
@@ -233,7 +233,7 @@ function listFailure(cause: unknown): unknown {
   return new WindlassError('unavailable', detail, { cause });
 }
 
-function releaseFailure(cause: unknown, request: ForceRelease, hasToken: boolean): unknown {
+function toReleaseError(cause: unknown, request: ForceRelease, hasToken: boolean): unknown {
   if (!(cause instanceof GrpcError)) return cause;
   const { codeName, message } = cause;
   if (isTransient(cause)) {
@@ -241,7 +241,7 @@ function releaseFailure(cause: unknown, request: ForceRelease, hasToken: boolean
       'The lock manager did not answer. The lock may have been released. It is safe to try again.';
     return new WindlassError('deadline', detail, { cause });
   }
-  if (codeName === 'NOT_FOUND') return notHeld(request);
+  if (codeName === 'NOT_FOUND') return toNotHeldError(request);
   const problem = hasToken ? 'the lock manager rejects LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
   const why =
     codeName === 'PERMISSION_DENIED' || codeName === 'UNAUTHENTICATED'

@@ -32,7 +32,7 @@ function presentHolder(holder: Holder, mode: Lock['mode'], readAtMs: number): Lo
   const { clientName, permits, token } = holder;
   const [minMs, maxMs] = [Number(holder.heldMinMs), Number(holder.heldMaxMs)];
   const sinceIsExact = maxMs > 0 && maxMs - minMs <= exactWithinMs;
-  const heldFor = sinceIsExact ? exactAge(minMs, maxMs) : minimumAge(minMs);
+  const heldFor = sinceIsExact ? formatExactAge(minMs, maxMs) : formatMinimumAge(minMs);
   const who = `${clientName === '' ? 'unnamed client' : clientName} #${token}`;
   return {
     clientName,
@@ -46,13 +46,13 @@ function presentHolder(holder: Holder, mode: Lock['mode'], readAtMs: number): Lo
 }
 
 /** In whole minutes, because seconds would claim too much. */
-function exactAge(minMs: number, maxMs: number): string {
+function formatExactAge(minMs: number, maxMs: number): string {
   if (minMs < minuteMs) return `less than ${Math.ceil(maxMs / minuteMs)} min`;
   return minMs < 2 * minuteMs ? '1 min' : formatAge(minMs);
 }
 
 /** Nodes of older versions send 0. */
-function minimumAge(minMs: number): string | null {
+function formatMinimumAge(minMs: number): string | null {
   return minMs < 1_000 ? null : `at least ${formatAge(minMs)}`;
 }
 

@@ -7,7 +7,7 @@ import { watchCluster } from './cluster-watch.ts';
 import { describeLongestContended } from './contention.ts';
 import { presentLock } from './lock-view.ts';
 import type { LockNodes } from './nodes.ts';
-import { diagnoseCluster, historyWith, reportLocks } from './problems.ts';
+import { diagnoseCluster, reportLocks, updateHistory } from './problems.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
 const minuteMs = 60_000;
@@ -50,7 +50,7 @@ const withEu = (available: boolean) =>
 
 /** The sentences, when the API has seen this state for 14 minutes, since its start. */
 function reported(view: ClusterView) {
-  const history = historyWith(historyWith(null, view, 0), view, 14 * minuteMs);
+  const history = updateHistory(updateHistory(null, view, 0), view, 14 * minuteMs);
   const deps = view.scope === 'GLOBAL' ? view.regions : view.nodes;
   return [
     view.summary,
@@ -143,8 +143,8 @@ describe('the cluster', () => {
   it('knows since when a problem exists, if the API has seen it begin', () => {
     const well = toClusterView('REGIONAL', [withThird(current)]);
     const lost = toClusterView('REGIONAL', [withThird([8_000, false])]);
-    const before = historyWith(historyWith(null, lost, 0), well, 10_000);
-    const history = historyWith(historyWith(before, lost, 20_000), lost, 50_000);
+    const before = updateHistory(updateHistory(null, lost, 0), well, 10_000);
+    const history = updateHistory(updateHistory(before, lost, 20_000), lost, 50_000);
     expect(diagnoseCluster(well, before)).toEqual([]);
     expect(diagnoseCluster(lost, history)).toMatchObject([
       { since: '1970-01-01T00:00:20.000Z', summary: 'lock node has not answered for 30 s' },

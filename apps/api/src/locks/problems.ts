@@ -17,7 +17,11 @@ type Since = { readonly atMs: number; readonly isExact: boolean };
 export type History = { readonly readAtMs: number; readonly since: ReadonlyMap<string, Since> };
 
 /** @param earlier null for the first reading */
-export function historyWith(earlier: History | null, view: ClusterView, readAtMs: number): History {
+export function updateHistory(
+  earlier: History | null,
+  view: ClusterView,
+  readAtMs: number,
+): History {
   const isExact = earlier !== null && readAtMs - earlier.readAtMs <= gapMsMax;
   const keys = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions].map(
     toHistoryKey,
@@ -151,15 +155,15 @@ function diagnoseClusterOutage(view: ClusterView, history: History): Diagnosis {
   };
 }
 
-type Thing = { readonly name: string; readonly state: string };
+type NamedState = { readonly name: string; readonly state: string };
 
-function toHistoryKey({ name, state }: Thing): string {
+function toHistoryKey({ name, state }: NamedState): string {
   return `${name} ${state}`;
 }
 
 /** `duration` is such as ` for 14 min`, and empty if the API has only just seen it. */
-function getStateAge({ readAtMs, since }: History, thing: Thing) {
-  const { atMs, isExact } = since.get(toHistoryKey(thing)) ?? { atMs: readAtMs, isExact: false };
+function getStateAge({ readAtMs, since }: History, subject: NamedState) {
+  const { atMs, isExact } = since.get(toHistoryKey(subject)) ?? { atMs: readAtMs, isExact: false };
   const ageMs = readAtMs - atMs;
   return {
     since: new Date(atMs).toISOString(),

@@ -4,13 +4,13 @@ import { WindlassError } from '@windlass/errors';
 /** The same question is asked at most once in this time. */
 const sharedMs = 2_000;
 /** Different questions in this time. For each page, the leader reads all its keys. */
-const questionsMax = 50;
+const keysMax = 50;
 
 type Call<Value> = { readonly result: Promise<Value>; readonly startMs: number; isOver: boolean };
 
 export type SharedCalls<Value> = {
   /** Rejects with `rate-limited` if there are too many different questions. */
-  readonly get: (question: string, load: () => Promise<Value>) => Promise<Value>;
+  readonly get: (key: string, load: () => Promise<Value>) => Promise<Value>;
   /** After a change. Calls in flight are no longer shared either. */
   readonly clear: () => void;
 };
@@ -18,15 +18,15 @@ export type SharedCalls<Value> = {
 export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls<Value> {
   const calls = new Map<string, Call<Value>>();
   return {
-    get: (question, load) => {
+    get: (key, load) => {
       const nowMs = monotonicMs();
       for (const [each, { isOver, startMs }] of calls) {
         if (isOver && nowMs - startMs >= sharedMs) calls.delete(each);
       }
-      const known = calls.get(question);
+      const known = calls.get(key);
       if (known !== undefined) return known.result;
-      if (calls.size >= questionsMax) {
-        const detail = `More than ${questionsMax} different pages of locks were requested in 2 s.`;
+      if (calls.size >= keysMax) {
+        const detail = `More than ${keysMax} different pages of locks were requested in 2 s.`;
         return Promise.reject(
           new WindlassError('rate-limited', detail, { retryAfterMs: sharedMs }),
         );
@@ -35,7 +35,7 @@ export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls
         call.isOver = true;
       });
       const call: Call<Value> = { result, startMs: nowMs, isOver: false };
-      calls.set(question, call);
+      calls.set(key, call);
       return result;
     },
     clear: () => calls.clear(),

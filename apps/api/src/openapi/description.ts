@@ -1,6 +1,6 @@
 /** The parts of the OpenAPI document that don't come from the routes. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
-import { type ErrorCode, errorEntry, problemMediaType } from '@windlass/errors';
+import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
 
 /** The server can respond with these before or instead of any route. */
@@ -22,7 +22,7 @@ const serverResponses = Object.fromEntries(
   serverErrors.map((code) => [
     code,
     {
-      description: `${code}: ${errorEntry(code).title}.`,
+      description: `${code}: ${getErrorEntry(code).title}.`,
       content: { [problemMediaType]: { schema: { $ref: '#/components/schemas/Problem' } } },
     },
   ]),
@@ -94,7 +94,7 @@ function completeOperations(document: { openapiObject?: object; swaggerObject?: 
   for (const operations of Object.values(paths)) {
     for (const { requestBody, responses } of Object.values(operations)) {
       for (const code of serverErrors) {
-        responses[errorEntry(code).status] ??= { $ref: `#/components/responses/${code}` };
+        responses[getErrorEntry(code).status] ??= { $ref: `#/components/responses/${code}` };
       }
       if (requestBody === undefined) continue;
       const types = Object.values(requestBody.content).flatMap(({ schema }) => schema?.type ?? []);

@@ -60,7 +60,7 @@ export function startMessaging(options: {
   const streams = workerStreams(subjectPrefix, options.streamReplicas);
   const usable = Promise.withResolvers<Bus>();
 
-  const finished = superviseLoop('messaging', goOn, {
+  const finished = superviseLoop('messaging', run, {
     signal: controller.signal,
     log,
     backoff: backoffPolicy,
@@ -91,7 +91,7 @@ export function startMessaging(options: {
     return bus;
   }
 
-  async function goOn(signal: AbortSignal): Promise<void> {
+  async function run(signal: AbortSignal): Promise<void> {
     if (bus === null) {
       bus = await options.connectBus().catch((error: unknown) => {
         connectError = error;

@@ -46,49 +46,49 @@ export function createOutboxRelay(options: {
     ['outcome'],
   );
   let quietUntilMs = 0;
-  let rung = false;
+  let notified = false;
   let wakeUp: (() => void) | null = null;
 
   return {
     wake: () => {
-      rung = true;
+      notified = true;
       wakeUp?.();
     },
     run: async (signal) => {
       let failures = 0;
       /** Rows up to this one were attempted, and some have failed. Newer rows don't wait for them. */
-      let keptUntilId: string | undefined;
+      let skipUntilId: string | undefined;
       let retryAtMs: number | null = null;
       const nextDelayMs = () => {
         failures += 1;
         return backoffDelayMs(failures, backoffPolicy, systemRandom);
       };
       while (!signal.aborted) {
-        rung = false;
+        notified = false;
         // Don't start without a connection. The open transaction would lock rows and delay the
         // activity feed for nothing.
         if (!isConnected(bus)) {
-          await rest(nextDelayMs(), signal, false);
+          await sleep(nextDelayMs(), signal, false);
           continue;
         }
         if (retryAtMs !== null && performance.now() >= retryAtMs) {
-          keptUntilId = undefined;
+          skipUntilId = undefined;
           retryAtMs = null;
         }
-        const { locked, sent, lastId } = await relayBatch(keptUntilId);
+        const { locked, sent, lastId } = await relayBatch(skipUntilId);
         if (sent < locked) {
-          if (failures === 0 && keptUntilId === undefined)
+          if (failures === 0 && skipUntilId === undefined)
             log.warn('outbox_relay_behind', { locked, sent });
-          keptUntilId = lastId;
+          skipUntilId = lastId;
         }
         if (locked === rowsPerBatchMax) {
-          if (sent === 0) await rest(backoffPolicy.initialMs, signal, false);
-        } else if (keptUntilId === undefined) {
+          if (sent === 0) await sleep(backoffPolicy.initialMs, signal, false);
+        } else if (skipUntilId === undefined) {
           failures = 0;
-          await rest(pollMs, signal, true);
+          await sleep(pollMs, signal, true);
         } else {
           retryAtMs ??= performance.now() + nextDelayMs();
-          await rest(Math.max(0, retryAtMs - performance.now()), signal, true);
+          await sleep(Math.max(0, retryAtMs - performance.now()), signal, true);
         }
       }
     },
@@ -111,7 +111,7 @@ export function createOutboxRelay(options: {
   async function publishRow(row: OutboxRow): Promise<boolean> {
     const { id, traceparent } = row;
     try {
-      const wake = wakeFor(row, subjectPrefix);
+      const wake = toWakeMessage(row, subjectPrefix);
       const result = await publish(bus, {
         id,
         traceparent,
@@ -135,8 +135,8 @@ export function createOutboxRelay(options: {
   }
 
   /** Waits for the delay, the abort signal or, with `wakes`, a wake-up since the last round. */
-  async function rest(delayMs: number, signal: AbortSignal, wakes: boolean): Promise<void> {
-    if (signal.aborted || (wakes && rung)) return;
+  async function sleep(delayMs: number, signal: AbortSignal, wakes: boolean): Promise<void> {
+    if (signal.aborted || (wakes && notified)) return;
     await new Promise<void>((resolve) => {
       const done = () => {
         clearTimeout(timer);
@@ -151,7 +151,7 @@ export function createOutboxRelay(options: {
   }
 }
 
-function wakeFor(row: OutboxRow, subjectPrefix: string) {
+function toWakeMessage(row: OutboxRow, subjectPrefix: string) {
   const { kind, identifier } = row;
   switch (kind) {
     case SubjectKind.Deployment:

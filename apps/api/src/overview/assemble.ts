@@ -27,7 +27,7 @@ const currentMsMax = 30_000;
 export function assembleOverview(readings: Readings, nowMs: number): Overview {
   const { parts, changes } = readings;
   const reports = [...parts.values()].flatMap((reading) => reading?.value ?? []);
-  const problems = worstFirst([
+  const problems = sortBySeverity([
     ...listOutages(readings, nowMs),
     ...(readings.warnings ?? []),
     ...[...parts.values()]
@@ -63,7 +63,7 @@ const severities = ['critical', 'warning', 'none'];
  * By severity, then by the harm that it does now. Then the newest, because an old problem is
  * probably known.
  */
-export function worstFirst(diagnoses: readonly Diagnosis[]): Diagnosis[] {
+export function sortBySeverity(diagnoses: readonly Diagnosis[]): Diagnosis[] {
   return diagnoses.toSorted(
     (left, right) => getRank(left) - getRank(right) || getSinceMs(right) - getSinceMs(left),
   );
@@ -97,13 +97,15 @@ function getSinceMs({ since }: Diagnosis): number {
 
 const changesMax = 20;
 /** So that a busy pipeline doesn't hide the one change that caused a problem. */
-const changesPerThingMax = 3;
+const changesPerResourceMax = 3;
 
 /** The newest changes, newest first. */
 export function chooseChanges(changes: readonly Change[]): Change[] {
   const sorted = changes.toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
-  const byThing = Map.groupBy(sorted, ({ kind, name }) => `${kind}/${name}`);
-  const chosen = new Set([...byThing.values()].flatMap((all) => all.slice(0, changesPerThingMax)));
+  const byResource = Map.groupBy(sorted, ({ kind, name }) => `${kind}/${name}`);
+  const chosen = new Set(
+    [...byResource.values()].flatMap((all) => all.slice(0, changesPerResourceMax)),
+  );
   return sorted.filter((change) => chosen.has(change)).slice(0, changesMax);
 }
 

@@ -115,7 +115,7 @@ export type JobReports = {
 };
 
 /** Such as `1 degraded, 3 rolling`. Null if all counts are 0. */
-export function countsInWords(counts: readonly (readonly [string, number])[]): string | null {
+export function formatCounts(counts: readonly (readonly [string, number])[]): string | null {
   const found = counts.filter(([, count]) => count > 0);
   return found.map(([words, count]) => `${formatNumber(count)} ${words}`).join(', ') || null;
 }

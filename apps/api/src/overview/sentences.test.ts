@@ -1,5 +1,5 @@
 /** The sentences for each kind of problem. overview.integration.test.ts checks how they are found. */
-import { usualSpec } from '@windlass/database-model';
+import { defaultSpec } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import type {
   DeploymentRecord,
@@ -13,9 +13,9 @@ import type { Pod } from '../cluster/schemas.ts';
 import { diagnoseDatabase } from '../databases/diagnose.ts';
 import { diagnoseDeployment } from '../deployments/diagnose.ts';
 import { describeLoss } from '../streams/shards.ts';
-import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
+import { assembleOverview, chooseChanges, sortBySeverity } from './assemble.ts';
 import type { Change, Diagnosis, PartReport } from './diagnosis.ts';
-import { timedReader } from './timed-reader.ts';
+import { createTimedReader } from './timed-reader.ts';
 import { reportWindlass } from './windlass.ts';
 
 const nowMs = Date.parse('2026-12-26T03:12:00Z');
@@ -217,7 +217,7 @@ describe('a database', () => {
   ) => {
     const database = row<DatabaseRecord>({
       status: 'present',
-      spec: usualSpec,
+      spec: defaultSpec,
       health: 'healthy',
       healthSince: ago(5),
       healthMessage: '',
@@ -227,7 +227,7 @@ describe('a database', () => {
     return lines(diagnoseDatabase({ database, operations }, nowMs));
   };
   const scheduled = (lastBackupAt: Date, backupsReadAt = ago(0)) => ({
-    spec: { ...usualSpec, backupSchedule: '0 1 * * *' },
+    spec: { ...defaultSpec, backupSchedule: '0 1 * * *' },
     backupScheduleSince: ago(90_000),
     lastBackupAt,
     backupsReadAt,
@@ -259,7 +259,7 @@ describe('a database', () => {
     ],
     [
       'a success after the deadline',
-      diagnose([operation({ status: 'deadline', change: { replicas: usualSpec.replicas } })]),
+      diagnose([operation({ status: 'deadline', change: { replicas: defaultSpec.replicas } })]),
       fine,
     ],
     [
@@ -357,7 +357,7 @@ describe('the overview', () => {
     ];
     const [first, second, third, ...rest] = ranked;
     expect(
-      worstFirst([...rest.toReversed(), second, third, first].flatMap((each) => each ?? [])),
+      sortBySeverity([...rest.toReversed(), second, third, first].flatMap((each) => each ?? [])),
     ).toEqual(ranked);
   });
 
@@ -413,7 +413,7 @@ describe('a part that hangs', () => {
     vi.useFakeTimers();
     const log = createLog({ app: 'api', level: 'error', format: 'json' });
     const slow = () => new Promise((resolve) => setTimeout(resolve, 2_000, 'late'));
-    const reader = timedReader(slow, { nowMs: Date.now, log });
+    const reader = createTimedReader(slow, { nowMs: Date.now, log });
     const read = async (waitMs?: number) => {
       const reading = reader({ userId: 'alice' }, waitMs);
       await vi.advanceTimersByTimeAsync(6_000);
@@ -431,7 +431,7 @@ describe('a part that hangs', () => {
       () => isUp.shift() ?? Promise.reject(new WindlassError('unavailable', 'down')),
     );
     const log = createLog({ app: 'api', level: 'error', format: 'json' });
-    const reader = timedReader(read, { nowMs: Date.now, log });
+    const reader = createTimedReader(read, { nowMs: Date.now, log });
     const ask = async (userId: string | null) => {
       const reading = reader({ userId });
       await vi.advanceTimersByTimeAsync(500);

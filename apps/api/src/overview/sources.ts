@@ -6,11 +6,11 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { Journal, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { assembleOverview, chooseChanges, worstFirst } from './assemble.ts';
+import { assembleOverview, chooseChanges, sortBySeverity } from './assemble.ts';
 import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
 import { type RecoverySource, readRecoveryProblems } from './recovery.ts';
 import type { Overview, Part } from './schemas.ts';
-import { type Reading, timedReader, waitMsDefault } from './timed-reader.ts';
+import { createTimedReader, type Reading, waitMsDefault } from './timed-reader.ts';
 import { replicationProblems, reportWindlass } from './windlass.ts';
 
 export type OverviewSources = {
@@ -59,15 +59,15 @@ const everything: Scope = { userId: null };
 export function createOverviewReader(sources: OverviewSources): OverviewReader {
   const { locks, streams, nowMs } = sources;
   const readers = {
-    deployments: timedReader(sources.deployments.report, sources),
-    databases: timedReader(sources.databases.report, sources),
-    locks: timedReader(locks.report, sources),
-    streams: timedReader(streams.report, sources),
-    windlass: timedReader((scope) => readWithRecovery(sources, scope), sources),
+    deployments: createTimedReader(sources.deployments.report, sources),
+    databases: createTimedReader(sources.databases.report, sources),
+    locks: createTimedReader(locks.report, sources),
+    streams: createTimedReader(streams.report, sources),
+    windlass: createTimedReader((scope) => readWithRecovery(sources, scope), sources),
   };
-  const readChanges = timedReader((scope) => readRecentChanges(sources, scope), sources);
-  const inspectNats = timedReader(sources.inspectNats, sources);
-  const pingKubernetes = timedReader(sources.pingKubernetes, sources);
+  const readChanges = createTimedReader((scope) => readRecentChanges(sources, scope), sources);
+  const inspectNats = createTimedReader(sources.inspectNats, sources);
+  const pingKubernetes = createTimedReader(sources.pingKubernetes, sources);
   const connectedJobs: OverviewReader['connectedJobs'] = () => [
     'deployments',
     'databases',
@@ -133,7 +133,7 @@ async function readRecentChanges({ deployments, databases, nowMs }: OverviewSour
   return { items: chooseChanges(lists.flat()), readAtMs: nowMs() };
 }
 
-function asWord(name: string): string {
+function toSlug(name: string): string {
   return name.toLowerCase().replaceAll(' ', '-');
 }
 
@@ -153,10 +153,11 @@ async function why(
   const lockWaitMs = named.length > 0 ? waitMsDefault : Math.max(waitMs, diagnoseDeadlineMs);
   const held = seesAll ? await readWithin(locks.diagnose(name), lockWaitMs) : [];
   const found = [...named, ...(held ?? [])];
-  const isNamed = (each: Diagnosis) => asWord(each.name) === asWord(name);
+  const isNamed = (each: Diagnosis) => toSlug(each.name) === toSlug(name);
   const items = found.length > 0 ? found : (await overview(scope, waitMs)).problems.filter(isNamed);
   const outage = 'PostgreSQL does not answer, so deployments and databases cannot be looked up.';
-  if (items.length > 0) return { items: worstFirst(items), note: stored === null ? outage : null };
+  if (items.length > 0)
+    return { items: sortBySeverity(items), note: stored === null ? outage : null };
   if (stored === null) throw new WindlassError('unavailable', outage);
   if (held === null) {
     const detail = "Nothing else has this name, and the lock manager doesn't respond.";

@@ -8,7 +8,7 @@ import type { Log } from '@windlass/telemetry';
 /** For a page that polls. A caller who only asks once can wait longer. */
 export const waitMsDefault = 500;
 /** A part that has been silent for this long isn't just slow. */
-const silenceMs = 5_000;
+const outageAfterMs = 5_000;
 /** If nobody has asked for longer, the part may have worked between two failures. */
 const sameOutageMs = 300_000;
 
@@ -30,7 +30,7 @@ export type Reading<Value> = { readonly value: Value | null; readonly failure: F
  *
  * @returns a function that never rejects
  */
-export function timedReader<Value>(
+export function createTimedReader<Value>(
   read: (scope: Scope) => Value | Promise<Value>,
   { nowMs, log }: { readonly nowMs: () => number; readonly log: Log },
 ): (scope: Scope, waitMs?: number) => Promise<Reading<Value>> {
@@ -72,7 +72,7 @@ export function timedReader<Value>(
       const isLate = error instanceof WindlassError && error.code === 'deadline';
       const before = failing !== null && nowMs() - failing.lastMs < sameOutageMs ? failing : null;
       failing = { sinceMs: before?.sinceMs ?? call.startedAtMs, lastMs: nowMs() };
-      const isCertain = !isLate || nowMs() - failing.sinceMs >= silenceMs;
+      const isCertain = !isLate || nowMs() - failing.sinceMs >= outageAfterMs;
       // The part has a shorter deadline of its own.
       if (!isCertain && endMs - nowMs() > waitMsDefault) {
         await pause(waitMsDefault);

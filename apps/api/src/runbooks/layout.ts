@@ -38,7 +38,7 @@ export const contentSecurityPolicy = `default-src 'none'; style-src 'sha256-${st
 const variablesHint = ` · <a href="${indexUrl}#start-here">set <code>$api</code> and <code>$as</code></a>`;
 
 /** Both arguments are HTML. */
-export function layOut(title: string, body: string): string {
+export function renderLayout(title: string, body: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>

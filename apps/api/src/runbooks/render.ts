@@ -1,7 +1,7 @@
 /** Turns a document of docs/ into a web page. The documents are ours, so their HTML is trusted. */
 import { posix } from 'node:path';
 import { Marked } from 'marked';
-import { layOut } from './layout.ts';
+import { renderLayout } from './layout.ts';
 import { toRunbookUrl } from './urls.ts';
 
 /** @param file relative to docs/ */
@@ -23,7 +23,7 @@ export function renderPage(file: string, markdown: string): string {
   });
   const body = marked.parse(markdown, { async: false });
   const [, title = file] = /<h1[^>]*>(.*)<\/h1>/.exec(body) ?? [];
-  return layOut(withoutTags(title), body);
+  return renderLayout(withoutTags(title), body);
 }
 
 /** Files outside of docs/ aren't served, so the reader gets their path instead of a link. */

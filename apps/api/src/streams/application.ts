@@ -22,7 +22,7 @@ const missedMs = 7 * 86_400_000;
 /** A shard is stuck if nothing of it was read or stored for this long. */
 export const stuckSeconds = 60;
 /** More than are shown, so that lost leases aren't pushed out by the moves that follow them. */
-const movesKeptMax = 100;
+const movesMax = 100;
 
 export const workerStates = [
   'starting',
@@ -37,7 +37,7 @@ type WorkerState = (typeof workerStates)[number];
 export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> & {
   readonly name: string;
   readonly state: WorkerState;
-  readonly heardMs: number;
+  readonly lastSeenMs: number;
   readonly errorSinceMs: number;
   /** If it is silent: those that no other worker has taken yet. */
   readonly shards: readonly ShardStatus[];
@@ -49,14 +49,14 @@ export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> &
 
 type Move = LeaseMove & { readonly atMs: number };
 
-type Stall = { readonly shard: ShardStatus; readonly heardMs: number };
+type Stall = { readonly shard: ShardStatus; readonly lastSeenMs: number };
 
 export type Application = {
   readonly name: string;
   readonly stream: string;
   readonly workers: readonly Worker[];
   /** The newest one that can be trusted. Null: no worker has read the lease table. */
-  readonly fleet: (FleetStatus & { readonly heardMs: number }) | null;
+  readonly fleet: (FleetStatus & { readonly lastSeenMs: number }) | null;
   /** The shards that nobody reads, and since when. */
   readonly unreadSinceMs: ReadonlyMap<string, number>;
   /** The shards that were stuck when last heard of. A worker that takes one doesn't know that. */
@@ -72,7 +72,7 @@ export function isAlive({ state }: Worker): boolean {
 }
 
 /** Whether it is gone without a clean stop, and nobody does its work. */
-export function isMissed({ isReplaced, state }: Worker): boolean {
+export function isUnreplaced({ isReplaced, state }: Worker): boolean {
   return (state === 'silent' || state === 'failed') && !isReplaced;
 }
 
@@ -82,16 +82,16 @@ export function isStreamMissing({ error }: Worker): boolean {
 }
 
 /** @param known undefined for the application's first message */
-export function afterStatus(
+export function applyStatus(
   known: Application | undefined,
   status: WorkerStatus,
   nowMs: number,
 ): Application {
-  const application = known ?? emptyApplication(status);
+  const application = known ?? createApplication(status);
   const before = application.workers.find(({ name }) => name === status.worker);
   // The last words of a process can arrive after the first ones of its successor.
   if (before && isAlive(before) && status.incarnation < before.incarnation) return application;
-  const shards = status.shards.map((shard) => continued(shard, application.stalls, nowMs));
+  const shards = status.shards.map((shard) => carryOverStall(shard, application.stalls, nowMs));
   const worker = toWorker({ ...status, shards }, before, nowMs);
   const others = application.workers.filter((each) => each !== before);
   const isRunning = worker.state === 'running';
@@ -101,12 +101,12 @@ export function afterStatus(
   const lossMs = nowMs - 1_000 * (status.loss?.ageSeconds ?? 0);
   const isNewLoss = lossMs > (application.loss?.atMs ?? -Infinity);
   const { fleet } = status;
-  return afterTakeovers({
+  return applyTakeovers({
     ...application,
     ...(fleet && isTrusted && withFleet(application.unreadSinceMs, { fleet, isRunning }, nowMs)),
     ...(status.loss && isNewLoss && { loss: { shardId: status.loss.shardId, atMs: lossMs } }),
     workers: [worker, ...others],
-    stalls: stallsAfter(application.stalls, shards, nowMs),
+    stalls: updateStalls(application.stalls, shards, nowMs),
     moves: withMoves(application.moves, status, seenMoves, nowMs),
   });
 }
@@ -115,22 +115,22 @@ export function afterStatus(
  * Notices silent workers, and forgets old ones. Null: nothing is left of the application.
  * @param listened the time in which the API has certainly missed no message
  */
-export function afterListening(
+export function expireWorkers(
   application: Application,
   listened: { readonly sinceMs: number; readonly untilMs: number },
 ): Application | null {
   const { sinceMs, untilMs } = listened;
   const workers = application.workers.flatMap((worker): Worker[] => {
     if (isAlive(worker)) {
-      const isSilent = untilMs - Math.max(worker.heardMs, sinceMs) >= silentAfterMs;
+      const isSilent = untilMs - Math.max(worker.lastSeenMs, sinceMs) >= silentAfterMs;
       return [isSilent ? { ...worker, state: 'silent' } : worker];
     }
     // If it has never read anything, its settings may have named the wrong stream.
     const hasWork = application.fleet !== null && !application.workers.some(isStreamMissing);
-    const keptMs = isMissed(worker) && hasWork ? missedMs : shownMs;
-    return untilMs - worker.heardMs < keptMs ? [worker] : [];
+    const retentionMs = isUnreplaced(worker) && hasWork ? missedMs : shownMs;
+    return untilMs - worker.lastSeenMs < retentionMs ? [worker] : [];
   });
-  return workers.length === 0 ? null : afterTakeovers({ ...application, workers });
+  return workers.length === 0 ? null : applyTakeovers({ ...application, workers });
 }
 
 /** A measure of the memory that it needs. */
@@ -139,7 +139,7 @@ export function countItems({ fleet, stalls, unreadSinceMs, workers }: Applicatio
   return workers.reduce((sum, { shards }) => sum + 1 + shards.length, ofFleet);
 }
 
-function emptyApplication({ application: name, stream }: WorkerStatus): Application {
+function createApplication({ application: name, stream }: WorkerStatus): Application {
   const unreadSinceMs = new Map<string, number>();
   return {
     name,
@@ -154,10 +154,14 @@ function emptyApplication({ application: name, stream }: WorkerStatus): Applicat
 }
 
 /** A stuck shard stays stuck after a move, until its new worker has a success. */
-function continued(shard: ShardStatus, stalls: Application['stalls'], nowMs: number): ShardStatus {
+function carryOverStall(
+  shard: ShardStatus,
+  stalls: Application['stalls'],
+  nowMs: number,
+): ShardStatus {
   const stall = stalls.get(shard.shardId);
   if (stall === undefined || shard.sinceSuccessSeconds < shard.heldSeconds) return shard;
-  const passedSeconds = Math.round((nowMs - stall.heardMs) / 1_000);
+  const passedSeconds = Math.round((nowMs - stall.lastSeenMs) / 1_000);
   const { lagSeconds, sinceSuccessSeconds } = stall.shard;
   if (sinceSuccessSeconds + passedSeconds <= shard.sinceSuccessSeconds) return shard;
   return {
@@ -167,11 +171,11 @@ function continued(shard: ShardStatus, stalls: Application['stalls'], nowMs: num
   };
 }
 
-function stallsAfter(known: Application['stalls'], shards: readonly ShardStatus[], nowMs: number) {
-  const stalls = new Map([...known].filter(([, { heardMs }]) => nowMs - heardMs < shownMs));
+function updateStalls(known: Application['stalls'], shards: readonly ShardStatus[], nowMs: number) {
+  const stalls = new Map([...known].filter(([, { lastSeenMs }]) => nowMs - lastSeenMs < shownMs));
   for (const shard of shards) {
     if (shard.sinceSuccessSeconds > stuckSeconds)
-      stalls.set(shard.shardId, { shard, heardMs: nowMs });
+      stalls.set(shard.shardId, { shard, lastSeenMs: nowMs });
     else stalls.delete(shard.shardId);
   }
   return stalls;
@@ -188,7 +192,7 @@ function toWorker(status: WorkerStatus, before: Worker | undefined, nowMs: numbe
     incarnation,
     moveCount,
     state: toWorkerState(phase, error),
-    heardMs: nowMs,
+    lastSeenMs: nowMs,
     error,
     errorSinceMs: hadError ? before.errorSinceMs : nowMs - 1_000 * status.errorSeconds,
     shards,
@@ -204,13 +208,13 @@ function toWorkerState(phase: WorkerPhase, error: string): WorkerState {
 }
 
 /** Also asks the lease table, because a shard can end, or go to a KCL worker. */
-function afterTakeovers(application: Application): Application {
+function applyTakeovers(application: Application): Application {
   const { fleet, unreadSinceMs, workers } = application;
   const running = workers.filter(({ state }) => state === 'running');
-  if (fleet === null || running.length === 0 || !workers.some(isMissed)) return application;
+  if (fleet === null || running.length === 0 || !workers.some(isUnreplaced)) return application;
   const takenIds = new Set(running.flatMap(({ shards }) => shards.map(({ shardId }) => shardId)));
   const after = workers.map((worker) => {
-    if (!isMissed(worker) || fleet.heardMs < worker.heardMs) return worker;
+    if (!isUnreplaced(worker) || fleet.lastSeenMs < worker.lastSeenMs) return worker;
     const hasLeases = fleet.owners.includes(worker.name);
     const shards = worker.shards.filter(
       ({ shardId }) => !takenIds.has(shardId) && (hasLeases || unreadSinceMs.has(shardId)),
@@ -233,7 +237,7 @@ function withFleet(
     const sinceMs = nowMs - 1_000 * unreadSeconds;
     unreadSinceMs.set(shardId, Math.min(sinceMs, known.get(shardId) ?? sinceMs));
   }
-  return { fleet: { ...fleet, heardMs: nowMs }, unreadSinceMs };
+  return { fleet: { ...fleet, lastSeenMs: nowMs }, unreadSinceMs };
 }
 
 function withMoves(
@@ -246,5 +250,5 @@ function withMoves(
     .toReversed()
     .slice(0, Math.max(0, moveCount - seenCount))
     .map((move) => ({ ...move, atMs: nowMs - 1_000 * move.ageSeconds }));
-  return [...added, ...known].sort((left, right) => right.atMs - left.atMs).slice(0, movesKeptMax);
+  return [...added, ...known].sort((left, right) => right.atMs - left.atMs).slice(0, movesMax);
 }

@@ -3,18 +3,18 @@ import { formatAge, formatCount } from '@windlass/base';
 import {
   type Application,
   isAlive,
-  isMissed,
   isStreamMissing,
+  isUnreplaced,
   type Worker,
 } from './application.ts';
 import {
   describeLag,
   describeLoss,
+  formatShardName,
+  isPersistentlyBehind,
   isStuck,
-  lagsForLong,
+  listLaggingShards,
   type Shards,
-  shardName,
-  shardsBehind,
 } from './shards.ts';
 
 /** Unread shards, too many shards, and handovers are normal for this long after a change. */
@@ -34,7 +34,7 @@ export type Finding = {
   readonly runbook: 'stream-lag-grows' | 'stream-leases-thrash' | 'stream-overflow';
 };
 
-export type Situation = {
+export type ApplicationView = {
   readonly application: Application;
   readonly shards: Shards;
   readonly nowMs: number;
@@ -43,21 +43,29 @@ export type Situation = {
 };
 
 /** The worst first. */
-export function listFindings(situation: Situation): readonly Finding[] {
-  const outage = nobodyReads(situation);
-  const isRead = situation.application.workers.some(isAlive);
+export function listFindings(view: ApplicationView): readonly Finding[] {
+  const outage = checkOutage(view);
+  const isRead = view.application.workers.some(isAlive);
   // Without workers, the rest is out of date, or only a consequence.
   const checks =
     outage === null && isRead
-      ? [unread, lag, recordsLost, checkWorkers, overflow, outputFilling, thrash]
-      : [recordsLost];
-  const all = [outage, ...checks.map((check) => check(situation))].filter((each) => each !== null);
+      ? [
+          checkUnreadShards,
+          checkLag,
+          checkLostRecords,
+          checkWorkers,
+          checkOverflow,
+          checkOutputUsage,
+          checkThrashing,
+        ]
+      : [checkLostRecords];
+  const all = [outage, ...checks.map((check) => check(view))].filter((each) => each !== null);
   return ['critical', 'warning'].flatMap((worst) => all.filter((each) => each.severity === worst));
 }
 
 /** Follows the worker's name. @param shardCount how many it reads */
 export function describeWorker(worker: Worker, shardCount: number, nowMs: number): string {
-  const age = formatAge(nowMs - worker.heardMs);
+  const age = formatAge(nowMs - worker.lastSeenMs);
   switch (worker.state) {
     case 'starting':
       return 'starting';
@@ -80,13 +88,15 @@ export function describeWorker(worker: Worker, shardCount: number, nowMs: number
   }
 }
 
-function nobodyReads({ application, isComplete, nowMs, shards }: Situation): Finding | null {
+function checkOutage({ application, isComplete, nowMs, shards }: ApplicationView): Finding | null {
   const { fleet, workers } = application;
   if (!isComplete || workers.some(({ state }) => state === 'running')) return null;
-  const broken = workers.filter((worker) => isMissed(worker) || worker.state === 'unable');
+  const broken = workers.filter((worker) => isUnreplaced(worker) || worker.state === 'unable');
   if (broken.length === 0) return null;
   const sinceMs = Math.max(
-    ...broken.map(({ error, errorSinceMs, heardMs }) => (error === '' ? heardMs : errorSinceMs)),
+    ...broken.map(({ error, errorSinceMs, lastSeenMs }) =>
+      error === '' ? lastSeenMs : errorSinceMs,
+    ),
   );
   const age = formatAge(nowMs - sinceMs);
   const error = broken.find((worker) => worker.error !== '' && worker.state !== 'silent')?.error;
@@ -110,13 +120,18 @@ function nobodyReads({ application, isComplete, nowMs, shards }: Situation): Fin
   };
 }
 
-function unread({ application: { fleet }, nowMs, shards }: Situation): Finding | null {
+function checkUnreadShards({
+  application: { fleet },
+  nowMs,
+  shards,
+}: ApplicationView): Finding | null {
   const overdue = shards.unread
     .filter(({ sinceMs }) => nowMs - sinceMs > settleMs)
     .sort((left, right) => left.sinceMs - right.sinceMs);
   const [oldest] = overdue;
   if (oldest === undefined || fleet === null) return null;
-  const which = overdue.length === 1 ? shardName(oldest.id) : formatCount(overdue.length, 'shard');
+  const which =
+    overdue.length === 1 ? formatShardName(oldest.id) : formatCount(overdue.length, 'shard');
   const ageMs = nowMs - oldest.sinceMs;
   const { leasesOver, retentionSeconds } = fleet;
   const loss = describeLoss(retentionSeconds ? retentionSeconds - Math.floor(ageMs / 1_000) : null);
@@ -130,8 +145,10 @@ function unread({ application: { fleet }, nowMs, shards }: Situation): Finding |
   };
 }
 
-function lag({ application: { fleet }, nowMs, shards }: Situation): Finding | null {
-  const behind = shardsBehind(shards).filter((shard) => isStuck(shard) || lagsForLong(shard));
+function checkLag({ application: { fleet }, nowMs, shards }: ApplicationView): Finding | null {
+  const behind = listLaggingShards(shards).filter(
+    (shard) => isStuck(shard) || isPersistentlyBehind(shard),
+  );
   const [furthest] = behind;
   if (furthest === undefined) return null;
   const isUrgent = furthest.lagSeconds > retentionShareMax * (fleet?.retentionSeconds || Infinity);
@@ -151,20 +168,20 @@ function lag({ application: { fleet }, nowMs, shards }: Situation): Finding | nu
   };
 }
 
-function recordsLost({ application: { loss }, nowMs }: Situation): Finding | null {
+function checkLostRecords({ application: { loss }, nowMs }: ApplicationView): Finding | null {
   if (loss === null || nowMs - loss.atMs >= lossWindowMs) return null;
   const age = formatAge(nowMs - loss.atMs);
   return {
     severity: 'critical',
     state: 'records-lost',
     sinceMs: loss.atMs,
-    summary: `${shardName(loss.shardId)} lost records ${age} ago: they expired before they were read`,
+    summary: `${formatShardName(loss.shardId)} lost records ${age} ago: they expired before they were read`,
     causes: [],
     runbook: 'stream-lag-grows',
   };
 }
 
-function checkWorkers({ application: { workers }, nowMs }: Situation): Finding | null {
+function checkWorkers({ application: { workers }, nowMs }: ApplicationView): Finding | null {
   const unhealthy = workers
     .filter(({ shards, state }) => state === 'unable' || (state === 'silent' && shards.length > 0))
     .sort((left, right) => (left.name < right.name ? -1 : 1));
@@ -175,28 +192,28 @@ function checkWorkers({ application: { workers }, nowMs }: Situation): Finding |
   return {
     severity: 'warning',
     state: isSilent ? 'worker-silent' : 'worker-unable',
-    sinceMs: isSilent ? first.heardMs : first.errorSinceMs,
+    sinceMs: isSilent ? first.lastSeenMs : first.errorSinceMs,
     summary: `${first.name}${isSilent ? ' is' : ':'} ${describeWorker(first, 0, nowMs)}`,
     causes: unhealthy.length > 1 ? [`${more} silent or can't read`] : [],
     runbook: 'stream-lag-grows',
   };
 }
 
-function overflow({ application: { fleet } }: Situation): Finding | null {
+function checkOverflow({ application: { fleet } }: ApplicationView): Finding | null {
   if (fleet === null || fleet.leasesOver === 0 || 1_000 * fleet.overSeconds < settleMs) return null;
   const over = formatCount(fleet.leasesOver, 'shard');
   const needed = formatCount(fleet.recommendedWorkers, 'worker is', 'workers are');
   return {
     severity: 'warning',
     state: 'overflow',
-    sinceMs: fleet.heardMs - 1_000 * fleet.overSeconds,
+    sinceMs: fleet.lastSeenMs - 1_000 * fleet.overSeconds,
     summary: `${over} more than the workers may hold: ${needed} needed`,
     causes: [],
     runbook: 'stream-overflow',
   };
 }
 
-function outputFilling({ application: { fleet } }: Situation): Finding | null {
+function checkOutputUsage({ application: { fleet } }: ApplicationView): Finding | null {
   if (fleet === null || fleet.outputPercent <= outputPercentMax) return null;
   return {
     severity: 'warning',
@@ -208,20 +225,20 @@ function outputFilling({ application: { fleet } }: Situation): Finding | null {
   };
 }
 
-function thrash({ application: { moves }, nowMs }: Situation): Finding | null {
-  const needless = moves.filter(
+function checkThrashing({ application: { moves }, nowMs }: ApplicationView): Finding | null {
+  const unexpected = moves.filter(
     ({ atMs, calmSeconds, isLost, reason }) =>
       nowMs - atMs < thrashWindowMs &&
       (isLost || (reason === 'balance' && 1_000 * calmSeconds > settleMs)),
   );
-  const [last] = needless;
+  const [last] = unexpected;
   if (last === undefined) return null;
-  const what = `${shardName(last.shardId)} was ${last.isLost ? 'lost' : 'handed over'} by ${last.from}`;
+  const what = `${formatShardName(last.shardId)} was ${last.isLost ? 'lost' : 'handed over'} by ${last.from}`;
   return {
     severity: 'warning',
     state: 'leases-moving',
     sinceMs: null,
-    summary: `${formatCount(needless.length, 'lease')} moved unexpectedly in the last 5 min`,
+    summary: `${formatCount(unexpected.length, 'lease')} moved unexpectedly in the last 5 min`,
     causes: [`${what} ${formatAge(nowMs - last.atMs)} ago: ${last.reason}`],
     runbook: 'stream-leases-thrash',
   };

@@ -9,7 +9,7 @@ import { type Bus, type CoreMessage, patterns, subscribeCore } from '@windlass/n
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { Diagnosis, PartReport } from '../overview/diagnosis.ts';
 import { diagnoseStreams, presentStreams, reportStreams } from './present.ts';
-import { Roster } from './roster.ts';
+import { WorkerRegistry } from './roster.ts';
 import type { Streams } from './schemas.ts';
 
 /** The client needs up to 20 s to notice a dead connection. By then, all workers would seem silent. */
@@ -39,8 +39,8 @@ export function createStreamMonitor(options: {
   readonly metrics: Metrics;
 }): StreamMonitor {
   const { clock, log, metrics, subjectPrefix } = options;
-  const roster = new Roster(clock.monotonicMs());
-  const knowledge = () => roster.knowledge(clock.monotonicMs(), clock.nowMs());
+  const registry = new WorkerRegistry(clock.monotonicMs());
+  const snapshot = () => registry.snapshot(clock.monotonicMs(), clock.nowMs());
   const controller = new AbortController();
   const { signal } = controller;
   const rejected = metrics.counter(
@@ -52,7 +52,7 @@ export function createStreamMonitor(options: {
 
   function onMessage(message: CoreMessage): void {
     const nowMs = clock.monotonicMs();
-    const reason = roster.receive(message, nowMs);
+    const reason = registry.receive(message, nowMs);
     if (reason === null) return;
     rejected.inc();
     if (nowMs - warnedMs < warnEachMs) return;
@@ -64,25 +64,25 @@ export function createStreamMonitor(options: {
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs();
       await bus.ping().then(
-        () => roster.listenedUntil(sentMs),
-        () => roster.interrupted(),
+        () => registry.listenedUntil(sentMs),
+        () => registry.interrupted(),
       );
       await pause(pingMs, signal);
     }
   }
 
   return {
-    isConnected: () => knowledge().applications.length > 0,
-    read: () => presentStreams(knowledge()),
-    report: () => reportStreams(knowledge()),
-    diagnose: (name) => diagnoseStreams(knowledge(), name),
+    isConnected: () => snapshot().applications.length > 0,
+    read: () => presentStreams(snapshot()),
+    report: () => reportStreams(snapshot()),
+    diagnose: (name) => diagnoseStreams(snapshot(), name),
     listen: (bus) => {
       if (signal.aborted) return;
       const subject = patterns.workerStatuses(subjectPrefix);
       const { stop } = subscribeCore(bus, {
         subject,
         onMessage,
-        onGap: () => roster.interrupted(),
+        onGap: () => registry.interrupted(),
       });
       signal.addEventListener('abort', stop, { once: true });
       void keepPinging(bus);

@@ -2,16 +2,16 @@
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
 import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '../overview/diagnosis.ts';
 import { type Application, isAlive } from './application.ts';
-import { describeWorker, listFindings, type Situation } from './findings.ts';
+import { type ApplicationView, describeWorker, listFindings } from './findings.ts';
 import type { StreamApplication, Streams } from './schemas.ts';
 import {
   describeLag,
+  formatShardName,
   isStuck,
   lagSecondsMax,
+  listLaggingShards,
   listShards,
   type Shard,
-  shardName,
-  shardsBehind,
 } from './shards.ts';
 
 /** Every worker sends a message within this time. */
@@ -22,7 +22,7 @@ const longLagSeconds = 1_800;
 const listedMax = 20;
 
 /** Times are milliseconds of the monotonic clock. */
-export type Knowledge = {
+export type RegistrySnapshot = {
   readonly applications: readonly Application[];
   /** When NATS first and last answered. Null: never. */
   readonly listened: { readonly firstMs: number; readonly lastMs: number } | null;
@@ -32,50 +32,50 @@ export type Knowledge = {
   readonly epochOffsetMs: number;
 };
 
-export function presentStreams(knowledge: Knowledge): Streams {
-  const { asOfMs, situations, state } = toView(knowledge);
-  const formatTime = timeFormat(knowledge);
+export function presentStreams(snapshot: RegistrySnapshot): Streams {
+  const { asOfMs, situations, state } = toView(snapshot);
+  const formatTime = createTimeFormat(snapshot);
   return {
     state,
-    summary: summarizeStreams(knowledge, countStreams(situations)),
-    asOf: knowledge.listened === null ? null : formatTime(asOfMs),
-    applications: situations.map((situation) => presentApplication(situation, formatTime)),
+    summary: summarizeStreams(snapshot, countStreams(situations)),
+    asOf: snapshot.listened === null ? null : formatTime(asOfMs),
+    applications: situations.map((view) => presentApplication(view, formatTime)),
   };
 }
 
-export function reportStreams(knowledge: Knowledge): PartReport {
-  const { asOfMs, situations } = toView(knowledge);
+export function reportStreams(snapshot: RegistrySnapshot): PartReport {
+  const { asOfMs, situations } = toView(snapshot);
   const counts = countStreams(situations);
   return {
-    summary: summarizeStreams(knowledge, counts),
+    summary: summarizeStreams(snapshot, counts),
     counts,
     problems: situations
-      .map((situation) => diagnose(situation, timeFormat(knowledge)))
+      .map((view) => diagnose(view, createTimeFormat(snapshot)))
       .filter(({ severity }) => severity !== 'none'),
-    readAtMs: Math.round(asOfMs + knowledge.epochOffsetMs),
+    readAtMs: Math.round(asOfMs + snapshot.epochOffsetMs),
   };
 }
 
-export function diagnoseStreams(knowledge: Knowledge, name: string): readonly Diagnosis[] {
-  const applications = knowledge.applications.filter((each) => each.name === name);
-  const { asOfMs, situations, state } = toView({ ...knowledge, applications });
-  const notes = state === 'stale' ? [describeStale(knowledge.nowMs - asOfMs)] : [];
+export function diagnoseStreams(snapshot: RegistrySnapshot, name: string): readonly Diagnosis[] {
+  const applications = snapshot.applications.filter((each) => each.name === name);
+  const { asOfMs, situations, state } = toView({ ...snapshot, applications });
+  const notes = state === 'stale' ? [describeStale(snapshot.nowMs - asOfMs)] : [];
   return situations
-    .map((situation) => diagnose(situation, timeFormat(knowledge)))
+    .map((view) => diagnose(view, createTimeFormat(snapshot)))
     .map((diagnosis) => ({ ...diagnosis, causes: [...diagnosis.causes, ...notes] }));
 }
 
 /** Without NATS, time stands still: nothing gets worse only because the API hears nothing. */
-function getFreshness({ listened, nowMs, startedMs }: Knowledge) {
+function getFreshness({ listened, nowMs, startedMs }: RegistrySnapshot) {
   const lastMs = listened?.lastMs ?? startedMs;
   if (nowMs - lastMs > staleAfterMs) return { state: 'stale', asOfMs: lastMs } as const;
   const isStarting = listened === null || lastMs - listened.firstMs < startingMs;
   return { state: isStarting ? 'starting' : 'current', asOfMs: nowMs } as const;
 }
 
-function toView(knowledge: Knowledge) {
-  const { asOfMs, state } = getFreshness(knowledge);
-  const situations = knowledge.applications
+function toView(snapshot: RegistrySnapshot) {
+  const { asOfMs, state } = getFreshness(snapshot);
+  const views = snapshot.applications
     .toSorted((left, right) => byName(left, right) || (left.stream < right.stream ? -1 : 1))
     .map((application) => ({
       application,
@@ -83,23 +83,26 @@ function toView(knowledge: Knowledge) {
       nowMs: asOfMs,
       isComplete: state !== 'starting',
     }));
-  return { asOfMs, situations, state };
+  return { asOfMs, situations: views, state };
 }
 
-function countStreams(situations: readonly Situation[]) {
-  const sum = (count: (situation: Situation) => number) =>
-    situations.reduce((total, situation) => total + count(situation), 0);
+function countStreams(views: readonly ApplicationView[]) {
+  const sum = (count: (view: ApplicationView) => number) =>
+    views.reduce((total, view) => total + count(view), 0);
   return {
-    applications: situations.length,
+    applications: views.length,
     shards: sum(({ application }) => application.fleet?.shardCount ?? 0),
     workers: sum(({ application }) => application.workers.filter(isAlive).length),
-    behind: sum(({ shards }) => shardsBehind(shards).length),
+    behind: sum(({ shards }) => listLaggingShards(shards).length),
     unread: sum(({ shards }) => shards.unread.length),
   };
 }
 
-function summarizeStreams(knowledge: Knowledge, counts: ReturnType<typeof countStreams>): string {
-  const { state } = getFreshness(knowledge);
+function summarizeStreams(
+  snapshot: RegistrySnapshot,
+  counts: ReturnType<typeof countStreams>,
+): string {
+  const { state } = getFreshness(snapshot);
   if (counts.applications === 0) {
     if (state === 'stale') return 'unknown: the API has no connection to NATS';
     return state === 'starting' ? 'not known yet: the API has just started' : 'not connected';
@@ -119,7 +122,7 @@ function describeStale(ageMs: number): string {
 
 type TimeFormat = (monotonicMs: number) => string;
 
-function timeFormat({ epochOffsetMs }: Knowledge): TimeFormat {
+function createTimeFormat({ epochOffsetMs }: RegistrySnapshot): TimeFormat {
   return (monotonicMs) => new Date(monotonicMs + epochOffsetMs).toISOString();
 }
 
@@ -132,22 +135,22 @@ function describeFleet({ fleet, workers }: Application): string {
   return `${formatCount(fleet.shardCount, 'shard')}, ${alive}, ${limit}`;
 }
 
-function diagnose(situation: Situation, formatTime: TimeFormat): Diagnosis {
-  const { application } = situation;
+function diagnose(view: ApplicationView, formatTime: TimeFormat): Diagnosis {
+  const { application } = view;
   const show = { action: 'streams', label: 'workers and shards' } as const;
-  const [worst, ...others] = listFindings(situation).map((finding) => ({
+  const [worst, ...others] = listFindings(view).map((finding) => ({
     ...finding,
     since: finding.sinceMs === null ? null : new Date(formatTime(finding.sinceMs)),
     next: [show, runbook(finding.runbook)],
   }));
-  const stillWorks = worst === undefined ? null : describeWorking(situation);
+  const stillWorks = worst === undefined ? null : describeWorking(view);
   return toDiagnosis(
     { kind: 'stream', name: application.name, namespace: null, stillWorks },
     worst ?? {
       ...withoutProblem(application),
       severity: 'none',
       since: null,
-      causes: replacedWorkers(situation),
+      causes: describeReplacedWorkers(view),
       next: [show],
     },
     others,
@@ -165,14 +168,14 @@ function withoutProblem(application: Application): Pick<Diagnosis, 'state' | 'su
 }
 
 /** Silent workers whose shards were taken over. They explain why the others read more. */
-function replacedWorkers({ application, nowMs }: Situation): string[] {
+function describeReplacedWorkers({ application, nowMs }: ApplicationView): string[] {
   return application.workers
     .filter(({ state }) => state === 'silent')
     .slice(0, 3)
     .map((worker) => `${worker.name} is ${describeWorker(worker, 0, nowMs)}`);
 }
 
-function describeWorking({ application: { fleet }, shards }: Situation): string | null {
+function describeWorking({ application: { fleet }, shards }: ApplicationView): string | null {
   const { length } = shards.held.filter(
     (shard) =>
       shard.worker.state === 'running' && !isStuck(shard) && getLagLevel(shard) === 'seconds',
@@ -182,17 +185,17 @@ function describeWorking({ application: { fleet }, shards }: Situation): string 
   return `${formatNumber(length)} of ${all} ${length === 1 ? 'is' : 'are'} up to date`;
 }
 
-function presentApplication(situation: Situation, formatTime: TimeFormat): StreamApplication {
-  const { application, nowMs, shards } = situation;
+function presentApplication(view: ApplicationView, formatTime: TimeFormat): StreamApplication {
+  const { application, nowMs, shards } = view;
   const { fleet, moves, workers } = application;
   const byWorker = Map.groupBy(shards.held, ({ worker }) => worker);
   const names = new Set(workers.map(({ name }) => name));
-  const behind = shardsBehind(shards);
+  const behind = listLaggingShards(shards);
   return {
     name: application.name,
     stream: application.stream,
     summary: describeFleet(application),
-    diagnosis: diagnose(situation, formatTime),
+    diagnosis: diagnose(view, formatTime),
     shardCount: fleet?.shardCount ?? null,
     workerCount: workers.filter(isAlive).length,
     shardsPerWorkerMax: fleet?.leasesPerWorkerMax ?? null,
@@ -203,12 +206,15 @@ function presentApplication(situation: Situation, formatTime: TimeFormat): Strea
         name: worker.name,
         state: worker.state,
         summary: describeWorker(worker, held.length, nowMs),
-        heardAt: formatTime(worker.heardMs),
+        heardAt: formatTime(worker.lastSeenMs),
         shards: held.map((shard) => ({ ...presentShard(shard), lag: getLagLevel(shard) })),
       };
     }),
     otherWorkers: (fleet?.owners ?? []).filter((name) => !names.has(name)).sort(),
-    unread: shards.unread.map(({ id, sinceMs }) => ({ ...named(id), since: formatTime(sinceMs) })),
+    unread: shards.unread.map(({ id, sinceMs }) => ({
+      ...toShardReference(id),
+      since: formatTime(sinceMs),
+    })),
     behindCount: behind.length,
     behind: behind.slice(0, listedMax).map((shard) => ({
       ...presentShard(shard),
@@ -218,7 +224,7 @@ function presentApplication(situation: Situation, formatTime: TimeFormat): Strea
       summary: describeLag(shard),
     })),
     moves: moves.slice(0, listedMax).map(({ atMs, from, reason, shardId, to }) => ({
-      ...named(shardId),
+      ...toShardReference(shardId),
       at: formatTime(atMs),
       from: from || null,
       to: to || null,
@@ -227,12 +233,12 @@ function presentApplication(situation: Situation, formatTime: TimeFormat): Strea
   };
 }
 
-function named(id: string) {
-  return { id, name: shardName(id) };
+function toShardReference(id: string) {
+  return { id, name: formatShardName(id) };
 }
 
 function presentShard({ id, lagBeforeSeconds, lagSeconds }: Shard) {
-  return { ...named(id), lagSeconds, lagBeforeSeconds };
+  return { ...toShardReference(id), lagSeconds, lagBeforeSeconds };
 }
 
 function getLagLevel({ lagSeconds }: Shard): 'long' | 'minutes' | 'seconds' {
@@ -240,12 +246,12 @@ function getLagLevel({ lagSeconds }: Shard): 'long' | 'minutes' | 'seconds' {
   return lagSeconds > lagSecondsMax ? 'minutes' : 'seconds';
 }
 
-function padded(name: string): string {
+function padNumber(name: string): string {
   return name.replace(/\d+$/, (digits) => digits.padStart(10, '0'));
 }
 
 /** `consumer-2` comes before `consumer-10`. */
 function byName(left: { readonly name: string }, right: { readonly name: string }): number {
   if (left.name === right.name) return 0;
-  return padded(left.name) < padded(right.name) ? -1 : 1;
+  return padNumber(left.name) < padNumber(right.name) ? -1 : 1;
 }

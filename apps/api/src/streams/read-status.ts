@@ -27,7 +27,7 @@ const phases = new Set<WorkerPhase>([
 ]);
 
 /** Fails with the reason. */
-export function readStatus(
+export function parseStatus(
   message: Pick<CoreMessage, 'payload' | 'type'>,
 ): Result<WorkerStatus, string> {
   if (message.payload.length > messageBytesMax) return fail(`more than ${messageBytesMax} bytes`);
@@ -38,9 +38,9 @@ export function readStatus(
   if (problem !== null) return fail(problem);
   return ok({
     ...status,
-    error: plain(status.error),
-    shards: status.shards.map((shard) => ({ ...shard, error: plain(shard.error) })),
-    moves: status.moves.map((move) => ({ ...move, reason: plain(move.reason) })),
+    error: sanitize(status.error),
+    shards: status.shards.map((shard) => ({ ...shard, error: sanitize(shard.error) })),
+    moves: status.moves.map((move) => ({ ...move, reason: sanitize(move.reason) })),
   });
 }
 
@@ -65,11 +65,11 @@ function validateStatus(status: WorkerStatus): string | null {
   }
   if (worker === '' || incarnation === '') return 'worker and incarnation must not be empty';
   const names = [worker, incarnation, ...owners, ...moves.flatMap(({ from, to }) => [from, to])];
-  return names.every((name) => name.length <= nameLengthMax && name === plain(name))
+  return names.every((name) => name.length <= nameLengthMax && name === sanitize(name))
     ? null
     : `names of workers must have at most ${nameLengthMax} printable characters`;
 }
 
-function plain(text: string): string {
+function sanitize(text: string): string {
   return text.slice(0, textLengthMax).replaceAll(controlCharacters, ' ');
 }

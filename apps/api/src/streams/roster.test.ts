@@ -10,7 +10,7 @@ import {
 } from '@windlass/proto/stream/v1/status';
 import { describe, expect, it } from 'vitest';
 import { diagnoseStreams, presentStreams, reportStreams } from './present.ts';
-import { Roster } from './roster.ts';
+import { WorkerRegistry } from './roster.ts';
 
 type Status = Exclude<MessageInitShape<typeof WorkerStatusSchema>, { $typeName: string }>;
 type Fleet = Exclude<MessageInitShape<typeof FleetStatusSchema>, { $typeName: string }>;
@@ -29,23 +29,23 @@ const stopped = { phase: WorkerPhase.STOPPED };
 
 /** An API that has listened for a minute. */
 function listening(seconds = 60) {
-  const roster = new Roster(0);
+  const registry = new WorkerRegistry(0);
   let nowMs = 0;
-  const knowledge = () => roster.knowledge(nowMs, nowMs);
-  const first = () => required(presentStreams(knowledge()).applications[0], 'an application');
+  const snapshot = () => registry.snapshot(nowMs, nowMs);
+  const first = () => required(presentStreams(snapshot()).applications[0], 'an application');
   const api = {
-    roster,
-    knowledge,
+    roster: registry,
+    snapshot,
     first,
     send: (worker: string, status: Status = {}) => {
       const sender = { application: 'app', stream: 'orders', worker, incarnation: '1' };
       const whole = { ...sender, phase: WorkerPhase.RUNNING, fleet: fleet(), ...status };
-      return roster.receive(encodeMessage(WorkerStatusSchema, whole), nowMs);
+      return registry.receive(encodeMessage(WorkerStatusSchema, whole), nowMs);
     },
     pass: (passedSeconds: number, isConnected = true) => {
       nowMs += 1_000 * passedSeconds;
-      if (isConnected) roster.listenedUntil(nowMs);
-      else roster.interrupted();
+      if (isConnected) registry.listenedUntil(nowMs);
+      else registry.interrupted();
     },
     headline: () => `${first().diagnosis.severity}: ${first().diagnosis.summary}`,
     workers: () => first().workers.map(({ name, summary }) => `${name} ${summary}`),
@@ -74,14 +74,14 @@ describe('a stream that was deleted', () => {
     api.send('a', { error, ...stopped });
     expect(api.headline()).toMatch(/^warning: /);
     api.pass(600);
-    expect(reportStreams(api.knowledge()).problems).toEqual([]);
+    expect(reportStreams(api.snapshot()).problems).toEqual([]);
   });
 
   it('is forgotten when its workers read another one', () => {
     const api = pair();
     api.pass(12);
     api.send('a', { stream: 'orders-2' });
-    expect(reportStreams(api.knowledge()).problems).toEqual([]);
+    expect(reportStreams(api.snapshot()).problems).toEqual([]);
   });
 });
 
@@ -109,7 +109,7 @@ describe('workers', () => {
     api.send('a', stopped);
     expect(api.headline()).toBe('none: has stopped reading orders');
     api.pass(600);
-    expect(presentStreams(api.knowledge()).summary).toBe('not connected');
+    expect(presentStreams(api.snapshot()).summary).toBe('not connected');
   });
 
   it('a stuck shard stays stuck after a move, until it is read again', () => {
@@ -194,7 +194,7 @@ describe('workers', () => {
 describe('the API itself', () => {
   it('knows nothing in its first seconds', () => {
     const api = listening(1);
-    expect(presentStreams(api.knowledge())).toMatchObject({
+    expect(presentStreams(api.snapshot())).toMatchObject({
       state: 'starting',
       summary: 'not known yet: the API has just started',
     });
@@ -208,12 +208,12 @@ describe('the API itself', () => {
     const api = pair();
     api.pass(40, false);
     const stale = 'this is 40 s old: the API has no connection to NATS';
-    expect(reportStreams(api.knowledge())).toMatchObject({
+    expect(reportStreams(api.snapshot())).toMatchObject({
       summary: '2 shards on 2 workers, until the API lost its connection to NATS',
       problems: [],
       readAtMs: 60_000,
     });
-    expect(diagnoseStreams(api.knowledge(), 'app')).toMatchObject([{ causes: [stale] }]);
+    expect(diagnoseStreams(api.snapshot(), 'app')).toMatchObject([{ causes: [stale] }]);
     api.pass(1);
     api.pass(11);
     expect(api.first().diagnosis.state).toBe('healthy');
@@ -228,8 +228,8 @@ describe('the API itself', () => {
     const api = pair();
     api.send('a', { stream: 'clicks' });
     api.send('a', { application: 'other', shards: [shard(0, { lagSeconds: 999 })] });
-    expect(diagnoseStreams(api.knowledge(), 'app')).toHaveLength(2);
-    expect(reportStreams(api.knowledge())).toMatchObject({
+    expect(diagnoseStreams(api.snapshot(), 'app')).toHaveLength(2);
+    expect(reportStreams(api.snapshot())).toMatchObject({
       summary: '6 shards on 4 workers, 1 behind',
       problems: [{ kind: 'stream', name: 'other' }],
     });
@@ -238,7 +238,7 @@ describe('the API itself', () => {
   it('ignores malformed messages, and those above a limit', () => {
     const api = pair();
     for (let count = 1; count < 100; count += 1) api.send('a', { application: `app-${count}` });
-    const before = api.knowledge();
+    const before = api.snapshot();
     const type = WorkerStatusSchema.typeName;
     const reasons = [
       api.roster.receive({ type, payload: Uint8Array.of(255) }, 0),
@@ -251,7 +251,7 @@ describe('the API itself', () => {
       api.send('a', { application: 'one-too-many' }),
     ];
     expect(reasons).not.toContain(null);
-    expect(api.knowledge()).toEqual(before);
+    expect(api.snapshot()).toEqual(before);
   });
 
   it('takes at most 1,000 workers of an application', () => {

@@ -2,13 +2,13 @@
 import type { CoreMessage } from '@windlass/nats';
 import {
   type Application,
-  afterListening,
-  afterStatus,
+  applyStatus,
   countItems,
+  expireWorkers,
   isAlive,
 } from './application.ts';
-import type { Knowledge } from './present.ts';
-import { readStatus } from './read-status.ts';
+import type { RegistrySnapshot } from './present.ts';
+import { parseStatus } from './read-status.ts';
 
 const applicationsMax = 100;
 /** Per application. With 80 shards each, far more than the largest stream needs. */
@@ -16,14 +16,14 @@ const workersMax = 1_000;
 /** Workers and shards of all applications together: some tens of megabytes. */
 const itemsMax = 100_000;
 
-export class Roster {
+export class WorkerRegistry {
   readonly #startedMs: number;
   /** By name and stream, with the result of `countItems`. */
   readonly #entries = new Map<
     string,
     { readonly application: Application; readonly items: number }
   >();
-  #listened: Knowledge['listened'] = null;
+  #listened: RegistrySnapshot['listened'] = null;
   /** No message has been missed since then. Null: some may be missed right now. */
   #gaplessSinceMs: number | null = null;
 
@@ -33,14 +33,14 @@ export class Roster {
 
   /** Returns null, or why the message has changed nothing. */
   receive(message: Pick<CoreMessage, 'payload' | 'type'>, nowMs: number): string | null {
-    const read = readStatus(message);
+    const read = parseStatus(message);
     if (!read.ok) return read.error;
     const key = `${read.value.application}/${read.value.stream}`;
     const known = this.#entries.get(key);
     if (known === undefined && this.#entries.size >= applicationsMax) {
       return `more than ${applicationsMax} applications`;
     }
-    const application = afterStatus(known?.application, read.value, nowMs);
+    const application = applyStatus(known?.application, read.value, nowMs);
     if (application.workers.length > workersMax) return `more than ${workersMax} workers in ${key}`;
     const items = countItems(application);
     const total = [...this.#entries.values()].reduce((sum, entry) => sum + entry.items, items);
@@ -65,7 +65,7 @@ export class Roster {
     this.#listened = { firstMs: this.#listened?.firstMs ?? untilMs, lastMs: untilMs };
     const listened = { sinceMs: this.#gaplessSinceMs, untilMs };
     for (const [key, entry] of this.#entries) {
-      const application = afterListening(entry.application, listened);
+      const application = expireWorkers(entry.application, listened);
       if (application === null) this.#entries.delete(key);
       else this.#entries.set(key, { application, items: countItems(application) });
     }
@@ -77,7 +77,7 @@ export class Roster {
   }
 
   /** @param epochMs the same time as `nowMs`, in milliseconds since 1970 */
-  knowledge(nowMs: number, epochMs: number): Knowledge {
+  snapshot(nowMs: number, epochMs: number): RegistrySnapshot {
     return {
       applications: [...this.#entries.values()].map(({ application }) => application),
       listened: this.#listened,

@@ -107,4 +107,4 @@ const streamsSchema = Type.Object(
 );
 export type Streams = Static<typeof streamsSchema>;
 
-export const schemasOfStreams = [...diagnosisSchemas, applicationSchema, streamsSchema];
+export const streamSchemas = [...diagnosisSchemas, applicationSchema, streamsSchema];

@@ -38,7 +38,7 @@ export function listShards(application: Application, nowMs: number): Shards {
   const byId = new Map(claims.map((claim) => [claim.status.shardId, claim]));
   const retentionSeconds = fleet?.retentionSeconds ?? 0;
   const held = [...byId.values()].map(({ status, worker }): Shard => {
-    const silentSeconds = isAlive(worker) ? 0 : Math.floor((nowMs - worker.heardMs) / 1_000);
+    const silentSeconds = isAlive(worker) ? 0 : Math.floor((nowMs - worker.lastSeenMs) / 1_000);
     const lagSeconds = status.lagSeconds + silentSeconds;
     return {
       id: status.shardId,
@@ -65,27 +65,27 @@ export function isStuck({ sinceSuccessSeconds }: Shard): boolean {
  * It is too far behind, and was 5 minutes ago. A lag grows by at most a second per second, so a
  * large one needs no history, which a shard loses when it moves.
  */
-export function lagsForLong({ lagBeforeSeconds, lagSeconds }: Shard): boolean {
+export function isPersistentlyBehind({ lagBeforeSeconds, lagSeconds }: Shard): boolean {
   const beforeSeconds = lagBeforeSeconds ?? lagSeconds - historySeconds;
   return Math.min(lagSeconds, beforeSeconds) > lagSecondsMax;
 }
 
 /** Those that are more than a minute behind, the worst first. */
-export function shardsBehind({ held }: Shards): readonly Shard[] {
+export function listLaggingShards({ held }: Shards): readonly Shard[] {
   return held
     .filter(({ lagSeconds }) => lagSeconds > lagSecondsMax)
     .sort((left, right) => right.lagSeconds - left.lagSeconds);
 }
 
 /** Such as `shard 17`. */
-export function shardName(id: string): string {
+export function formatShardName(id: string): string {
   return id.replace(/^shardId-0*(?=\d)/, 'shard ');
 }
 
 /** Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`. */
 export function describeLag(shard: Shard): string {
   const { id, lagBeforeSeconds, lagSeconds, lostInSeconds } = shard;
-  const behind = `${shardName(id)} is ${formatAge(1_000 * lagSeconds)} behind`;
+  const behind = `${formatShardName(id)} is ${formatAge(1_000 * lagSeconds)} behind`;
   const loss = describeLoss(lostInSeconds);
   if (isStuck(shard)) return `${behind} and stuck${loss}`;
   const growthSeconds = lagSeconds - (lagBeforeSeconds ?? lagSeconds);
@@ -105,7 +105,7 @@ export function describeLoss(lostInSeconds: number | null): string {
 }
 
 function getAcquiredAtMs({ status, worker }: { status: ShardStatus; worker: Worker }): number {
-  return worker.heardMs - 1_000 * status.heldSeconds;
+  return worker.lastSeenMs - 1_000 * status.heldSeconds;
 }
 
 function compareIds(left: { readonly id: string }, right: { readonly id: string }): number {

@@ -50,7 +50,7 @@ export function startTeamDirectory(options: {
     known = { membership: buildMembership(rows, rules), readStartedAtMs };
   };
   let reading: Promise<void> | null = null;
-  const readTogether = () => {
+  const readShared = () => {
     reading ??= read().finally(() => {
       reading = null;
     });
@@ -62,7 +62,7 @@ export function startTeamDirectory(options: {
     'teams',
     async (signal) => {
       while (!signal.aborted) {
-        await readTogether();
+        await readShared();
         await pause(readIntervalMs, signal);
       }
     },
@@ -73,10 +73,10 @@ export function startTeamDirectory(options: {
     getTeams: (identity) =>
       isFresh()
         ? getCallerTeams(identity, latest)
-        : inTime(readTogether()).then(() => getCallerTeams(identity, latest)),
+        : withReadDeadline(readShared()).then(() => getCallerTeams(identity, latest)),
     getLastKnownTeams: (identity) => getCallerTeams(identity, latest),
     ping: async () => {
-      if (!isFresh()) await readTogether();
+      if (!isFresh()) await readShared();
     },
     read,
     stop: async () => {
@@ -86,7 +86,7 @@ export function startTeamDirectory(options: {
   };
 }
 
-function inTime(reading: Promise<void>): Promise<void> {
+function withReadDeadline(reading: Promise<void>): Promise<void> {
   return withDeadline(reading, waitMsMax, 'reading the teams').catch((cause: unknown) => {
     if (!(cause instanceof WindlassError) || cause.code !== 'deadline') throw cause;
     throw new WindlassError('unavailable', 'PostgreSQL does not answer.', { cause });

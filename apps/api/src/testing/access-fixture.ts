@@ -1,5 +1,5 @@
 /** For the test of access: one resource of each kind, and a call of each route that there is. */
-import { openapiDocument } from '../generate-openapi.ts';
+import { generateOpenapiDocument } from '../generate-openapi.ts';
 import type { TestApi } from './test-api.ts';
 import { finishOldestRevision, showDeployment } from './worker-stand-in.ts';
 
@@ -24,11 +24,11 @@ export const missingNames: Readonly<Record<Kind, string>> = {
   deployments: 'missing',
 };
 
-type Place = Pick<Resources, 'name' | 'namespace'>;
+type Target = Pick<Resources, 'name' | 'namespace'>;
 const image = 'nginx:1.27';
 
 /** Valid bodies, for the routes that need one. */
-function bodiesFor({ name, namespace }: Place): Readonly<Record<string, object>> {
+function buildBodies({ name, namespace }: Target): Readonly<Record<string, object>> {
   return {
     'POST /api/v1/deployments/requests/create': { identifier: name, namespace, image },
     'PATCH /api/v1/deployments/requests/{id}': { replicas: 2 },
@@ -47,12 +47,12 @@ export function callRoute(
   api: TestApi,
   user: string,
   route: string,
-  { id = '', key, ...place }: Place & { readonly id?: string; readonly key?: string },
+  { id = '', key, ...slot }: Target & { readonly id?: string; readonly key?: string },
 ) {
   const [method = '', path = ''] = route.split(' ');
   const headers = key === undefined ? {} : { 'x-request-id': key };
   return api.call(user, method, path.replace('{id}', id), {
-    body: bodiesFor(place)[route],
+    body: buildBodies(slot)[route],
     headers,
   });
 }
@@ -61,11 +61,11 @@ export function callRoute(
 export async function createResources(
   api: TestApi,
   user: string,
-  place: Place,
+  slot: Target,
 ): Promise<Resources> {
-  const { name, namespace } = place;
+  const { name, namespace } = slot;
   const create = async (route: string) => {
-    const { status, body } = await callRoute(api, user, route, { ...place, key: name });
+    const { status, body } = await callRoute(api, user, route, { ...slot, key: name });
     if (status !== 202) throw new Error(`${route}: ${JSON.stringify(body)}`);
     return body;
   };
@@ -86,7 +86,7 @@ export async function createResources(
 
 /** All operations of the OpenAPI document, such as `GET /api/v1/databases/{id}`. Deletions last. */
 export async function allRoutes(): Promise<readonly string[]> {
-  const { paths } = await openapiDocument();
+  const { paths } = await generateOpenapiDocument();
   const routes = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );

@@ -12,8 +12,8 @@ import {
   type Document,
   databaseDocument,
   deploymentDocument,
-  inOrder,
   mapDatabaseVariables,
+  orderDocuments,
   parseDocuments,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
@@ -44,7 +44,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
       session.out.note(`warning: ${source} contains no documents.`);
     read.push(...found);
   }
-  const documents = inOrder(read);
+  const documents = orderDocuments(read);
   if (!options.dryRun && documents.length > 1) await checkFields(session, documents);
   await session.out.printEach(applyEach(session, documents, options));
 }
@@ -73,7 +73,7 @@ async function readText({ io }: Session, file: string): Promise<string> {
  * are left to the real change, because an earlier document may solve them.
  */
 async function checkFields({ api, advice }: Session, documents: readonly Document[]) {
-  for (const { kind, name, body, place } of documents) {
+  for (const { kind, name, body, location } of documents) {
     const params = { path: { id: name }, query: DRY_RUN };
     const call =
       kind === 'database'
@@ -83,7 +83,7 @@ async function checkFields({ api, advice }: Session, documents: readonly Documen
       () => null,
       (thrown: unknown) => toFailure(thrown, advice),
     );
-    if (error?.exitCode === ExitCode.Usage) throw error.at(`${place} (${kind} ${name})`);
+    if (error?.exitCode === ExitCode.Usage) throw error.at(`${location} (${kind} ${name})`);
     // Dry runs need the cluster, but changes are accepted without it.
     if (error?.exitCode === ExitCode.TryAgain) return;
   }
@@ -93,7 +93,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
   const hasDeployments = documents.some(({ kind }) => kind === 'deployment');
   const newDatabases = new Set<unknown>();
   for (const document of documents) {
-    const { kind, name, place } = document;
+    const { kind, name, location } = document;
     try {
       if (options.dryRun && kind === 'database') {
         yield await dryRunDatabase(session, document, newDatabases);
@@ -102,7 +102,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
       } else if (kind === 'database') {
         const wait = options.wait || hasDeployments;
         yield await putDatabase(session, document, { ...options, wait });
-        if (wait && (await untilSettled(session, name, options)) === 'halted') {
+        if (wait && (await waitUntilSettled(session, name, options)) === 'halted') {
           if (hasDeployments) throw new Failure('conflict', 'It is halted. Resume it first.');
           session.out.note(`warning: database ${name} is halted.`);
         }
@@ -111,7 +111,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
         yield await finish(session, change, options);
       }
     } catch (error) {
-      throw toFailure(error, session.advice).at(`${place} (${kind} ${name})`);
+      throw toFailure(error, session.advice).at(`${location} (${kind} ${name})`);
     }
   }
 }
@@ -133,7 +133,7 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
 }
 
 /** A database can be unchanged and still not ready. A degraded one serves. */
-async function untilSettled(session: Session, name: string, options: WaitOptions) {
+async function waitUntilSettled(session: Session, name: string, options: WaitOptions) {
   const deadlineAtMs = performance.now() + options.timeout;
   for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
     const database = await fetchDatabase(session, name).catch((error: unknown) => {

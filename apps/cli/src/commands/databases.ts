@@ -2,8 +2,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { at, parseName } from './names.ts';
-import { confirm, readAdvice, timedOut, type WaitOptions, waiting } from './wait.ts';
+import { parseName, withId } from './names.ts';
+import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -19,7 +19,7 @@ export async function finishOperation(
   const { id, type, database: name } = operation;
   if (!options.wait) return operation;
   const owner = { kind: 'database', name } as const;
-  const last = await waiting(
+  const last = await waitWithProgress(
     session,
     owner,
     () => {
@@ -27,7 +27,7 @@ export async function finishOperation(
       return api.waitForOperation(id, { deadlineMs: options.timeout });
     },
     async (signal) => {
-      const now = await bodyOf(api.GET('/api/v1/operations/{id}', { ...at(id), signal }));
+      const now = await bodyOf(api.GET('/api/v1/operations/{id}', { ...withId(id), signal }));
       return now.reason || now.status;
     },
   );
@@ -64,7 +64,7 @@ export async function restore(
   options: WaitOptions,
 ) {
   const database = parseName('database', from);
-  const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', at(database)));
+  const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', withId(database)));
   await create(session, { ...fields, engine, restore: { database, backup } }, options);
 }
 
@@ -74,7 +74,7 @@ export async function operate(
   body: Schemas['StartOperation'],
   options: WaitOptions,
 ) {
-  const init = { ...at(parseName('database', name)), body };
+  const init = { ...withId(parseName('database', name)), body };
   const call = session.api.POST('/api/v1/databases/{id}/operations', init);
   await report(session, await bodyOf(call), options);
 }
@@ -94,7 +94,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
 
 /** The deployments whose `env` names the database. Its Secret is only of use in its namespace. */
 async function fetchDependents({ api }: Session, name: string): Promise<string[]> {
-  const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', at(name)));
+  const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
   const found: string[] = [];
   const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
   for await (const { identifier, type, spec } of requests) {
@@ -107,26 +107,26 @@ async function fetchDependents({ api }: Session, name: string): Promise<string[]
 
 export async function protect({ api, out }: Session, text: string, deletionProtection: boolean) {
   const name = parseName('database', text);
-  const init = { ...at(name), body: { deletionProtection } };
+  const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
   const line = `database ${name} ${deletionProtection ? "can't" : 'can'} be deleted`;
   out.print({ data, names: [`database/${name}`], lines: [line] });
 }
 
 export async function retry(session: Session, id: string, options: WaitOptions) {
-  const call = session.api.POST('/api/v1/operations/{id}/retry', { ...at(id), body: {} });
+  const call = session.api.POST('/api/v1/operations/{id}/retry', { ...withId(id), body: {} });
   await report(session, await bodyOf(call), options);
 }
 
 export async function cancel(session: Session, id: string, options: WaitOptions) {
   const { api } = session;
   const cancelling = await bodyOf(
-    api.POST('/api/v1/operations/{id}/cancel', { ...at(id), body: {} }),
+    api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} }),
   );
   if (!options.wait) return print(session, cancelling);
   const owner = { kind: 'database', name: cancelling.database } as const;
   const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });
-  const last = await waiting(session, owner, waitUntilFinished, async () => '');
+  const last = await waitWithProgress(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
   if (last.status === 'cancelled') return print(session, last);
   throw new Failure('conflict', `Too late to cancel: the ${last.type} ended as ${last.status}.`);

@@ -5,7 +5,7 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
-import { at, defined, fetchRequest, parseName } from './names.ts';
+import { defined, fetchRequest, parseName, withId } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
@@ -85,10 +85,10 @@ async function setImage(
 async function patchImage({ api, out }: Session, known: Request, body: { readonly image: string }) {
   const path = '/api/v1/deployments/requests/{id}';
   if (!known.spec.initContainers?.some(({ image }) => image === known.spec.image)) {
-    return bodyOf(api.PATCH(path, { ...at(known.id), body }));
+    return bodyOf(api.PATCH(path, { ...withId(known.id), body }));
   }
   // A patch replaces the whole list, so nobody may change it in between.
-  const read = api.GET(path, at(known.id));
+  const read = api.GET(path, withId(known.id));
   const { spec } = await bodyOf(read);
   const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
   const moved = spec.initContainers?.filter(({ image }) => image === spec.image) ?? [];
@@ -116,7 +116,7 @@ async function rejectLostEdits(
   moved: readonly string[],
 ): Promise<void> {
   const list = 'spec.template.spec.initContainers';
-  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', at(identifier))));
+  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(identifier))));
   const edited = live?.outsideChanges.flatMap(({ fields }) => fields) ?? [];
   if (!edited.some((field) => field.startsWith(list))) return;
   const params = { path: { id }, query: { dryRun: 'server' } } as const;
@@ -138,7 +138,7 @@ async function needsRepair({ api }: Session, { id, identifier, status, spec }: R
   const params = { path: { id }, query: { wait: 'rollout', timeoutSeconds: 1 } } as const;
   const { waited } = await bodyOf(api.GET('/api/v1/deployments/requests/{id}', { params }));
   if (waited?.outcome === 'superseded') return true;
-  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', at(identifier))));
+  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(identifier))));
   if (live === null) return false;
   const isEdited = live.outsideChanges.some(({ fields }) =>
     fields.some((field) => field.endsWith('.image')),
@@ -152,7 +152,7 @@ export async function operate(
   name: string,
   options: WaitOptions,
 ) {
-  const init = { ...at(parseName('deployment', name)), body: {} };
+  const init = { ...withId(parseName('deployment', name)), body: {} };
   const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
   await report(session, await bodyOf(call), options);
 }
@@ -163,7 +163,7 @@ export async function scale(
   replicas: number,
   options: WaitOptions,
 ) {
-  const init = { ...at(parseName('deployment', name)), body: { replicas } };
+  const init = { ...withId(parseName('deployment', name)), body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
 }
@@ -176,7 +176,7 @@ export async function rollback(
 ) {
   const id = parseName('deployment', name);
   const before = await fetchRequest(session, id);
-  const init = { ...at(id), body: defined({ revision }) };
+  const init = { ...withId(id), body: defined({ revision }) };
   const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
   if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
     session.out.note(
@@ -189,7 +189,7 @@ export async function rollback(
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const name = parseName('deployment', text);
   await confirm(session, `delete deployment ${name}`, options.yes);
-  const call = session.api.DELETE('/api/v1/deployments/{id}', at(name));
+  const call = session.api.DELETE('/api/v1/deployments/{id}', withId(name));
   await report(session, await bodyOf(call), options);
 }
 
@@ -243,7 +243,7 @@ export function replay(session: Session, ids: readonly string[], options: WaitOp
       // All are started first, so that one failed rollout doesn't hold back the others.
       const requests: Request[] = [];
       for (const id of ids) {
-        const init = { ...at(id), body: {} };
+        const init = { ...withId(id), body: {} };
         const request = await bodyOf(session.api.POST('/api/v1/dead-letters/{id}/replay', init));
         if (options.wait) requests.push(request);
         else yield finish(session, toChange(request), options);
@@ -258,7 +258,7 @@ export function drop({ api, out }: Session, ids: readonly string[]) {
   return out.printEach(
     (async function* () {
       for (const id of ids) {
-        await api.DELETE('/api/v1/dead-letters/{id}', at(id));
+        await api.DELETE('/api/v1/dead-letters/{id}', withId(id));
         yield { data: { id }, names: [id], lines: [`dead letter ${id} dropped`] };
       }
     })(),

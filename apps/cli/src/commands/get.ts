@@ -8,7 +8,7 @@ import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { aligned, changeLines, type Line, tableOf } from '../text/lines.ts';
 import { findLock } from './locks.ts';
-import { at, defined, notFound, parseName, resolveOwner } from './names.ts';
+import { defined, notFound, parseName, resolveOwner, withId } from './names.ts';
 import { watch } from './watch.ts';
 
 export type GetOptions = {
@@ -72,7 +72,7 @@ function one<Item>(table: tables.Table<Item>, item: Item, more: readonly Line[] 
 }
 
 /** The API's words for health, which `--health` takes in any case, separated by commas. */
-function healthIn<Health extends string>(all: readonly Health[], text: string | undefined) {
+function parseHealths<Health extends string>(all: readonly Health[], text: string | undefined) {
   return text?.split(',').map((word) => {
     const health = all.find((each) => each.toLowerCase() === word.toLowerCase());
     if (health !== undefined) return health;
@@ -100,16 +100,16 @@ const databaseHealths = [
   'missing',
 ] as const;
 
-const database = (text: string) => at(parseName('database', text));
+const database = (text: string) => withId(parseName('database', text));
 
 const readers: Readonly<Record<KindName, Reader>> = {
   deployments: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
-      const call = api.GET('/api/v1/deployments/{id}', at(parseName('deployment', name)));
+      const call = api.GET('/api/v1/deployments/{id}', withId(parseName('deployment', name)));
       const deployment = await bodyOf(call);
       return one(tables.deployments, deployment, deploymentDetails(deployment));
     }
-    const health = healthIn(deploymentHealths, rest.health);
+    const health = parseHealths(deploymentHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
     return list(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
   },
@@ -124,19 +124,19 @@ const readers: Readonly<Record<KindName, Reader>> = {
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
-    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, at(name)));
+    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, withId(name)));
     return list(tables.pods, items);
   },
   events: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
-    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, at(name)));
+    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, withId(name)));
     return list(tables.events, items);
   },
   databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
       return one(tables.databases, await bodyOf(api.GET('/api/v1/databases/{id}', database(name))));
     }
-    const health = healthIn(databaseHealths, rest.health);
+    const health = parseHealths(databaseHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
     return list(tables.databases, api.list('/api/v1/databases', { query }), limit);
   },
@@ -171,7 +171,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     list(tables.engines, (await bodyOf(api.GET('/api/v1/databases/engines'))).items),
   'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
     if (name !== '') {
-      const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', at(name)));
+      const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', withId(name)));
       const message = letter.payload === '' ? [] : [`message, in base64: ${letter.payload}`];
       return one(tables.deadLetters, letter, message);
     }
@@ -217,11 +217,11 @@ function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): stri
   ];
 }
 
-function streamDetails({ place }: Session, application: Schemas['StreamApplication']): Line[] {
+function streamDetails({ endpoint }: Session, application: Schemas['StreamApplication']): Line[] {
   const nowMs = Date.now();
   const unread = application.unread.map(({ name }) => name).join(', ');
   return [
-    diagnosisLines({ ...application.diagnosis, next: [] }, place),
+    diagnosisLines({ ...application.diagnosis, next: [] }, endpoint),
     tableOf(application.workers, tables.workers, nowMs),
     unread === '' ? [] : [`Nobody reads ${unread}`],
     tableOf(application.behind, tables.behind, nowMs),

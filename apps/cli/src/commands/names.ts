@@ -32,10 +32,10 @@ export function parseName(expectedKind: Owner['kind'] | 'stream', text: string):
  * For /overview and /why. Unlike the console, a command only asks once. So it waits until the API
  * can tell a busy machine from an outage, which takes 5 s.
  */
-export const patience = { header: { Prefer: 'wait=6' } };
+export const preferWait = { header: { Prefer: 'wait=6' } };
 
 /** The parameters of a call whose path has this name or ID. */
-export function at(id: string) {
+export function withId(id: string) {
   return { params: { path: { id } } };
 }
 
@@ -51,7 +51,7 @@ export async function fetchRequest(
 }
 
 export function fetchDatabase({ api }: Session, name: string): Promise<Schemas['Database'] | null> {
-  return orNull(bodyOf(api.GET('/api/v1/databases/{id}', at(name))));
+  return orNull(bodyOf(api.GET('/api/v1/databases/{id}', withId(name))));
 }
 
 /** A name alone means the deployment, or else the database. */

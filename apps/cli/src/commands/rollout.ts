@@ -5,8 +5,8 @@ import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
-import { at } from './names.ts';
-import { readAdvice, timedOut, type WaitOptions, waiting } from './wait.ts';
+import { withId } from './names.ts';
+import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
 export type Change = { readonly request: Request; readonly changed: boolean };
@@ -46,7 +46,7 @@ export async function finish(
   // The result of these doesn't depend on the pods.
   const until =
     ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed ? 'applied' : 'rollout';
-  const last = await waiting(
+  const last = await waitWithProgress(
     session,
     owner,
     () => {
@@ -54,7 +54,7 @@ export async function finish(
       return follow(session, { request, changed }, until, options.timeout);
     },
     async (signal) => {
-      const call = session.api.GET('/api/v1/deployments/{id}', { ...at(name), signal });
+      const call = session.api.GET('/api/v1/deployments/{id}', { ...withId(name), signal });
       const now = await bodyOf(call);
       return now.revision < revision ? 'not applied yet' : now.healthMessage;
     },
@@ -71,7 +71,7 @@ export async function finish(
     throw new Failure('conflict', `Deployment ${name} is scaled to 0, so ${text}.`);
   }
   if (outcome !== 'suspended') return view(last, verb);
-  const resume = commandLine(session.place, 'resume', name);
+  const resume = commandLine(session.endpoint, 'resume', name);
   // Kubernetes also scales a paused Deployment.
   if (operation === 'SCALE' && changed) {
     return view(last, `${verb}, but paused: its pods are not verified before \`${resume}\``);
@@ -93,14 +93,14 @@ async function follow(
   return last.revision === revision || last.waited.outcome === 'timeout' ? last : waitForOwn();
 }
 
-function describeReplacement({ place }: Session, own: Request, last: WaitedRequest): Failure {
+function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRequest): Failure {
   const { identifier: name, revision } = own;
   const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
   const text = `Revision ${revision} of ${name} was replaced${by}. ${last.waited.message ?? ''}`;
   const next =
     by === ''
-      ? commandLine(place, 'why', `deployment/${name}`)
-      : commandLine(place, 'get', 'revisions', name);
+      ? commandLine(endpoint, 'why', `deployment/${name}`)
+      : commandLine(endpoint, 'get', 'revisions', name);
   return new Failure('superseded', text.trim(), { notes: [`next: ${next}`] });
 }
 
@@ -110,7 +110,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   const reason = error?.message ?? [waited.reason, waited.message].filter(Boolean).join(', ');
   // The failure is the news. It is reported even if these can't be read.
   const [words, steps] = await Promise.all([
-    waited.outcome === 'degraded' ? lastWords(session, name).catch(() => []) : [],
+    waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
   const notes = [...words, ...steps];
@@ -120,7 +120,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
 }
 
 /** The API chooses the container that is in trouble. Before its first restart, it has no previous log. */
-async function lastWords(session: Session, name: string): Promise<string[]> {
+async function fetchLastLogLines(session: Session, name: string): Promise<string[]> {
   const owner = { kind: 'deployment', name } as const;
   const { pods, container, lines } = await readLog(session, owner, {
     tail: LAST_LINES,

@@ -5,7 +5,7 @@ import { isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
-import { notFound, patience, splitName } from './names.ts';
+import { notFound, preferWait, splitName } from './names.ts';
 import { watch } from './watch.ts';
 
 /** One word, for shells. The API reads `lock-manager` as `lock manager`. */
@@ -15,9 +15,9 @@ function fullName({ kind, name }: Schemas['Diagnosis']): string {
 
 export async function status(session: Session, options: { readonly watch?: true }) {
   const read = async () => {
-    const data = await bodyOf(session.api.GET('/api/v1/overview', { params: patience }));
+    const data = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
     const names = data.problems.map(fullName);
-    return { data, names, lines: overviewLines(data, session.place) };
+    return { data, names, lines: overviewLines(data, session.endpoint) };
   };
   if (options.watch) return watch(session, read);
   const view = await read();
@@ -25,11 +25,11 @@ export async function status(session: Session, options: { readonly watch?: true 
   return view.data.problemCount > 0 ? ExitCode.Failure : 0;
 }
 
-export async function why({ api, out, place }: Session, text: string): Promise<void> {
+export async function why({ api, out, endpoint }: Session, text: string): Promise<void> {
   // The other kinds that `status -o name` prints.
   const { kind, name } = splitName(text.replace(/^(?:dead-letters|locks|windlass)\//, ''));
   const read = async (expectedKind: string | null, key: string) => {
-    const params = { ...patience, path: { name: key } };
+    const params = { ...preferWait, path: { name: key } };
     const all = await bodyOf(api.GET('/api/v1/why/{name}', { params }));
     return { ...all, items: all.items.filter((item) => item.kind === (expectedKind ?? item.kind)) };
   };
@@ -45,7 +45,7 @@ export async function why({ api, out, place }: Session, text: string): Promise<v
   out.print({
     data: all,
     names: items.map(fullName),
-    lines: items.flatMap((item) => ['', ...diagnosisLines(item, place)]).slice(1),
+    lines: items.flatMap((item) => ['', ...diagnosisLines(item, endpoint)]).slice(1),
     note: all.note,
   });
 }
@@ -58,10 +58,10 @@ function orError<Value>(call: Promise<Value>): Promise<Value | Error> {
   });
 }
 
-export async function whoami({ api, out, place }: Session): Promise<void> {
+export async function whoami({ api, out, endpoint }: Session): Promise<void> {
   const me = await api.me();
   const lines = aligned([
-    ['API', place.url],
+    ['API', endpoint.url],
     ['user', `${me.userId} (${me.role})`],
     ['teams', me.teams.join(', ') || null],
     ['namespaces', me.namespaces.map(({ name }) => name).join(', ') || null],

@@ -5,7 +5,7 @@ import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { type Owner, patience } from './names.ts';
+import { type Owner, preferWait } from './names.ts';
 
 /** `timeout` is in milliseconds, for each change. */
 export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
@@ -13,31 +13,33 @@ export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
 /** Short waits print no progress at all. */
 const PROGRESS_INTERVAL_MS = 2_000;
 
-function goesOn({ place }: Session, { kind, name }: Owner): string {
-  return `The change goes on. To check it: ${commandLine(place, 'why', `${kind}/${name}`)}`;
+function describeBackgroundChange({ endpoint }: Session, { kind, name }: Owner): string {
+  return `The change goes on. To check it: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
 }
 
 /** The causes and next steps after a failed change. Empty if they can't be read: the failure is the news. */
-export function readAdvice({ api, place }: Session, { kind, name }: Owner): Promise<string[]> {
-  return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...patience, path: { name } } })).then(
-    ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, place) : [])),
+export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): Promise<string[]> {
+  return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...preferWait, path: { name } } })).then(
+    ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, endpoint) : [])),
     () => [],
   );
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
   const text = `The change of ${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
-  return new Failure('timeout', text, { notes: [goesOn(session, owner)] });
+  return new Failure('timeout', text, { notes: [describeBackgroundChange(session, owner)] });
 }
 
 /** Waits for `waitForResult`, and prints each new text of `progress` in the meantime. */
-export async function waiting<Result>(
+export async function waitWithProgress<Result>(
   session: Session,
   owner: Owner,
   waitForResult: () => Promise<Result>,
   progress: (signal: AbortSignal) => Promise<string>,
 ): Promise<Result> {
-  const forget = session.io.onInterrupt(`Stopped waiting. ${goesOn(session, owner)}`);
+  const forget = session.io.onInterrupt(
+    `Stopped waiting. ${describeBackgroundChange(session, owner)}`,
+  );
   const over = new AbortController();
   const report = async () => {
     for (let last = ''; ; ) {
@@ -55,7 +57,7 @@ export async function waiting<Result>(
   try {
     return await waitForResult();
   } catch (error) {
-    session.out.note(goesOn(session, owner));
+    session.out.note(describeBackgroundChange(session, owner));
     throw error;
   } finally {
     over.abort();
@@ -64,9 +66,9 @@ export async function waiting<Result>(
   }
 }
 
-export async function confirm({ io, place }: Session, action: string, yes: boolean | undefined) {
+export async function confirm({ io, endpoint }: Session, action: string, yes: boolean | undefined) {
   if (yes) return;
   if (io.prompt === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
-  const answer = await io.prompt(`${place.context ?? place.url}: ${action}? [y/N] `);
+  const answer = await io.prompt(`${endpoint.context ?? endpoint.url}: ${action}? [y/N] `);
   if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
 }

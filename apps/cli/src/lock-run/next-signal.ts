@@ -7,7 +7,7 @@ const killBeforeExpiryMs = 1_000;
 /** Time between the two, also for processes that the command leaves behind. */
 const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
-export type Situation = {
+export type GroupState = {
   /** How long the lock is certainly held. 0: it is lost. */
   readonly remainingMs: number;
   /** The command has ended. Other processes of its group may still run. */
@@ -16,7 +16,7 @@ export type Situation = {
   readonly stoppingMs: number | null;
 };
 
-export function nextSignal(situation: Situation): 'SIGTERM' | 'SIGKILL' | null {
+export function nextSignal(situation: GroupState): 'SIGTERM' | 'SIGKILL' | null {
   const { remainingMs, hasExited, stoppingMs } = situation;
   // Also without a SIGTERM before it: if this process wakes up late, there is no time for one.
   if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';

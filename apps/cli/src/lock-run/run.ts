@@ -16,7 +16,7 @@ import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
 import { printNotice } from './say.ts';
 import { terminatingSignals } from './signals.ts';
-import { exitCodeOfSignal, supervise } from './supervise.ts';
+import { supervise, toSignalExitCode } from './supervise.ts';
 
 /** A wrong address is reported after this time. It is enough for several failovers. */
 const callDeadlineMs = 5_000;
@@ -74,7 +74,7 @@ async function runWithLock(
     process.on(signal, () => {
       if (ignored.includes(signal)) return;
       if (signal === 'SIGINT') exitWithSigint();
-      interruptCode ??= exitCodeOfSignal(signal);
+      interruptCode ??= toSignalExitCode(signal);
       interrupt.abort();
     });
   }
@@ -82,7 +82,7 @@ async function runWithLock(
   try {
     // Closing the client releases the lock.
     await using client = connect(config, command);
-    const lock = await take(client, key, config.waitMs, interrupt.signal);
+    const lock = await acquire(client, key, config.waitMs, interrupt.signal);
     return interruptCode ?? (await supervise(lock, command, inherited));
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
@@ -105,7 +105,7 @@ function connect(
 }
 
 /** @throws LockError, with the code Held if others have the lock for too long */
-async function take(
+async function acquire(
   client: LockClient,
   key: string,
   waitMs: number,

@@ -32,7 +32,7 @@ const checkIntervalMs = 50;
 const giveUpMs = 10_000;
 
 /** As in a shell. */
-export function exitCodeOfSignal(signal: NodeJS.Signals): number {
+export function toSignalExitCode(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }
 
@@ -121,7 +121,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
   const timer = setInterval(check, checkIntervalMs);
   lock.signal.addEventListener('abort', check);
   child.once('exit', (code, signal) => {
-    commandCode = signal === null ? code : exitCodeOfSignal(signal);
+    commandCode = signal === null ? code : toSignalExitCode(signal);
     check();
   });
   return promise;

@@ -63,7 +63,7 @@ export function addDatabases(program: Command, run: Run): void {
     .aliases(['database', 'databases'])
     .summary('Create, change, back up and delete databases')
     .description('Create, change, back up and delete databases\nTo look at them, use `get`.');
-  addCreating(db, run);
+  addCreateCommands(db, run);
   for (const type of Object.keys(operations).filter(isType)) {
     const [help, example = '', ...takes] = operations[type];
     const command = defineChange(db, `${type} <name>`, help, `db ${type} orders ${example}`.trim());
@@ -71,14 +71,16 @@ export function addDatabases(program: Command, run: Run): void {
       command.addOption(fields[field]().makeOptionMandatory(takes.length === 1));
     }
     command.action((name: string, options: Options<Omit<Schemas['StartOperation'], 'type'>>) =>
-      run(load, (it, to) => it.operate(to, name, { ...toRequestBody(options), type }, options)),
+      run(load, (commands, session) =>
+        commands.operate(session, name, { ...toRequestBody(options), type }, options),
+      ),
     );
   }
   define(db, 'protect <name>', 'Block its deletion', 'db protect orders').action((name: string) =>
-    run(load, (it, to) => it.protect(to, name, true)),
+    run(load, (commands, session) => commands.protect(session, name, true)),
   );
   define(db, 'unprotect <name>', 'Allow its deletion', 'db unprotect orders').action(
-    (name: string) => run(load, (it, to) => it.protect(to, name, false)),
+    (name: string) => run(load, (commands, session) => commands.protect(session, name, false)),
   );
   defineChange(
     db,
@@ -89,7 +91,7 @@ export function addDatabases(program: Command, run: Run): void {
     .option('--delete-data', 'also delete its data, permanently')
     .option('-y, --yes', "don't ask; needed without a terminal")
     .action((name: string, options: DeleteOptions) =>
-      run(load, (it, to) => it.remove(to, name, options)),
+      run(load, (commands, session) => commands.remove(session, name, options)),
     );
   for (const [verb, help] of [
     ['retry', 'Try a failed operation again'],
@@ -102,12 +104,12 @@ export function addDatabases(program: Command, run: Run): void {
       `${help}\n\`get operations NAME\` shows the IDs.`,
       example,
     ).action((id: string, options: WaitOptions) =>
-      run(load, (it, to) => it[verb](to, id, options)),
+      run(load, (commands, session) => commands[verb](session, id, options)),
     );
   }
 }
 
-function addCreating(db: Command, run: Run): void {
+function addCreateCommands(db: Command, run: Run): void {
   type Fields = Omit<Schemas['CreateDatabase'], 'name'>;
   const create = defineChange(
     db,
@@ -118,7 +120,9 @@ function addCreating(db: Command, run: Run): void {
     .requiredOption('--engine <engine>', 'postgres, mysql or redis')
     .option('-n, --namespace <name>', 'where to create it')
     .action((name: string, options: Options<Fields>) =>
-      run(load, (it, to) => it.create(to, { ...toRequestBody(options), name }, options)),
+      run(load, (commands, session) =>
+        commands.create(session, { ...toRequestBody(options), name }, options),
+      ),
     );
   const restore = defineChange(
     db,
@@ -126,8 +130,8 @@ function addCreating(db: Command, run: Run): void {
     'Create a new database from a backup\nThe old one stays as it is. `get backups NAME` shows its backups.',
     'db restore orders orders-x7k2p-0123456789ab orders-copy',
   ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
-    run(load, (it, to) =>
-      it.restore(to, from, backup, { ...toRequestBody(options), name }, options),
+    run(load, (commands, session) =>
+      commands.restore(session, from, backup, { ...toRequestBody(options), name }, options),
     ),
   );
   for (const command of [create, restore]) {

@@ -12,7 +12,7 @@ const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'only show what would change';
 
-export function addDeploying(program: Command, run: Run): void {
+export function addDeployCommands(program: Command, run: Run): void {
   defineChange(
     program,
     'deploy <name>',
@@ -24,7 +24,7 @@ export function addDeploying(program: Command, run: Run): void {
     .option('--create', "create it if it doesn't exist; needed without a terminal")
     .option('-n, --namespace <name>', 'where to create it')
     .action((name: string, options: DeployOptions) =>
-      run(load, (it, to) => it.deploy(to, name, options)),
+      run(load, (commands, session) => commands.deploy(session, name, options)),
     );
   defineChange(
     program,
@@ -48,21 +48,25 @@ export function addDeploying(program: Command, run: Run): void {
   )
     .requiredOption('-f, --file <file...>', 'files or folders; - is stdin')
     .option('--dry-run', DRY_RUN)
-    .action((options: ApplyOptions) => run(files, (it, to) => it.apply(to, options)));
+    .action((options: ApplyOptions) =>
+      run(files, (commands, session) => commands.apply(session, options)),
+    );
   define(
     program,
     'export <name...>',
     'Print deployments and databases as a file for `apply`',
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
-  ).action((names: string[]) => run(files, (it, to) => it.exportAll(to, names)));
+  ).action((names: string[]) =>
+    run(files, (commands, session) => commands.exportAll(session, names)),
+  );
 }
 
 export function addOperations(program: Command, run: Run): void {
   const addSimple = (operation: 'restart' | 'pause' | 'resume' | 'unadopt', help: string) =>
     defineChange(program, `${operation} <name>`, help, `${operation} checkout`).action(
       (name: string, options: WaitOptions) =>
-        run(load, (it, to) => it.operate(to, operation, name, options)),
+        run(load, (commands, session) => commands.operate(session, operation, name, options)),
     );
   defineChange(
     program,
@@ -73,20 +77,20 @@ export function addOperations(program: Command, run: Run): void {
   )
     .argument('[revision]', '', parseCount)
     .action((name: string, revision: number | undefined, options: WaitOptions) =>
-      run(load, (it, to) => it.rollback(to, name, revision, options)),
+      run(load, (commands, session) => commands.rollback(session, name, revision, options)),
     );
   addSimple('restart', 'Replace all pods');
   defineChange(program, 'scale <name>', 'Set the number of pods', 'scale checkout 3')
     .argument('<replicas>', '', parseCount)
     .action((name: string, replicas: number, options: WaitOptions) =>
-      run(load, (it, to) => it.scale(to, name, replicas, options)),
+      run(load, (commands, session) => commands.scale(session, name, replicas, options)),
     );
   addSimple('pause', 'Pause the rollout');
   addSimple('resume', 'Continue the rollout');
   defineChange(program, 'delete <name>', 'Delete a deployment', 'delete checkout')
     .option('-y, --yes', "don't ask; needed without a terminal")
     .action((name: string, options: DeleteOptions) =>
-      run(load, (it, to) => it.remove(to, name, options)),
+      run(load, (commands, session) => commands.remove(session, name, options)),
     );
   defineChange(
     program,
@@ -102,7 +106,7 @@ export function addOperations(program: Command, run: Run): void {
     )
     .option('--dry-run', DRY_RUN)
     .action((name: string, options: AdoptOptions) =>
-      run(load, (it, to) => it.adopt(to, name, options)),
+      run(load, (commands, session) => commands.adopt(session, name, options)),
     );
   addSimple('unadopt', 'Stop managing a deployment, and leave it running');
   define(
@@ -114,7 +118,7 @@ export function addOperations(program: Command, run: Run): void {
     .option('-y, --yes', "don't ask; needed without a terminal")
     .option('--dry-run', DRY_RUN)
     .action((installation: string, options: TakeoverOptions) =>
-      run(takeover, (it, to) => it.takeover(to, installation, options)),
+      run(takeover, (commands, session) => commands.takeover(session, installation, options)),
     );
 }
 
@@ -125,12 +129,12 @@ export function addDeadLetters(program: Command, run: Run): void {
     'Try the changes of dead letters again',
     'replay $(windlass get dead-letters --replayable -o name)',
   ).action((ids: string[], options: WaitOptions) =>
-    run(load, (it, to) => it.replay(to, ids, options)),
+    run(load, (commands, session) => commands.replay(session, ids, options)),
   );
   define(
     program,
     'drop <id...>',
     'Give up dead letters',
     'drop 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e',
-  ).action((ids: string[]) => run(load, (it, to) => it.drop(to, ids)));
+  ).action((ids: string[]) => run(load, (commands, session) => commands.drop(session, ids)));
 }

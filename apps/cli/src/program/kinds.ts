@@ -54,14 +54,14 @@ export function parseKind(text: string): KindName {
   const kind = [word, `${word}s`, aliases[word] ?? ''].find(isKind);
   if (kind !== undefined) return kind;
   const names = Object.keys(kinds);
-  const [best = ''] = names.toSorted((a, b) => likeness(word, b) - likeness(word, a));
+  const [best = ''] = names.toSorted((a, b) => similarity(word, b) - similarity(word, a));
   throw new InvalidArgumentError(
-    likeness(word, best) >= 0.4 ? `Did you mean ${best}?` : `Use one of: ${names.join(', ')}.`,
+    similarity(word, best) >= 0.4 ? `Did you mean ${best}?` : `Use one of: ${names.join(', ')}.`,
   );
 }
 
 /** The share of neighbouring letters that both words have, from 0 to 1 (Dice coefficient). */
-function likeness(one: string, other: string): number {
+function similarity(one: string, other: string): number {
   const [mine, theirs] = [toBigrams(one), toBigrams(other)];
   return (2 * mine.filter((pair) => theirs.includes(pair)).length) / (mine.length + theirs.length);
 }

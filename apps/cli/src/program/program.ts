@@ -8,8 +8,8 @@ import type { CommonOptions, Io } from '../io.ts';
 import { addLockRun } from '../lock-run/command.ts';
 import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
-import { addDeadLetters, addDeploying, addOperations } from './deployments.ts';
-import { addReading } from './reading.ts';
+import { addDeadLetters, addDeployCommands, addOperations } from './deployments.ts';
+import { addReadCommands } from './reading.ts';
 
 const locks = () => import('../commands/locks.ts');
 
@@ -49,8 +49,8 @@ export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run
     .enablePositionalOptions()
     .addHelpText('after', moreHelp);
   withCommonOptions(program);
-  addReading(program.commandsGroup('Look:'), run);
-  addDeploying(program.commandsGroup('Deploy:'), run);
+  addReadCommands(program.commandsGroup('Look:'), run);
+  addDeployCommands(program.commandsGroup('Deploy:'), run);
   addOperations(program.commandsGroup('Operate a deployment:'), run);
   addDatabases(program.commandsGroup('More:'), run);
   addLocks(program, run, io.stdout);
@@ -71,7 +71,7 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
     .option('--token <token>', 'only end this hold; `get locks` shows it after #', parseCount)
     .addOption(scopeOption())
     .action((key: string, options: ReleaseOptions) =>
-      run(locks, (it, to) => it.release(to, key, options)),
+      run(locks, (commands, session) => commands.release(session, key, options)),
     );
 }
 

@@ -11,7 +11,7 @@ const logs = () => import('../commands/logs.ts');
 
 const WATCH = 'keep it up to date, until Ctrl+C';
 
-export function addReading(program: Command, run: Run): void {
+export function addReadCommands(program: Command, run: Run): void {
   define(
     program,
     'status',
@@ -20,14 +20,16 @@ export function addReading(program: Command, run: Run): void {
     'status --watch --context eu',
   )
     .option('-w, --watch', WATCH)
-    .action((options: { watch?: true }) => run(status, (it, to) => it.status(to, options)));
+    .action((options: { watch?: true }) =>
+      run(status, (commands, session) => commands.status(session, options)),
+    );
   define(
     program,
     'why <name>',
     'Explain the state of one thing, and what to do next\nIt takes a deployment, a database, a stream application, the key of a lock, or a name from `status`.',
     'why checkout',
     'why database/orders',
-  ).action((name: string) => run(status, (it, to) => it.why(to, name)));
+  ).action((name: string) => run(status, (commands, session) => commands.why(session, name)));
   addGet(program, run);
   define(
     program,
@@ -45,10 +47,10 @@ export function addReading(program: Command, run: Run): void {
     .option('--since <duration>', 'only newer lines, such as 10m', parseDuration)
     .option('--timestamps', 'add the time to each line')
     .action((name: string, options: LogsOptions) =>
-      run(logs, (it, to) => it.logs(to, name, options)),
+      run(logs, (commands, session) => commands.logs(session, name, options)),
     );
   define(program, 'whoami', 'Show the API, your user and your teams', 'whoami').action(() =>
-    run(status, (it, to) => it.whoami(to)),
+    run(status, (commands, session) => commands.whoami(session)),
   );
 }
 
@@ -97,7 +99,9 @@ function addGet(program: Command, run: Run): void {
             ? 'the name is empty'
             : findUsageError(kind, command.args.length - 1, filters);
         if (misuse !== null) command.error(`error: ${misuse}`);
-        return run(get, (it, to) => it.get(to, kind, { ...all, name: name ?? '', revision }));
+        return run(get, (commands, session) =>
+          commands.get(session, kind, { ...all, name: name ?? '', revision }),
+        );
       },
     );
 }

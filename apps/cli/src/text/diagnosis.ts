@@ -1,18 +1,18 @@
 /** The overview and diagnoses as text. The API writes the sentences; this only arranges them. */
 import type { Schemas } from '@windlass/api-client';
 import { ago, aligned, type Line, toned } from './lines.ts';
-import { addContext, nextSteps, type Place } from './next-steps.ts';
+import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
 
 const marks = { critical: '!!', warning: '! ', none: '  ' };
 
 /** What led to it, what still works, and what to do. One command per line, so it can be copied. */
-export function explanation(diagnosis: Diagnosis, place: Place): string[] {
+export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] {
   const { causes, stillWorks } = diagnosis;
-  const steps = nextSteps(diagnosis, place);
+  const steps = nextSteps(diagnosis, endpoint);
   return [
-    ...causes.map((cause) => addContext(cause, place)),
+    ...causes.map((cause) => addContext(cause, endpoint)),
     ...(stillWorks === null ? [] : [stillWorks]),
     ...steps.map((step, index) => `${index === 0 ? 'next:' : '     '} ${step}`),
   ];
@@ -23,12 +23,12 @@ function headline({ kind, name, summary }: Diagnosis): string {
   return `${hasKind ? `${kind} ` : ''}${name}: ${summary}`;
 }
 
-export function diagnosisLines(diagnosis: Diagnosis, place: Place): Line[] {
-  const lines = explanation(diagnosis, place).map((line) => `  ${line}`);
-  return [toned(addContext(headline(diagnosis), place), diagnosis.severity), ...lines];
+export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint): Line[] {
+  const lines = explanation(diagnosis, endpoint).map((line) => `  ${line}`);
+  return [toned(addContext(headline(diagnosis), endpoint), diagnosis.severity), ...lines];
 }
 
-export function overviewLines(overview: Schemas['Overview'], place: Place): Line[] {
+export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint): Line[] {
   const { summary, problems, problemCount, parts, changes } = overview;
   const nowMs = Date.parse(overview.at);
   const hidden = problemCount - problems.length;
@@ -41,8 +41,11 @@ export function overviewLines(overview: Schemas['Overview'], place: Place): Line
   return [
     toned(summary, 'heading'),
     ...problems.flatMap((problem) => [
-      toned(`${marks[problem.severity]} ${addContext(headline(problem), place)}`, problem.severity),
-      ...explanation(problem, place).map((line) => `     ${line}`),
+      toned(
+        `${marks[problem.severity]} ${addContext(headline(problem), endpoint)}`,
+        problem.severity,
+      ),
+      ...explanation(problem, endpoint).map((line) => `     ${line}`),
     ]),
     ...(hidden > 0 ? [`   and ${hidden} more`] : []),
     '',

@@ -10,47 +10,47 @@ export type Document = {
   readonly name: string;
   readonly body: Readonly<Record<string, unknown>>;
   /** Such as `shop.yaml, document 2`. */
-  readonly place: string;
+  readonly location: string;
 };
 
 export function parseDocuments(file: string, text: string): Document[] {
   return parseAllDocuments(text, { merge: true, logLevel: 'error' }).flatMap((parsed, index) => {
-    const place = `${file}, document ${index + 1}`;
+    const location = `${file}, document ${index + 1}`;
     let value: unknown;
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
       value = readValues(parsed);
     } catch (error) {
-      throw new Failure('usage', `${place}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
+      throw new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
     }
     if (value === null) return [];
     // As `export -o json` prints them.
     const items = isObject(value) && Array.isArray(value['items']) ? value['items'] : [value];
-    return items.map((item: unknown) => toDocument(item, place));
+    return items.map((item: unknown) => toDocument(item, location));
   });
 }
 
-function toDocument(value: unknown, place: string): Document {
+function toDocument(value: unknown, location: string): Document {
   const [[kind, name] = [], ...rest] = isObject(value) ? Object.entries(value) : [];
   if (kind !== 'deployment' && kind !== 'database') {
     const found = kind === undefined ? '' : `, not "${kind}"`;
     const expected = '"deployment: NAME" or "database: NAME"';
-    throw new Failure('usage', `${place}: the first field must be ${expected}${found}.`);
+    throw new Failure('usage', `${location}: the first field must be ${expected}${found}.`);
   }
   if (typeof name !== 'string' || name === '') {
-    throw new Failure('usage', `${place}: ${kind} must be a name, as a string.`);
+    throw new Failure('usage', `${location}: ${kind} must be a name, as a string.`);
   }
-  return { kind, name, body: Object.fromEntries(rest), place };
+  return { kind, name, body: Object.fromEntries(rest), location };
 }
 
 /** Databases first. Two documents for one thing would undo each other in every run. */
-export function inOrder(documents: readonly Document[]): Document[] {
+export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
-  const places = new Map<string, string>();
-  for (const { kind, name, place } of documents) {
-    const first = places.get(`${kind}/${name}`);
-    if (first) throw new Failure('usage', `${place}: ${kind} ${name} is also in ${first}.`);
-    places.set(`${kind}/${name}`, place);
+  const locations = new Map<string, string>();
+  for (const { kind, name, location } of documents) {
+    const first = locations.get(`${kind}/${name}`);
+    if (first) throw new Failure('usage', `${location}: ${kind} ${name} is also in ${first}.`);
+    locations.set(`${kind}/${name}`, location);
   }
   return ['database', 'deployment'].flatMap((each) =>
     documents.filter(({ kind }) => kind === each),

@@ -1,5 +1,5 @@
 /** Lines and tables for a terminal. */
-import { formatAge, table } from '@windlass/base';
+import { formatAge, formatTable } from '@windlass/base';
 
 export type Tone = 'critical' | 'warning' | 'heading';
 export type Line = string | { readonly text: string; readonly tone: Tone };
@@ -15,7 +15,7 @@ export function toned(text: string, tone: Tone | 'none' | undefined): Line {
 }
 
 export function aligned(rows: readonly (readonly Cell[])[]): string[] {
-  return table(rows.map((row) => row.map((cell) => plain(String(cell ?? '-')))));
+  return formatTable(rows.map((row) => row.map((cell) => plain(String(cell ?? '-')))));
 }
 
 /** The keys are the headings. */

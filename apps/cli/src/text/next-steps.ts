@@ -2,12 +2,12 @@
 import type { Schemas } from '@windlass/api-client';
 
 /** `context` is null unless the user has named one. */
-export type Place = { readonly url: string; readonly context: string | null };
+export type Endpoint = { readonly url: string; readonly context: string | null };
 
 type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next'>;
 type Word = string | number | undefined;
 
-export function commandLine({ context }: Place, ...words: readonly Word[]): string {
+export function commandLine({ context }: Endpoint, ...words: readonly Word[]): string {
   const all = ['windlass', ...words, ...(context === null ? [] : ['--context', context])];
   return all
     .filter((word) => word !== undefined)
@@ -20,18 +20,18 @@ function quote(word: string): string {
 }
 
 /** Sentences of the API have commands in backticks. Without the context, those would run in another region. */
-export function addContext(text: string, { context }: Pick<Place, 'context'>): string {
+export function addContext(text: string, { context }: Pick<Endpoint, 'context'>): string {
   if (context === null) return text;
   return text.replaceAll(/`(windlass [^`]+)`/g, (all, command: string) =>
     command.includes(' --context ') ? all : `\`${command} --context ${quote(context)}\``,
   );
 }
 
-export function nextSteps(subject: Subject, place: Place): string[] {
+export function nextSteps(subject: Subject, endpoint: Endpoint): string[] {
   return subject.next.flatMap((step) => {
-    if (step.action === 'runbook') return `${place.url.replace(/\/+$/, '')}${step.path ?? ''}`;
+    if (step.action === 'runbook') return `${endpoint.url.replace(/\/+$/, '')}${step.path ?? ''}`;
     const words = toCommandWords(subject, step);
-    return words === null ? [] : commandLine(place, ...words);
+    return words === null ? [] : commandLine(endpoint, ...words);
   });
 }
 

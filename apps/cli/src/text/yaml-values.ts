@@ -29,11 +29,11 @@ class Untyped {
 
 export function readValues(document: Document): unknown {
   visit(document, {
-    Scalar: (place, node) => {
+    Scalar: (position, node) => {
       // A symbol is the merge key.
       if (typeof node.value === 'string' || typeof node.value === 'symbol') return;
       const { value, source = '' } = node;
-      node.value = place === 'key' ? source : new Untyped(value, source);
+      node.value = position === 'key' ? source : new Untyped(value, source);
     },
   });
   return toTyped(document.toJS(), '');

@@ -5,7 +5,7 @@
 import { type MouseEvent, useEffect, useRef } from 'react';
 
 /** About as many steps as browsers keep in their history. */
-const PLACES_MAX = 50;
+const POSITIONS_MAX = 50;
 
 /** True from Back or Forward until the place is found, or the user moves on. */
 let isReturning = false;
@@ -22,7 +22,7 @@ export function createMemory<Value>() {
     keep(key: string, value: Value): void {
       values.delete(key);
       values.set(key, value);
-      for (const oldest of [...values.keys()].slice(0, -PLACES_MAX)) values.delete(oldest);
+      for (const oldest of [...values.keys()].slice(0, -POSITIONS_MAX)) values.delete(oldest);
     },
     recall(key: string): Value | undefined {
       if (!isReturning) values.delete(key);

@@ -103,11 +103,11 @@ function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
     return 'It has changed in the meantime, so nothing was done. Above is what would happen now.';
   }
-  const doubt =
+  const retryHint =
     error instanceof ApiUnreachable
       ? ' The change may have been made. It is safe to try again.'
       : '';
-  return describeError(error) + doubt;
+  return describeError(error) + retryHint;
 }
 
 export type FieldChange = {

@@ -1,5 +1,5 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
-import { usualSpec } from '@windlass/database-model';
+import { defaultSpec } from '@windlass/database-model';
 import { expect, test } from 'vitest';
 import {
   type DatabaseView,
@@ -35,7 +35,7 @@ function scale(id: string, replicas: number, status: Operation['status']): Opera
 const view = (etag: string, replicas: number, ...operations: Operation[]) =>
   toDatabaseView(
     etag,
-    { engine: 'postgres', operator: 'kubedb', spec: { ...usualSpec, replicas }, updatedAt: at },
+    { engine: 'postgres', operator: 'kubedb', spec: { ...defaultSpec, replicas }, updatedAt: at },
     operations,
   );
 

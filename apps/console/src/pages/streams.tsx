@@ -13,7 +13,7 @@ import { useSession } from '../session/session.ts';
 type Application = Schemas['StreamApplication'];
 
 /** The row of the unread shards. */
-const NOBODY = 'nobody';
+const UNASSIGNED = 'nobody';
 
 const marks = {
   seconds: { shape: '·', text: 'seconds behind', tone: undefined },
@@ -156,7 +156,7 @@ function toReaders({ workers, unread }: Application): Reader[] {
   if (unread.length === 0) return readers;
   const shards = unread.map(({ id, name }): Shard => ({ id, lag: 'unread', title: name }));
   const summary = `${formatCount(unread.length, 'shard')} unread`;
-  return [...readers, { name: NOBODY, state: 'warning', summary, shards }];
+  return [...readers, { name: UNASSIGNED, state: 'warning', summary, shards }];
 }
 
 function Workers({ of: application }: { readonly of: Application }) {
@@ -166,7 +166,7 @@ function Workers({ of: application }: { readonly of: Application }) {
     {
       title: 'Shards',
       widthRem: 22,
-      cell: (it) => <Shards of={it.shards} max={it.name === NOBODY ? null : max} />,
+      cell: (it) => <Shards of={it.shards} max={it.name === UNASSIGNED ? null : max} />,
     },
     { title: 'State', cell: (it) => <State of={it.state}>{it.summary}</State> },
   ];

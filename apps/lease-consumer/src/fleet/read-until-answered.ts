@@ -20,7 +20,7 @@ export function createRefresher(read: () => Promise<boolean>, signal: AbortSigna
   let isReading = false;
   let reading: Promise<void> = Promise.resolve();
 
-  async function go(): Promise<void> {
+  async function readWhileStale(): Promise<void> {
     for (let failures = 0; isStale && !signal.aborted; ) {
       isStale = false;
       if (await read()) {
@@ -39,7 +39,7 @@ export function createRefresher(read: () => Promise<boolean>, signal: AbortSigna
       isStale = true;
       if (isReading) return;
       isReading = true;
-      reading = go();
+      reading = readWhileStale();
     },
     idle: () => reading,
   };

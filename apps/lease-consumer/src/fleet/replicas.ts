@@ -62,8 +62,8 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
   }
 
   const hasResponded = await read();
-  const reader = createRefresher(read, signal);
-  if (!hasResponded) reader.wake();
+  const refresher = createRefresher(read, signal);
+  if (!hasResponded) refresher.wake();
   const watch = listAndWatch({
     client: kube,
     resource: statefulSets,
@@ -71,7 +71,7 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
     relistMs,
     signal,
     onEvent: (change) => {
-      if (change.name === name) reader.wake();
+      if (change.name === name) refresher.wake();
     },
   });
   return {
@@ -83,6 +83,6 @@ export async function watchReplicas(options: ReplicasOptions): Promise<Replicas>
       listeners.add(changed);
       return () => listeners.delete(changed);
     },
-    stopped: watch.stopped.then(reader.idle),
+    stopped: watch.stopped.then(refresher.idle),
   };
 }

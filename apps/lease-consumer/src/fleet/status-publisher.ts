@@ -39,7 +39,7 @@ export function publishStatus(
   }
 
   const timer = setInterval(() => {
-    if (tracker.hasNews || systemClock.monotonicMs() >= dueMs) send();
+    if (tracker.hasUpdate || systemClock.monotonicMs() >= dueMs) send();
   }, checkMs);
   scope.signal.addEventListener('abort', () => tracker.stopping(), { once: true });
   scope.onStop('status', () => {

@@ -17,7 +17,7 @@ const historyMs = 300_000;
 const sampleMs = 15_000;
 
 /** What the worker can't do, by the `what` of the event `unavailable`. */
-const needs = new Map([
+const failureDescriptions = new Map([
   ['shards', "can't list the shards in Kinesis"],
   ['stream', "can't check its tables in DynamoDB"],
   ['metadata', "can't read the metadata table"],
@@ -53,7 +53,7 @@ export class StatusTracker {
   /** How full the JetStream stream is, from 0 to 1. */
   outputRatio = 0;
   /** Something has happened since the last `status` that shouldn't wait for the next one. */
-  hasNews = false;
+  hasUpdate = false;
 
   readonly #worker: string;
   readonly #failoverMs: number;
@@ -102,7 +102,7 @@ export class StatusTracker {
         this.#leasesPerWorkerMax = event.coordination.maxLeasesPerWorker;
       }
       this.#changedMs = nowMs;
-      this.hasNews = true;
+      this.hasUpdate = true;
     }
   }
 
@@ -111,7 +111,7 @@ export class StatusTracker {
    * @param survey null until the worker has read the lease table
    */
   status(survey: LeaseSurvey | null, nowMs: number): Status {
-    this.hasNews = false;
+    this.hasUpdate = false;
     const error = this.#describeError(survey, nowMs);
     // Without the tables, reading ends when the leases expire.
     const beganMs = Math.min(nowMs, (survey?.readMs ?? nowMs) + this.#failoverMs);
@@ -148,7 +148,7 @@ export class StatusTracker {
     } else if (event.kind === 'lease-taken') {
       const taken = { takenMs: nowMs, successMs: nowMs, behindMs: null, error: '', samples: [] };
       this.#shards.set(shardId, taken);
-      this.hasNews = true;
+      this.hasUpdate = true;
       // The other worker reports a handover.
       if (event.reason === 'adopted') return;
       this.#moved({ ...own, from: event.from ?? '', reason: event.reason }, nowMs);
@@ -161,7 +161,7 @@ export class StatusTracker {
     } else if (event.kind === 'shard-finished') {
       this.#shards.delete(shardId);
       this.#changedMs = nowMs;
-      this.hasNews = true;
+      this.hasUpdate = true;
     } else if (event.kind === 'records-lost') this.#loss = { shardId, atMs: nowMs };
   }
 
@@ -169,15 +169,15 @@ export class StatusTracker {
     this.#moves.push({ ...move, atMs, calmMs: atMs - this.#changedMs });
     if (this.#moves.length > movesMax) this.#moves.shift();
     this.#moveCount += 1;
-    this.hasNews = true;
+    this.hasUpdate = true;
   }
 
   #unavailable(what: string, reason: string): void {
     const shard = this.#shards.get(what);
     if (shard !== undefined) shard.error = formatError(reason);
-    const need = needs.get(what);
+    const need = failureDescriptions.get(what);
     if (need === undefined) return;
-    this.hasNews ||= this.#lastError === '';
+    this.hasUpdate ||= this.#lastError === '';
     this.#lastError = formatError(`${need}: ${reason}`);
     this.#errors.set(what, this.#lastError);
   }

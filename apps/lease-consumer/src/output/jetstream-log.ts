@@ -11,7 +11,7 @@ import {
   type AtomicMessage,
   type BucketOptions,
   type Bus,
-  lastOnSubject,
+  fetchLastOnSubject,
   payloadBytesMax,
   publishAtomic,
   putObject,
@@ -61,11 +61,11 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
       return { kind: 'stored', lastSequence: outcome.value };
     },
     last: async (): Promise<LastEntry | null> => {
-      const last = await lastOnSubject(bus, stream, subject);
+      const last = await fetchLastOnSubject(bus, stream, subject);
       if (!last.ok) throw new WindlassError('unavailable', `${subject}: ${last.error.message}`);
       if (last.value === null) return null;
-      const place = parseRecordId(last.value.id, source, shardId);
-      if (place !== null) return { sequence: last.value.sequence, place };
+      const position = parseRecordId(last.value.id, source, shardId);
+      if (position !== null) return { sequence: last.value.sequence, place: position };
       throw new WindlassError('conflict', `${subject} has a message from another program`);
     },
   };

@@ -6,7 +6,7 @@
  * All workers do this, without a leader, because doing it twice does no harm.
  */
 import { pause } from '@windlass/base';
-import { type Bus, purgeAcknowledged, type StreamSpace, streamSpace } from '@windlass/nats';
+import { type Bus, purgeAcknowledged, readStreamSpace, type StreamSpace } from '@windlass/nats';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
@@ -40,14 +40,14 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
     'stream_output_bytes_max',
     'Maximum size of the JetStream stream, in bytes; 0: no limit.',
   );
-  const foretell = forecaster(deps);
+  const logForecast = createForecastLogger(deps);
   let isFilling = false;
   while (!signal.aborted) {
-    const space = await spaceOnceRead(deps);
+    const space = await purgeAndMeasure(deps);
     if (space !== null) {
       bytes.set(space.bytes);
       bytesMax.set(space.bytesMax ?? 0);
-      foretell(space);
+      logForecast(space);
       const usedRatio = computeUsedRatio(space);
       deps.onUsed(usedRatio);
       const used = { stream, used_percent: Math.round(100 * usedRatio) };
@@ -61,20 +61,24 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
 }
 
 /** Frees space if needed, and returns the resulting state; null: no response from NATS. */
-async function spaceOnceRead({ bus, log, stream }: OutputSpaceDeps): Promise<StreamSpace | null> {
-  const before = await streamSpace(bus, stream);
+async function purgeAndMeasure({ bus, log, stream }: OutputSpaceDeps): Promise<StreamSpace | null> {
+  const before = await readStreamSpace(bus, stream);
   if (!before.ok) return null;
   if (computeUsedRatio(before.value) < purgeRatio) return before.value;
   const purged = await purgeAcknowledged(bus, stream);
   if (!purged.ok) log.warn('output_not_purged', { stream, reason: purged.error.message });
   if (!purged.ok || purged.value === 0) return before.value;
   log.debug('output_purged', { stream, messages: purged.value });
-  const after = await streamSpace(bus, stream);
+  const after = await readStreamSpace(bus, stream);
   return after.ok ? after.value : null;
 }
 
 /** Logs once how long the space lasts, after the first minute with records. */
-function forecaster({ log, maxAgeMs, stream }: OutputSpaceDeps): (space: StreamSpace) => void {
+function createForecastLogger({
+  log,
+  maxAgeMs,
+  stream,
+}: OutputSpaceDeps): (space: StreamSpace) => void {
   let first: { readonly space: StreamSpace; readonly atMs: number } | null = null;
   let isLogged = false;
   return (space) => {

@@ -6,9 +6,9 @@
 import type { ConsumedRecord } from '@windlass/kinesis-consumer';
 import { type Checkpoint, isSequenceNumber } from '@windlass/stream-model';
 
-type Place = Pick<ConsumedRecord, 'sequenceNumber' | 'shardId' | 'subSequenceNumber'>;
+type RecordPosition = Pick<ConsumedRecord, 'sequenceNumber' | 'shardId' | 'subSequenceNumber'>;
 
-export function recordId(stream: string, record: Place): string {
+export function recordId(stream: string, record: RecordPosition): string {
   return `${stream}:${record.shardId}:${record.sequenceNumber}:${record.subSequenceNumber}`;
 }
 

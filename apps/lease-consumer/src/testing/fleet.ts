@@ -29,7 +29,7 @@ const testSettings = {
 export const quickFailover = { FAILOVER_MS: '5s' } as const;
 
 /** Most waits take 1 to 2 s, but far longer on a busy machine. */
-export const patience = { deadlineMs: 120_000 } as const;
+export const longWait = { deadlineMs: 120_000 } as const;
 
 type Env = Readonly<Record<string, string>>;
 
@@ -114,7 +114,7 @@ export async function testFleet(servers: TestServers, options: FleetOptions): Pr
     return started;
   };
   const expectStored = (countMin: number) =>
-    eventually(async () => expect(await reader.count()).toBeGreaterThanOrEqual(countMin), patience);
+    eventually(async () => expect(await reader.count()).toBeGreaterThanOrEqual(countMin), longWait);
   return {
     application,
     source,
@@ -127,7 +127,7 @@ export async function testFleet(servers: TestServers, options: FleetOptions): Pr
     workers: async () => byKey(await servers.rows(`${application}-metadata`), 'worker_id'),
     owners,
     expectOwners: (counts) =>
-      eventually(async () => expect(await owners()).toEqual(counts), patience),
+      eventually(async () => expect(await owners()).toEqual(counts), longWait),
     expectStored,
     expectAllStored: async (afterCount = 0) => {
       const puts = source.puts(afterCount);
@@ -141,7 +141,7 @@ export async function testFleet(servers: TestServers, options: FleetOptions): Pr
 export async function expectHeld(worker: LeaseConsumer, count: number): Promise<void> {
   await eventually(
     async () => expect(await worker.metric('stream_leases_held')).toBe(count),
-    patience,
+    longWait,
   );
 }
 

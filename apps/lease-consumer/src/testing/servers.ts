@@ -59,10 +59,10 @@ export function testServers(): TestServers {
     await Promise.all([kinesis?.drop(), tables?.drop()]);
   });
   return {
-    kinesis: () => there(kinesis).current(),
-    dynamodb: () => there(tables),
+    kinesis: () => requireStarted(kinesis).current(),
+    dynamodb: () => requireStarted(tables),
     rows: async (tableName) => {
-      const { call, client } = there(dynamodb);
+      const { call, client } = requireStarted(dynamodb);
       const command = new ScanCommand({ TableName: tableName, ConsistentRead: true });
       const scanned = await call({ operation: 'look', tableName, access: 'read' }, (abortSignal) =>
         client.send(command, { abortSignal }),
@@ -71,7 +71,7 @@ export function testServers(): TestServers {
       return scanned.output.Items ?? [];
     },
     deleteTable: async (TableName) => {
-      await there(dynamodb).client.send(new DeleteTableCommand({ TableName }));
+      await requireStarted(dynamodb).client.send(new DeleteTableCommand({ TableName }));
     },
   };
 }
@@ -80,7 +80,7 @@ export function newName(): string {
   return `app-${randomBytes(4).toString('hex')}`;
 }
 
-function there<Server>(server: Server | null): Server {
+function requireStarted<Server>(server: Server | null): Server {
   if (server === null) throw new Error('the servers are started by beforeAll');
   return server;
 }

@@ -3,7 +3,7 @@ import { open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** Makes sure that the content of a file, or the names in a folder, survive a power failure. */
-export async function makeDurable(path: string): Promise<void> {
+export async function fsyncPath(path: string): Promise<void> {
   const opened = await open(path, 'r');
   try {
     await opened.sync();
@@ -23,7 +23,7 @@ export async function replaceFile(folder: string, name: string, content: string)
     await file.close();
   }
   await rename(unfinished, join(folder, name));
-  await makeDurable(folder);
+  await fsyncPath(folder);
 }
 
 /**

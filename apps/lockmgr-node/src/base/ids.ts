@@ -15,6 +15,6 @@ export function newSessionId(scope: LockScope): number {
   return id - (id % 2) + (scope === LockScope.Global ? 1 : 0) || 2;
 }
 
-export function scopeOfSession(sessionId: number): LockScope {
+export function getSessionScope(sessionId: number): LockScope {
   return sessionId % 2 === 0 ? LockScope.Regional : LockScope.Global;
 }

@@ -9,7 +9,7 @@ import { versionTable } from '@windlass/lock-machine';
 export const machineVersionMax = Math.max(...versionTable.keys());
 
 /** The error for a rejected node, and for its operator: FAILED_PRECONDITION. */
-export function programTooOld(name: string, known: number, running: number): WindlassError {
+export function versionTooOldError(name: string, known: number, running: number): WindlassError {
   const support =
     known === 0
       ? "doesn't report which versions of the lock machine it supports"

@@ -2,7 +2,7 @@
  * The lock manager's own settings, and values that follow from them. config.ts adds those that all
  * apps have, and the rules that involve several settings.
  */
-import { type SettingsOfMap, setting } from '@windlass/config';
+import { type SettingValues, setting } from '@windlass/config';
 import type { ClientTlsFiles } from '@windlass/grpc';
 
 /** host:port, as in Kubernetes' headless services. */
@@ -237,7 +237,7 @@ export const lockmgrSettings = {
   ...raftSettings,
   ...limitSettings,
 };
-export type LockmgrSettings = SettingsOfMap<typeof lockmgrSettings>;
+export type LockmgrSettings = SettingValues<typeof lockmgrSettings>;
 
 export type PeerAddress = { readonly name: string; readonly address: string };
 
@@ -298,7 +298,7 @@ export function hasNodeCertificates(settings: NodeCertificates): boolean {
 }
 
 /** What must be set to use GLOBAL locks, or null if everything is set. */
-export function missingForRegions(
+export function findMissingRegionSetting(
   settings: NodeCertificates & Pick<LockmgrSettings, 'regionPeers' | 'regionToken'>,
 ): string | null {
   if (settings.regionPeers.length === 0) return 'REGION_PEERS (region.peers)';

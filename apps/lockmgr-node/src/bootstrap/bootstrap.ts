@@ -19,7 +19,7 @@ import { VersionRejectedError } from '../base/program-versions.ts';
 import { type PeerAddress } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { type BootstrapStep, nextBootstrapStep, type ProbedNode } from './decide.ts';
-import { tokenFloorAt } from './first-state.ts';
+import { computeTokenFloor } from './first-state.ts';
 
 /** Interval between two rounds. */
 const roundMs = 200;
@@ -151,7 +151,7 @@ function createProposal(
       voters: members.map(({ id }) => BigInt(id)),
       members: members.map(({ address, id, name }) => ({ id: BigInt(id), name, address })),
     }),
-    tokenFloor: BigInt(tokenFloorAt(nowMs())),
+    tokenFloor: BigInt(computeTokenFloor(nowMs())),
   });
 }
 

@@ -1,6 +1,6 @@
 import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { candidateId, forgetCandidateId } from './candidate-id.ts';
+import { deleteCandidateId, loadCandidateId } from './candidate-id.ts';
 
 it('stays the same until the node is a member, and is never used again (invariant 10)', async () => {
   const { path, remove } = temporaryFolder();
@@ -9,9 +9,9 @@ it('stays the same until the node is a member, and is never used again (invarian
     ids += 1;
     return ids;
   };
-  expect([await candidateId(path, newId), await candidateId(path, newId)]).toEqual([1, 1]);
-  await forgetCandidateId(path);
-  await forgetCandidateId(path);
-  expect(await candidateId(path, newId)).toBe(2);
+  expect([await loadCandidateId(path, newId), await loadCandidateId(path, newId)]).toEqual([1, 1]);
+  await deleteCandidateId(path);
+  await deleteCandidateId(path);
+  expect(await loadCandidateId(path, newId)).toBe(2);
   remove();
 });

@@ -4,11 +4,11 @@
  */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDurable, replaceFile } from '../base/files.ts';
+import { fsyncPath, replaceFile } from '../base/files.ts';
 
 const fileName = 'candidate-id';
 
-export async function candidateId(folder: string, newId: () => number): Promise<number> {
+export async function loadCandidateId(folder: string, newId: () => number): Promise<number> {
   const known = await read(join(folder, fileName));
   if (known !== null) return known;
   const id = newId();
@@ -20,9 +20,9 @@ export async function candidateId(folder: string, newId: () => number): Promise<
  * Call this when the log contains the node's identity. If the file still existed after the log was
  * lost, the member would come back with its old ID, and could vote a second time (invariant 10).
  */
-export async function forgetCandidateId(folder: string): Promise<void> {
+export async function deleteCandidateId(folder: string): Promise<void> {
   await rm(join(folder, fileName), { force: true });
-  await makeDurable(folder);
+  await fsyncPath(folder);
 }
 
 async function read(path: string): Promise<number | null> {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { firstState, streamSnapshot, tokenFloorAt } from './first-state.ts';
+import { computeTokenFloor, createFirstState, streamSnapshot } from './first-state.ts';
 
 const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
 
 async function encodeFirstState(floor: number): Promise<string> {
   const pieces: Uint8Array[] = [];
-  for await (const piece of streamSnapshot(firstState(configuration, floor).machine))
+  for await (const piece of streamSnapshot(createFirstState(configuration, floor).machine))
     pieces.push(piece);
   return Buffer.concat(pieces).toString('hex');
 }
@@ -17,16 +17,19 @@ describe('the first state', () => {
   });
 
   it('starts with higher tokens than all earlier clusters (invariant 2)', () => {
-    const earlier = tokenFloorAt(Date.UTC(2026, 10, 21));
-    const later = tokenFloorAt(Date.UTC(2026, 10, 21) + 1);
+    const earlier = computeTokenFloor(Date.UTC(2026, 10, 21));
+    const later = computeTokenFloor(Date.UTC(2026, 10, 21) + 1);
     expect(later - earlier).toBe(4_096);
-    expect(firstState(configuration, later).machine.counts().lastToken).toBe(later);
-    expect(tokenFloorAt(Date.UTC(2090, 0, 1))).toBeLessThan(2 ** 53);
+    expect(createFirstState(configuration, later).machine.counts().lastToken).toBe(later);
+    expect(computeTokenFloor(Date.UTC(2090, 0, 1))).toBeLessThan(2 ** 53);
   });
 
   it('starts with a higher index than all earlier clusters, so that watches get a gap', () => {
     const indexAt = (nowMs: number) => {
-      const { description, hardState, machine } = firstState(configuration, tokenFloorAt(nowMs));
+      const { description, hardState, machine } = createFirstState(
+        configuration,
+        computeTokenFloor(nowMs),
+      );
       expect(machine.appliedIndex).toBe(description.index);
       expect(hardState.commit).toBe(description.index);
       return description.index;

@@ -18,7 +18,7 @@ const tokensPerMs = 4_096;
 const tokensPerIndex = 256;
 
 /** First token of a cluster that is created now. Below 2^53 for 69 years. */
-export function tokenFloorAt(nowMs: number): number {
+export function computeTokenFloor(nowMs: number): number {
   return Math.max(nowMs - tokenEpochMs, 0) * tokensPerMs;
 }
 
@@ -33,7 +33,7 @@ type FirstState = {
   readonly hardState: HardState;
 };
 
-export function firstState(configuration: Configuration, tokenFloor: number): FirstState {
+export function createFirstState(configuration: Configuration, tokenFloor: number): FirstState {
   const machine = new LockMachine();
   const index = computeFirstIndex(tokenFloor);
   const position = { index, term: 1 };
@@ -49,7 +49,7 @@ export function firstState(configuration: Configuration, tokenFloor: number): Fi
 export async function* streamSnapshot(machine: LockMachine): AsyncGenerator<Uint8Array> {
   const image = machine.snapshot();
   try {
-    for (let piece = image.next(pieceBytes); piece !== null; piece = image.next(pieceBytes)) {
+    for (let piece = image.next(chunkBytes); piece !== null; piece = image.next(chunkBytes)) {
       yield piece;
     }
   } finally {
@@ -57,4 +57,4 @@ export async function* streamSnapshot(machine: LockMachine): AsyncGenerator<Uint
   }
 }
 
-const pieceBytes = 256 * 1024;
+const chunkBytes = 256 * 1024;

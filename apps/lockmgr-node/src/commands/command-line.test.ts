@@ -1,12 +1,12 @@
 import { LockScope } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
-import { readCommandLine } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 
 const backup = ['backup', '--file', 'b', '--address', 'lockmgr-0:9090'];
 
 describe('the command line', () => {
   it.each([[], ['--help'], ['backups'], ['--file=b']])('%j runs a node', (...argv) =>
-    expect(readCommandLine(argv)).toEqual({ kind: 'run' }),
+    expect(parseCommandLine(argv)).toEqual({ kind: 'run' }),
   );
 
   it('takes a backup, with a token or without', () => {
@@ -17,17 +17,17 @@ describe('the command line', () => {
       scope: LockScope.Regional,
       tokenFile: null,
     };
-    expect(readCommandLine(backup)).toEqual(plain);
+    expect(parseCommandLine(backup)).toEqual(plain);
     const tokenFile = 'token';
-    expect(readCommandLine([...backup, '--token-file=token'])).toEqual({ ...plain, tokenFile });
+    expect(parseCommandLine([...backup, '--token-file=token'])).toEqual({ ...plain, tokenFile });
     const global = { ...plain, scope: LockScope.Global };
-    expect(readCommandLine([...backup, '--scope=global'])).toEqual(global);
+    expect(parseCommandLine([...backup, '--scope=global'])).toEqual(global);
   });
 
   it('restores one, or starts the locks of all regions anew', () => {
     const restore = { kind: 'restore', file: 'b', scope: LockScope.Regional };
-    expect(readCommandLine(['restore', '--file=b'])).toEqual(restore);
-    expect(readCommandLine(['reset-regions'])).toEqual({ kind: 'reset-regions' });
+    expect(parseCommandLine(['restore', '--file=b'])).toEqual(restore);
+    expect(parseCommandLine(['reset-regions'])).toEqual({ kind: 'reset-regions' });
   });
 
   it.each([
@@ -40,12 +40,12 @@ describe('the command line', () => {
     [['restore', '--file', 'b', '--scope', 'all'], '--scope must be regional or global'],
     [['reset-regions', '--force'], "'--force'"],
   ])('%j is rejected, and the error says why', (argv, message) =>
-    expect(readCommandLine(argv)).toMatchObject({
+    expect(parseCommandLine(argv)).toMatchObject({
       kind: 'wrong',
       message: expect.stringContaining(message),
     }),
   );
 
   it('shows the help', () =>
-    expect(readCommandLine([...backup, '--help'])).toEqual({ kind: 'help' }));
+    expect(parseCommandLine([...backup, '--help'])).toEqual({ kind: 'help' }));
 });

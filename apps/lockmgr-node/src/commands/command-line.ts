@@ -25,41 +25,41 @@ export type CommandLine =
   | { readonly kind: 'help' }
   | { readonly kind: 'wrong'; readonly message: string };
 
-const readers: Readonly<Record<string, (args: string[]) => CommandLine>> = {
-  backup,
-  restore,
-  'reset-regions': resetRegions,
+const parsers: Readonly<Record<string, (args: string[]) => CommandLine>> = {
+  backup: parseBackup,
+  restore: parseRestore,
+  'reset-regions': parseResetRegions,
 };
 
-export function readCommandLine(argv: readonly string[]): CommandLine {
+export function parseCommandLine(argv: readonly string[]): CommandLine {
   const [name = '', ...rest] = argv;
-  const read = Object.hasOwn(readers, name) ? readers[name] : undefined;
+  const read = Object.hasOwn(parsers, name) ? parsers[name] : undefined;
   if (read === undefined) return { kind: 'run' };
   if (rest.includes('--help') || rest.includes('-h')) return { kind: 'help' };
   try {
     return read(rest);
   } catch (error) {
     // The error of parseArgs names the argument.
-    return wrong(name, error instanceof Error ? error.message : String(error));
+    return usageError(name, error instanceof Error ? error.message : String(error));
   }
 }
 
-function backup(args: string[]): CommandLine {
+function parseBackup(args: string[]): CommandLine {
   const options = { file: text, address: text, scope: text, 'token-file': text };
   const { address, file, scope, 'token-file': tokenFile } = parseArgs({ args, options }).values;
-  if (file === undefined || file === '') return wrong('backup', '--file is missing');
-  if (address === undefined) return wrong('backup', '--address is missing');
-  if (!/^.+:\d{1,5}$/.test(address)) return wrong('backup', '--address must be host:port');
+  if (file === undefined || file === '') return usageError('backup', '--file is missing');
+  if (address === undefined) return usageError('backup', '--address is missing');
+  if (!/^.+:\d{1,5}$/.test(address)) return usageError('backup', '--address must be host:port');
   return { kind: 'backup', file, address, scope: parseScope(scope), tokenFile: tokenFile ?? null };
 }
 
-function restore(args: string[]): CommandLine {
+function parseRestore(args: string[]): CommandLine {
   const { file, scope } = parseArgs({ args, options: { file: text, scope: text } }).values;
-  if (file === undefined || file === '') return wrong('restore', '--file is missing');
+  if (file === undefined || file === '') return usageError('restore', '--file is missing');
   return { kind: 'restore', file, scope: parseScope(scope) };
 }
 
-function resetRegions(args: string[]): CommandLine {
+function parseResetRegions(args: string[]): CommandLine {
   parseArgs({ args, options: {} });
   return { kind: 'reset-regions' };
 }
@@ -73,6 +73,6 @@ function parseScope(scope = 'regional'): LockScope {
   throw new Error('--scope must be regional or global');
 }
 
-function wrong(name: string, message: string): CommandLine {
+function usageError(name: string, message: string): CommandLine {
   return { kind: 'wrong', message: `lockmgr-node ${name}: ${message}` };
 }

@@ -2,7 +2,7 @@ import { lstat, readdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { writeWhole } from './fetch-backup.ts';
+import { writeAtomically } from './fetch-backup.ts';
 
 let folder: TemporaryFolder;
 beforeEach(() => {
@@ -12,9 +12,9 @@ afterEach(() => folder.remove());
 
 it('writes complete files, even if two backups write to the same file', async () => {
   const file = join(folder.path, 'backup');
-  await writeWhole(file, async (append) => {
+  await writeAtomically(file, async (append) => {
     await append(Buffer.from('slow, '));
-    await writeWhole(file, (appendOther) => appendOther(Buffer.from('fast')));
+    await writeAtomically(file, (appendOther) => appendOther(Buffer.from('fast')));
     expect(await readFile(file, 'utf8')).toBe('fast');
     await append(Buffer.from('and whole'));
   });
@@ -24,8 +24,8 @@ it('writes complete files, even if two backups write to the same file', async ()
 
 it('keeps the existing file if a backup fails, and deletes the incomplete one', async () => {
   const file = join(folder.path, 'backup');
-  await writeWhole(file, (append) => append(Buffer.from('before')));
-  const broken = writeWhole(file, async (append) => {
+  await writeAtomically(file, (append) => append(Buffer.from('before')));
+  const broken = writeAtomically(file, async (append) => {
     await append(Buffer.from('half'));
     throw new Error('the leader is gone');
   });
@@ -38,7 +38,7 @@ it('writes to a device without replacing it', async () => {
   // A link, so that a mistake can't replace the real device.
   const file = join(folder.path, 'nothing');
   await symlink('/dev/null', file);
-  expect(await writeWhole(file, (append) => append(Buffer.from('all')).then(() => 3))).toBe(3);
+  expect(await writeAtomically(file, (append) => append(Buffer.from('all')).then(() => 3))).toBe(3);
   expect((await lstat(file)).isSymbolicLink()).toBe(true);
   expect(await readdir(folder.path)).toEqual(['nothing']);
 });

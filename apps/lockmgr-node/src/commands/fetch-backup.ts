@@ -11,7 +11,7 @@ import type { ServiceError } from '@grpc/grpc-js';
 import {
   asBuffer,
   callMetadata,
-  errorOfStatus,
+  fromGrpcStatus,
   type GrpcClientOptions,
   getMethodPath,
   grpcClient,
@@ -23,7 +23,7 @@ import {
   BackupResponseSchema,
   ClusterService,
 } from '@windlass/proto/lock/v1/cluster';
-import { makeDurable } from '../base/files.ts';
+import { fsyncPath } from '../base/files.ts';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 import { inspectBackup } from './read-backup.ts';
 
@@ -48,11 +48,11 @@ type Append = (chunk: Uint8Array) => Promise<void>;
 /** Rejects with a GrpcError, or what is wrong with the backup. Deletes incomplete files. */
 export async function fetchBackup(options: FetchOptions): Promise<Fetched> {
   if (options.file === '-') return write(options, print);
-  return writeWhole(options.file, (append) => write(options, append));
+  return writeAtomically(options.file, (append) => write(options, append));
 }
 
 /** Writes a file, which gets its name only when it is complete and durable. */
-export async function writeWhole<Value>(
+export async function writeAtomically<Value>(
   file: string,
   work: (append: Append) => Promise<Value>,
 ): Promise<Value> {
@@ -73,7 +73,7 @@ export async function writeWhole<Value>(
       await output.close();
     }
     await rename(unfinished, file);
-    await makeDurable(dirname(file));
+    await fsyncPath(dirname(file));
     return value;
   } catch (error) {
     await rm(unfinished, { force: true });
@@ -84,7 +84,7 @@ export async function writeWhole<Value>(
 async function write(options: FetchOptions, append: Append): Promise<Fetched> {
   let bytes = 0;
   async function* written(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunksFrom(options)) {
+    for await (const chunk of fetchChunks(options)) {
       bytes += chunk.length;
       await append(chunk);
       yield chunk;
@@ -94,7 +94,7 @@ async function write(options: FetchOptions, append: Append): Promise<Fetched> {
   return { ...summary, bytes };
 }
 
-async function* chunksFrom({
+async function* fetchChunks({
   address,
   connection,
   scope,
@@ -116,7 +116,7 @@ async function* chunksFrom({
   try {
     for await (const { chunk } of stream) yield chunk;
   } catch (error) {
-    throw isServiceError(error) ? errorOfStatus(error, error) : error;
+    throw isServiceError(error) ? fromGrpcStatus(error, error) : error;
   } finally {
     stream.cancel();
     client.close();

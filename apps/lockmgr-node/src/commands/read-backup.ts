@@ -7,7 +7,7 @@ import { backupMark } from '../services/backup.ts';
 /** Restores the state from a backup. Throws if the backup is invalid. */
 export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<LockMachine> {
   const restore = LockMachine.restore();
-  await readImage(chunks, restore.push);
+  await readSnapshotChunks(chunks, restore.push);
   const restored = restore.finish();
   if (restored.ok) return restored.value;
   throw new LockFailure(
@@ -19,14 +19,14 @@ export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<Loc
 /** Counts the content of a backup. Needs little memory, to run next to a node. Throws the same. */
 export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotSummary> {
   const inspection = new SnapshotInspection();
-  await readImage(chunks, (chunk) => inspection.push(chunk));
+  await readSnapshotChunks(chunks, (chunk) => inspection.push(chunk));
   const summary = inspection.finish();
   if (summary.ok) return summary.value;
   throw new LockFailure(LockCode.Invalid, `the backup is damaged: ${summary.error}`);
 }
 
 /** Checks the mark, and passes on what follows it. */
-async function readImage(
+async function readSnapshotChunks(
   chunks: AsyncIterable<Uint8Array>,
   push: (chunk: Uint8Array) => void,
 ): Promise<void> {

@@ -28,7 +28,7 @@ export async function replaceRegions(
   file: string | null,
   print: (text: string) => void,
 ): Promise<Replaced> {
-  const problem = await clientsGaveUp(settings, print);
+  const problem = await waitForLockExpiry(settings, print);
   if (problem !== null) return fail(problem);
   return prepareNext(settings.dataFolder, async (folder): Promise<Replaced> => {
     if (file === null) return ok(null);
@@ -46,7 +46,7 @@ export async function replaceRegions(
   });
 }
 
-async function clientsGaveUp(
+async function waitForLockExpiry(
   settings: LockmgrSettings,
   print: (text: string) => void,
 ): Promise<string | null> {

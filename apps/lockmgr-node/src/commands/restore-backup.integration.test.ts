@@ -6,7 +6,7 @@ import { acquire, LockCode } from '@windlass/lock-wire';
 import { eventually, type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { streamSnapshot, tokenFloorAt } from '../bootstrap/first-state.ts';
+import { computeTokenFloor, streamSnapshot } from '../bootstrap/first-state.ts';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { backupMark } from '../services/backup.ts';
@@ -101,7 +101,7 @@ it('restarts the TTLs: no session is silent according to the log', async () => {
 });
 
 it.each([
-  ['by the time, where that is more', 50, tokenFloorAt(nowMs)],
+  ['by the time, where that is more', 50, computeTokenFloor(nowMs)],
   ['by the backup, where its tokens are ahead of the time', 2 ** 52, 2 ** 52 + 1],
 ])('raises the tokens %s', async (_, token, floor) => {
   const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(token))));

@@ -12,8 +12,8 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
-import { makeDurable, removeUnfinished } from '../base/files.ts';
-import { computeFirstIndex, streamSnapshot, tokenFloorAt } from '../bootstrap/first-state.ts';
+import { fsyncPath, removeUnfinished } from '../base/files.ts';
+import { computeFirstIndex, computeTokenFloor, streamSnapshot } from '../bootstrap/first-state.ts';
 import { readBackup } from './read-backup.ts';
 
 /** Names that may be in an empty data folder. ext4 creates this one in every volume. */
@@ -53,7 +53,7 @@ export type Restored = {
 /** Fails if the folder or the backup can't be used. Then nothing is changed. */
 export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored, string>> {
   const { address, dataFolder, file, newId, nodeName, regionId } = deps;
-  const found = await namesIn(dataFolder);
+  const found = await listFolder(dataFolder);
   if (found.length > 0) {
     const what = found.slice(0, 5).join(', ');
     return fail(
@@ -69,7 +69,7 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
   }
   const before = machine.counts();
   const nodeId = newId();
-  const description = renewed(machine, deps, nodeId);
+  const description = prepareState(machine, deps, nodeId);
   const clusterId = newId();
   const attributes = { region: regionId, address };
   const identity = { clusterId, nodeId, name: nodeName, attributes };
@@ -84,7 +84,7 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
     await rm(unfinished, { recursive: true, force: true });
     throw error;
   }
-  await makeDurable(dataFolder);
+  await fsyncPath(dataFolder);
   await removeUnfinished(dataFolder, unfinishedPrefix);
   const { locks, sessions, waiters, lastToken } = machine.counts();
   const { index } = description;
@@ -121,25 +121,25 @@ async function writeLog(
 }
 
 /** Prepares the state of the backup for the new cluster. */
-function renewed(
+function prepareState(
   machine: LockMachine,
   { address, nodeName, nowMs }: RestoreDeps,
   nodeId: number,
 ): SnapshotDescription {
   // Clients that watched the old cluster are notified of a gap, because their index is lower.
-  const tokenFloor = tokenFloorAt(nowMs);
+  const tokenFloor = computeTokenFloor(nowMs);
   const index = Math.max(machine.appliedIndex + 1, computeFirstIndex(tokenFloor));
-  const heard = [...machine.sessions()]
+  const renewals = [...machine.sessions()]
     .map(({ sessionId }) => ({ kind: 'session-heard', sessionId }) as const)
     .toSorted((left, right) => left.sessionId - right.sessionId);
   const raised = { kind: 'raise-tokens', floor: tokenFloor } as const;
-  machine.apply({ index, term }, [...heard, raised]);
+  machine.apply({ index, term }, [...renewals, raised]);
   const member = { id: nodeId, name: nodeName, address };
   const configuration = { voters: [nodeId], outgoing: [], learners: [], members: [member] };
   return { index, term, configuration };
 }
 
-async function namesIn(folder: string): Promise<readonly string[]> {
+async function listFolder(folder: string): Promise<readonly string[]> {
   try {
     const names = await readdir(folder);
     return names

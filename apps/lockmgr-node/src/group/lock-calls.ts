@@ -59,12 +59,12 @@ export class LockCalls {
   /** Asks this node. It refuses if it isn't the leader. */
   submit(request: CallRequest, context: CallContext): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
-      if (this.#isShuttingDown) throw shuttingDown();
+      if (this.#isShuttingDown) throw shutdownError();
       let isSettled = false;
       const cancel = this.runner().call(request, (response) => {
         isSettled = true;
         forget();
-        if (response.kind === 'refused') reject(unexpected(response));
+        if (response.kind === 'refused') reject(toLockFailure(response));
         else resolve(response);
       });
       const fail = (failure: LockFailure) => {
@@ -85,7 +85,7 @@ export class LockCalls {
    */
   onInterrupt(listener: (failure: LockFailure) => void): () => void {
     if (this.#isShuttingDown) {
-      listener(shuttingDown());
+      listener(shutdownError());
       return () => undefined;
     }
     this.#waiting.add(listener);
@@ -98,7 +98,7 @@ export class LockCalls {
    */
   shutDown(): void {
     this.#isShuttingDown = true;
-    this.interrupt(shuttingDown());
+    this.interrupt(shutdownError());
   }
 
   /** Ends all waiting calls and open streams. */
@@ -115,7 +115,7 @@ export class LockCalls {
     for (;;) {
       const address = this.#knownLeader();
       if (address !== null) return address;
-      if (this.#isShuttingDown) throw shuttingDown();
+      if (this.#isShuttingDown) throw shutdownError();
       if (signal.aborted || performance.now() > untilMs) {
         throw new LockFailure(LockCode.Unavailable, 'the cluster has no leader');
       }
@@ -150,7 +150,7 @@ export class LockCalls {
   }
 
   /** Waits for the next leader while this node hands over. Throws UNAVAILABLE if there is none. */
-  async successor({ signal }: CallContext): Promise<number> {
+  async waitForNextLeader({ signal }: CallContext): Promise<number> {
     const untilMs = performance.now() + leaderWaitMs;
     const { replica } = this.runner();
     const { id } = replica.raft.status();
@@ -166,7 +166,7 @@ export class LockCalls {
 }
 
 /** The failure for an answer that isn't the one that the caller has asked for. */
-export function unexpected(response: CallResponse): LockFailure {
+export function toLockFailure(response: CallResponse): LockFailure {
   if (response.kind === 'refused') {
     return new LockFailure(response.code, response.message, response.leaderAddress);
   }
@@ -174,6 +174,6 @@ export function unexpected(response: CallResponse): LockFailure {
   return new LockFailure(LockCode.Unavailable, `unexpected answer: ${response.kind}`);
 }
 
-function shuttingDown(): LockFailure {
+function shutdownError(): LockFailure {
   return new LockFailure(LockCode.Unavailable, 'this node is shutting down; retry on another one');
 }

@@ -4,7 +4,7 @@ import { LockScope } from '@windlass/lock-wire';
 import { RaftRole } from '@windlass/raft';
 import type { Metrics } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
-import { regionViews } from './region-views.ts';
+import { computeRegionViews } from './region-views.ts';
 
 function getMetricPrefix(scope: LockScope): string {
   return scope === LockScope.Global ? 'lockmgr_regions' : 'lockmgr';
@@ -70,7 +70,7 @@ function reportRegions(metrics: Metrics, { raft }: LockReplica): void {
   const help = '1 while the other regions could continue without this one. Only on the leader.';
   metrics.gauge(name, help, ['region'], (made) => {
     made.reset();
-    for (const { id, mayBeLost } of regionViews(raft.status())) {
+    for (const { id, mayBeLost } of computeRegionViews(raft.status())) {
       made.set({ region: id }, mayBeLost ? 1 : 0);
     }
   });

@@ -2,7 +2,7 @@
 import type { RaftGroup } from './raft-group.ts';
 
 /** IDs are strings, because many JSON parsers lose precision from 2^53. */
-export function nodeInfo(
+export function getNodeInfo(
   { runner, self }: RaftGroup,
   region: string,
 ): Readonly<Record<string, unknown>> {

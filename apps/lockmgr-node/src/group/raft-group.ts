@@ -25,8 +25,8 @@ import { LockFailure } from '../base/lock-failure.ts';
 import { machineVersionMax } from '../base/program-versions.ts';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
-import { candidateId, forgetCandidateId } from '../bootstrap/candidate-id.ts';
-import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
+import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
@@ -77,8 +77,8 @@ export class RaftGroup {
     for (const warning of warnings) log.warn('log_damage_bypassed', { ...warning });
     if (tornBytes > 0) log.warn('log_tail_cut', { bytes: tornBytes });
 
-    if (identity !== null) await forgetCandidateId(settings.dataFolder);
-    const id = identity?.nodeId ?? (await candidateId(settings.dataFolder, randomId));
+    if (identity !== null) await deleteCandidateId(settings.dataFolder);
+    const id = identity?.nodeId ?? (await loadCandidateId(settings.dataFolder, randomId));
     const group = new RaftGroup(deps, options, id, opened.value);
     lifetime.onStop('connections', group.network.close);
     reportLeader(metrics, options.scope, () => group.runner);
@@ -194,7 +194,7 @@ export class RaftGroup {
       if (this.clusterId !== null) return this.clusterId === clusterId;
       const configuration = toConfiguration(request);
       if (!configuration.voters.includes(this.self.id)) return false;
-      const first = firstState(configuration, Number(request.tokenFloor));
+      const first = createFirstState(configuration, Number(request.tokenFloor));
       const start = { snapshot: first.description, hardState: first.hardState, entries: [] };
       await this.#saveIdentity(clusterId);
       await this.#disk.wal.receiveSnapshot(start.snapshot, streamSnapshot(first.machine));
@@ -279,7 +279,7 @@ export class RaftGroup {
     const { address, id: nodeId, name } = this.self;
     const attributes = { region: regionId, address };
     await this.#disk.wal.setIdentity({ clusterId, nodeId, name, attributes });
-    await forgetCandidateId(dataFolder);
+    await deleteCandidateId(dataFolder);
   }
 
   #exclusively<Value>(work: () => Promise<Value>): Promise<Value> {

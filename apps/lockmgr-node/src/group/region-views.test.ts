@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { regionViews } from './region-views.ts';
+import { computeRegionViews } from './region-views.ts';
 
 /** One node per name. Those with a question mark don't answer. */
 function computeViews(...names: readonly string[]) {
@@ -16,13 +16,16 @@ function computeViews(...names: readonly string[]) {
     state: 'replicate' as const,
     recentlyActive: names[id - 1]?.endsWith('?') !== true,
   }));
-  return regionViews({ configuration: { voters, outgoing: [], learners: [], members }, progress });
+  return computeRegionViews({
+    configuration: { voters, outgoing: [], learners: [], members },
+    progress,
+  });
 }
 
 const losable = (...names: readonly string[]) =>
   computeViews(...names).flatMap(({ id, mayBeLost }) => (mayBeLost ? [id] : []));
 
-describe('regionViews', () => {
+describe('computeRegionViews', () => {
   it('can lose any one of three regions, but none of two', () => {
     expect(losable('east/0', 'east/1', 'east/2', 'west/0', 'south/0')).toEqual([
       'east',

@@ -2,7 +2,7 @@
  * The regions of the group, and which of them could fail right now. Pure. Only the leader knows
  * which nodes answer.
  */
-import { isQuorum, type NodeId, type RaftStatus, regionOfMember } from '@windlass/raft';
+import { getMemberRegion, isQuorum, type NodeId, type RaftStatus } from '@windlass/raft';
 
 type RegionView = {
   readonly id: string;
@@ -13,12 +13,12 @@ type RegionView = {
 };
 
 /** @returns an empty list if this node isn't the leader, or if the group has only one region */
-export function regionViews({
+export function computeRegionViews({
   configuration,
   progress,
 }: Pick<RaftStatus, 'configuration' | 'progress'>): readonly RegionView[] {
   if (progress.length === 0) return [];
-  const regions = new Map(configuration.members.map((each) => [each.id, regionOfMember(each)]));
+  const regions = new Map(configuration.members.map((each) => [each.id, getMemberRegion(each)]));
   const active = new Set(progress.flatMap((view) => (view.recentlyActive ? [view.id] : [])));
   const isAvailable = (nodes: readonly NodeId[]) =>
     2 * nodes.filter((node) => active.has(node)).length > nodes.length;

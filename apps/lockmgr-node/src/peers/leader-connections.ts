@@ -64,7 +64,7 @@ export class LeaderConnections {
 
   /** Makes a call on a connection that has room for it. */
   async use<Value>(address: string, call: (client: Client) => Promise<Value>): Promise<Value> {
-    const connection = this.#withRoom(address);
+    const connection = this.#pickConnection(address);
     connection.calls += 1;
     void this.#watch(address, connection);
     try {
@@ -82,7 +82,7 @@ export class LeaderConnections {
   /** Lets new calls use another connection if this one is slow, and replaces it in the end. */
   async #watch(address: string, connection: Connection): Promise<void> {
     const isReady = (deadlineMs?: number) =>
-      connected(connection.client, address, deadlineMs).then(
+      waitForConnection(connection.client, address, deadlineMs).then(
         () => true,
         () => false,
       );
@@ -108,7 +108,7 @@ export class LeaderConnections {
   }
 
   /** Returns the first connection with room. The others become idle, and grpc-js closes them. */
-  #withRoom(address: string): Connection {
+  #pickConnection(address: string): Connection {
     const connections = this.#connections.get(address) ?? [];
     const known = connections.find(({ calls, isSlow }) => !isSlow && calls < callsPerConnectionMax);
     if (known !== undefined) return known;
@@ -143,7 +143,7 @@ function onNotConnected(listener: () => void): Interceptor {
 }
 
 /** @throws GrpcError `UNAVAILABLE` if there is no connection in time */
-export async function connected(
+export async function waitForConnection(
   client: Client,
   address: string,
   deadlineMs = connectDeadlineMs,

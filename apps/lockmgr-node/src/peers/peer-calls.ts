@@ -68,7 +68,10 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
    * After a timeout, the next call resolves the name again, and opens a new connection. The old one
    * could stay dead for minutes.
    */
-  async function settled<Response>(address: string, call: Promise<Response>): CallResult<Response> {
+  async function toResult<Response>(
+    address: string,
+    call: Promise<Response>,
+  ): CallResult<Response> {
     try {
       return ok(await call);
     } catch (error) {
@@ -86,12 +89,12 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
 
   return {
     probe: (address, request, deadlineMs) =>
-      settled(
+      toResult(
         address,
         getClient(address).probe(request, { deadlineMs, metadata: findRoute(address).headers }),
       ),
     form: (address, request, deadlineMs, signal) =>
-      settled(
+      toResult(
         address,
         getClient(address).form(request, {
           deadlineMs,
@@ -100,7 +103,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
         }),
       ),
     join: (address, request, deadlineMs, signal) =>
-      settled(
+      toResult(
         address,
         getClient(address).join(request, {
           deadlineMs,

@@ -61,14 +61,14 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
   );
   const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
 
-  function lacks(metadata: Metadata, peer: PeerIdentity): Reason | null {
-    if (requiresToken && !isAmong(peerTokens().map(hashToken), bearerToken(metadata)))
+  function findMissingCredential(metadata: Metadata, peer: PeerIdentity): Reason | null {
+    if (requiresToken && !matchesAnyToken(peerTokens().map(hashToken), bearerToken(metadata)))
       return 'token';
     const hasName = () => getCertificateNames(peer).some((name) => peerNames.includes(name));
     return requiresName && !hasName() ? 'certificate' : null;
   }
 
-  function count(reason: Reason, { address }: PeerIdentity): void {
+  function recordRejection(reason: Reason, { address }: PeerIdentity): void {
     rejections.inc({ reason });
     const setting = reason === 'token' ? tokenSetting : 'PEER_CERTIFICATE_NAMES';
     logRejection({ address, reason, setting });
@@ -77,11 +77,11 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
   return {
     isGuarded,
     headers: requiresToken ? bearer : {},
-    isNode: (metadata, peer) => isGuarded && lacks(metadata, peer) === null,
+    isNode: (metadata, peer) => isGuarded && findMissingCredential(metadata, peer) === null,
     require: (metadata, peer) => {
-      const reason = lacks(metadata, peer);
+      const reason = findMissingCredential(metadata, peer);
       if (reason === null) return;
-      count(reason, peer);
+      recordRejection(reason, peer);
       if (reason === 'token') {
         throw new GrpcError(status.UNAUTHENTICATED, `needs a token from ${tokenSetting}`);
       }
@@ -99,7 +99,7 @@ export function getCertificateNames({ certificate }: PeerIdentity): readonly str
 }
 
 /** Takes the same time for all tokens, whether right or wrong. */
-function isAmong(hashes: readonly Buffer[], given: string | null): boolean {
+function matchesAnyToken(hashes: readonly Buffer[], given: string | null): boolean {
   const hash = hashToken(given ?? '');
   let found = false;
   for (const each of hashes) found = timingSafeEqual(each, hash) || found;

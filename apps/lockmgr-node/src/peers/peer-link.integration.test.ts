@@ -10,7 +10,7 @@ import { inflightBytesMax } from '../replica/open-replica.ts';
 import { openPeerLink, type PeerLink } from './peer-link.ts';
 
 /** A peer that accepts connections, but never answers. */
-async function silentPeer() {
+async function startUnresponsivePeer() {
   const silent = createServer().listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const address = silent.address();
@@ -34,7 +34,7 @@ function linkTo(address: string): PeerLink {
 }
 
 it('accepts all data that can be in flight at once, and drops more than that', async () => {
-  const { link, silent } = await silentPeer();
+  const { link, silent } = await startUnresponsivePeer();
   const frame = new Uint8Array(1024 * 1024);
   const taken = Array.from({ length: 100 }, () => link.send(frame)).indexOf(false);
   expect(taken * frame.length).toBeGreaterThan(inflightBytesMax);
@@ -44,7 +44,7 @@ it('accepts all data that can be in flight at once, and drops more than that', a
 });
 
 it("tries another connection if one isn't established, because the network may work again", async () => {
-  const { link, silent } = await silentPeer();
+  const { link, silent } = await startUnresponsivePeer();
   const [first] = await once(silent, 'connection');
   const [second] = await once(silent, 'connection');
   expect(second).not.toBe(first);
@@ -53,7 +53,7 @@ it("tries another connection if one isn't established, because the network may w
 });
 
 it('follows a name with a new address, like that of a replaced pod', async () => {
-  const { link: first, port, silent } = await silentPeer();
+  const { link: first, port, silent } = await startUnresponsivePeer();
   first.close();
   const name = movingName('replaced.test', '127.0.0.2');
   const link = linkTo(`replaced.test:${port}`);

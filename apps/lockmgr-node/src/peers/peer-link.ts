@@ -119,10 +119,10 @@ export function openPeerLink(options: PeerLinkOptions): PeerLink {
   function checkConnection(): void {
     const nowMs = performance.now();
     if (isConnected()) connectedMs = nowMs;
-    if (nowMs - connectedMs >= connectDeadlineMs) renew();
+    if (nowMs - connectedMs >= connectDeadlineMs) reconnect();
   }
 
-  function renew(): void {
+  function reconnect(): void {
     renewedMs = performance.now();
     connectedMs = renewedMs;
     client.close();
@@ -142,7 +142,7 @@ export function openPeerLink(options: PeerLinkOptions): PeerLink {
     failures += 1;
     onUnreachable();
     const isOld = performance.now() - renewedMs >= connectDeadlineMs;
-    if (isOld && error !== null && isNotConnected(error.code, error.details)) renew();
+    if (isOld && error !== null && isNotConnected(error.code, error.details)) reconnect();
     retry = setTimeout(open, backoffDelayMs(failures, reconnectBackoff, systemRandom));
   }
 

@@ -11,7 +11,7 @@ import { encodeMessage, type Message, MessageKind, type SnapshotDescription } fr
 import { createLog } from '@windlass/telemetry';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
 import { newMember } from '../testing/new-member.ts';
 import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';
@@ -49,7 +49,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
     { id: leaderId, name: 'lockmgr-1', address: '127.0.0.1:2' },
   ];
   const configuration = { voters: [leaderId], outgoing: [], learners: [nodeId], members };
-  const { machine } = firstState(configuration, 1);
+  const { machine } = createFirstState(configuration, 1);
   machine.apply({ index, term }, []);
   const message = createMessage({ index, term, configuration });
   const request = (fields: object) =>

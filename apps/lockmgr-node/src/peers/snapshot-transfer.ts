@@ -31,7 +31,7 @@ const transferDeadlineMs = 300_000;
  * After this time without a piece, a frozen leader no longer blocks the snapshot of the next one.
  * Disks read pieces of 1 MiB at once.
  */
-const pieceDeadlineMs = 10_000;
+const chunkDeadlineMs = 10_000;
 
 const installPath = getMethodPath(RaftService.method.installSnapshot);
 
@@ -57,9 +57,9 @@ export async function sendSnapshot(
   stream.on('error', reject);
   const description = { ...message, snapshot: snapshot.description };
   try {
-    stream.write(firstPiece(clusterId, description));
+    stream.write(encodeHeader(clusterId, description));
     for await (const chunk of snapshot.chunks) {
-      if (!stream.write(piece(chunk))) await Promise.race([drained(stream), promise]);
+      if (!stream.write(encodeChunk(chunk))) await Promise.race([waitForDrain(stream), promise]);
     }
     stream.end();
     await promise;
@@ -82,7 +82,7 @@ export async function receiveSnapshot(
     if (runner === null) {
       throw new LockFailure(LockCode.Unavailable, "this node isn't part of a cluster yet");
     }
-    const message = await storeAlone(runner, stream);
+    const message = await storeExclusively(runner, stream);
     const index = message.snapshot?.index;
     log.info('snapshot_received', { from: message.from, index });
     return toBinary(InstallSnapshotResponseSchema, create(InstallSnapshotResponseSchema));
@@ -98,7 +98,10 @@ export async function receiveSnapshot(
 const receiving = new WeakSet<ReplicaRunner>();
 
 /** An old and a new leader can send their snapshots at the same time. */
-async function storeAlone(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promise<Message> {
+async function storeExclusively(
+  runner: ReplicaRunner,
+  call: AsyncIterable<Buffer>,
+): Promise<Message> {
   if (receiving.has(runner)) {
     throw new LockFailure(LockCode.Unavailable, 'another snapshot is being received');
   }
@@ -111,8 +114,8 @@ async function storeAlone(runner: ReplicaRunner, call: AsyncIterable<Buffer>): P
 }
 
 async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promise<Message> {
-  const pieces = call[Symbol.asyncIterator]();
-  const first = await readNextChunk(pieces);
+  const requests = call[Symbol.asyncIterator]();
+  const first = await readNextChunk(requests);
   if (first.done === true) throw new LockFailure(LockCode.Invalid, 'message: is missing');
   const message = decodeHeader(first.value, runner);
   const { snapshot } = message;
@@ -123,9 +126,9 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   const restore = LockMachine.restore();
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for (
-      let next = await readNextChunk(pieces);
+      let next = await readNextChunk(requests);
       next.done !== true;
-      next = await readNextChunk(pieces)
+      next = await readNextChunk(requests)
     ) {
       const { chunk } = decodeRequest(next.value);
       restore.push(chunk);
@@ -147,8 +150,8 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   return message;
 }
 
-function readNextChunk(pieces: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
-  return raceDeadline(pieces.next(), pieceDeadlineMs, () => {
+function readNextChunk(requests: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {
+  return raceDeadline(requests.next(), chunkDeadlineMs, () => {
     throw new LockFailure(LockCode.Unavailable, 'the sender has stopped sending the snapshot');
   });
 }
@@ -176,7 +179,7 @@ function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   }
 }
 
-function firstPiece(clusterId: number, message: Message): Uint8Array {
+function encodeHeader(clusterId: number, message: Message): Uint8Array {
   return toBinary(
     InstallSnapshotRequestSchema,
     create(InstallSnapshotRequestSchema, {
@@ -186,11 +189,11 @@ function firstPiece(clusterId: number, message: Message): Uint8Array {
   );
 }
 
-function piece(chunk: Uint8Array): Uint8Array {
+function encodeChunk(chunk: Uint8Array): Uint8Array {
   return toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, { chunk }));
 }
 
-function drained(stream: ClientWritableStream<Uint8Array>): Promise<void> {
+function waitForDrain(stream: ClientWritableStream<Uint8Array>): Promise<void> {
   return new Promise((resolve) => {
     stream.once('drain', resolve);
   });

@@ -73,7 +73,7 @@ export class RaftTransport {
       const send = usesLink ? link.send : (this.#inbound.get(id) ?? link?.send);
       if (send === undefined) continue;
       const small = all.filter(({ kind }) => kind !== MessageKind.Snapshot);
-      for (const frame of inFrames(small)) {
+      for (const frame of splitIntoFrames(small)) {
         if (!send(encodeMessages(clusterId, frame))) this.#reportUnreachable(id);
       }
       if (link === undefined) continue;
@@ -169,7 +169,7 @@ export function receiveFrame(runner: ReplicaRunner | null, frame: Uint8Array): N
 }
 
 /** As few frames as fit, in order. Most turns need one. */
-function inFrames(messages: readonly Message[]): readonly (readonly Message[])[] {
+function splitIntoFrames(messages: readonly Message[]): readonly (readonly Message[])[] {
   const frames: Message[][] = [];
   let bytes = frameBytesMax;
   for (const message of messages) {

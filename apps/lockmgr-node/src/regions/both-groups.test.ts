@@ -10,7 +10,7 @@ import {
 import { expect, it } from 'vitest';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { MemberCalls } from '../services/cluster-service.ts';
-import { ownContext } from '../services/stream-context.ts';
+import { createInternalContext } from '../services/stream-context.ts';
 import { inBothGroups } from './both-groups.ts';
 
 function createGroup(...initial: readonly string[]) {
@@ -38,7 +38,7 @@ function createGroup(...initial: readonly string[]) {
 function createRegion(...globalNames: readonly string[]) {
   const [own, global] = [createGroup('a'), createGroup(...globalNames)];
   const both = inBothGroups(own.calls, global.calls, 'east');
-  const context = ownContext(60_000);
+  const context = createInternalContext(60_000);
   return {
     global,
     members: () => [...own.names, ...global.names],

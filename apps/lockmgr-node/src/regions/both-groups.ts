@@ -32,7 +32,7 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       if (!isRegionMember || names.includes(name)) return added;
       await global
         .addMember(create(AddMemberRequestSchema, { name }), context)
-        .catch(reportHalfDone(`${request.name} has joined its region`));
+        .catch(throwPartialFailure(`${request.name} has joined its region`));
       return added;
     },
     removeMember: async (request, context) => {
@@ -47,7 +47,7 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       if (!isGlobal) return removed;
       await global
         .removeMember({ ...request, name }, context)
-        .catch(reportHalfDone(`${request.name} has left its region`));
+        .catch(throwPartialFailure(`${request.name} has left its region`));
       return removed;
     },
   };
@@ -63,7 +63,7 @@ async function readMembers(group: MemberCalls, context: UnaryContext) {
   return (own.leader ?? own).members;
 }
 
-function reportHalfDone(done: string): (error: unknown) => never {
+function throwPartialFailure(done: string): (error: unknown) => never {
   return (error) => {
     const message = `${done}, but not the group for GLOBAL locks (${statusOf(error).details}). Repeat this call.`;
     throw new LockFailure(LockCode.Unavailable, message);

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Result } from '@windlass/base';
-import { makeDurable, removeUnfinished } from '../base/files.ts';
+import { fsyncPath, removeUnfinished } from '../base/files.ts';
 
 export function regionsFolder(dataFolder: string): string {
   return join(dataFolder, 'regions');
@@ -37,7 +37,7 @@ export async function prepareNext<Value>(
     if (!filled.ok) return filled;
     await rm(nextFolder(dataFolder), { recursive: true, force: true });
     await rename(folder, nextFolder(dataFolder));
-    await makeDurable(dataFolder);
+    await fsyncPath(dataFolder);
     return filled;
   } finally {
     await rm(folder, { recursive: true, force: true });
@@ -58,6 +58,6 @@ export async function useNext(
   await leaving();
   await rm(regionsFolder(dataFolder), { recursive: true, force: true });
   await rename(nextFolder(dataFolder), regionsFolder(dataFolder));
-  await makeDurable(dataFolder);
+  await fsyncPath(dataFolder);
   return true;
 }

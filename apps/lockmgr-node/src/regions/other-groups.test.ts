@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isRival } from './other-groups.ts';
+import { isConflicting } from './other-groups.ts';
 
 /** Groups: 1 was split, 2 and 3 are its halves after a recovery by force. */
 const cases = [
@@ -20,5 +20,5 @@ const cases = [
 
 it.each(cases)('%s', (_name, groups, other, expected) => {
   const own = { id: 'east', peers: [], groups };
-  expect(isRival(own, { id: 'west', peers: [], ...other })).toBe(expected);
+  expect(isConflicting(own, { id: 'west', peers: [], ...other })).toBe(expected);
 });

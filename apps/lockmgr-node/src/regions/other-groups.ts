@@ -27,14 +27,14 @@ const roundMs = 2_000;
 const probeDeadlineMs = 3_000;
 
 /** A region, the other regions in its settings, and its groups as in GroupHistory. */
-type Claim = {
+type RegionGroups = {
   readonly id: string;
   readonly peers: readonly string[];
   readonly groups: readonly number[];
 };
 
 /** True if the other region's group may grant the same locks, and wasn't replaced by this one. */
-export function isRival(own: Claim, other: Claim): boolean {
+export function isConflicting(own: RegionGroups, other: RegionGroups): boolean {
   const group = other.groups.at(-1) ?? 0;
   if (group === 0 || own.groups.includes(group)) return false;
   return other.peers.includes(own.id) || own.groups.some((id) => other.groups.includes(id));
@@ -43,7 +43,7 @@ export function isRival(own: Claim, other: Claim): boolean {
 type OtherGroupsDeps = {
   readonly dataFolder: string;
   readonly history: GroupHistory;
-  readonly region: Omit<Claim, 'groups'>;
+  readonly region: Omit<RegionGroups, 'groups'>;
   readonly group: RaftGroup;
   readonly log: Log;
 };
@@ -62,28 +62,28 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   group.suspend(toSuspensionError(history.rivals));
 
   /** Any node of the other region can answer. Without an answer, nothing has changed. */
-  async function isRivalNow(id: string, own: Claim): Promise<boolean> {
+  async function checkConflict(id: string, own: RegionGroups): Promise<boolean> {
     const request = create(ProbeRequestSchema);
     const probed = await peerCalls.probe(memberName(id, ''), request, probeDeadlineMs);
     const response = probed.ok ? probed.value.region : undefined;
     return response === undefined
       ? history.rivals.includes(id)
-      : isRival(own, toRegionGroups(response));
+      : isConflicting(own, toRegionGroups(response));
   }
 
-  async function findRivals(groups: readonly number[]): Promise<readonly string[]> {
+  async function findConflicts(groups: readonly number[]): Promise<readonly string[]> {
     // Without a recovery by force, all regions of the group are in the settings.
     const earlier = groups.length > 1 ? parsePeers(history.peers).map(({ name }) => name) : [];
     const known = [...new Set([...region.peers, ...history.rivals, ...earlier])].toSorted();
     const own = { ...region, groups };
-    const found = await Promise.all(known.map((id) => isRivalNow(id, own)));
+    const found = await Promise.all(known.map((id) => checkConflict(id, own)));
     return known.filter((_, index) => found[index] === true);
   }
 
   async function round(): Promise<void> {
     if (group.runner === null) return;
     const next = withGroup(history, group.runner.clusterId);
-    const rivals = await findRivals(next.groups);
+    const rivals = await findConflicts(next.groups);
     const isChanged = rivals.join() !== history.rivals.join();
     if (!isChanged && next === history) return;
     history = { ...next, rivals };
@@ -106,7 +106,7 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   };
 }
 
-function toRegionGroups({ groups, id, peers }: RegionDescription): Claim {
+function toRegionGroups({ groups, id, peers }: RegionDescription): RegionGroups {
   return { id, peers, groups: groups.map(Number) };
 }
 

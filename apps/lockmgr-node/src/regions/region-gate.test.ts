@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LeaderConnections } from '../peers/leader-connections.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { forwardedKey, operatorTokenKey } from '../services/access.ts';
-import { regionGate } from './region-gate.ts';
+import { createRegionGateway } from './region-gate.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
 const common = { address: '127.0.0.1', port: 0, log, metrics: createMetrics('test'), tls: null };
@@ -36,7 +36,7 @@ it('only lets regions in, whose calls are marked as forwarded', async () => {
   onTestFinished(() => connections.close());
   const gate = await startGrpcServer({
     ...common,
-    services: regionGate({
+    services: createRegionGateway({
       settings: {
         regionId: 'west',
         nodeName: 'lockmgr-0',

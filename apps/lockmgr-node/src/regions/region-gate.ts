@@ -16,16 +16,16 @@ import {
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
-import { connected, type LeaderConnections } from '../peers/leader-connections.ts';
+import { type LeaderConnections, waitForConnection } from '../peers/leader-connections.ts';
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import { type CallHeaders, groupKey, regionsGroup } from '../peers/routes.ts';
 import { forwardedKey, operatorKey, operatorTokenKey } from '../services/access.ts';
 import { clientKey } from '../services/client-address.ts';
 import { type ByteStream, relay } from '../services/relay.ts';
-import { memberKey, nodesOfRegion, type RegionSettings } from './region-routes.ts';
+import { getRegionNodes, memberKey, type RegionSettings } from './region-routes.ts';
 
 /** Metadata that is forwarded with a call. */
-const keptKeys = [clientKey, operatorKey, operatorTokenKey, 'traceparent'];
+const forwardedKeys = [clientKey, operatorKey, operatorTokenKey, 'traceparent'];
 
 type RegionGatewayDeps = {
   readonly settings: RegionSettings;
@@ -36,7 +36,7 @@ type RegionGatewayDeps = {
   readonly connections: LeaderConnections;
 };
 
-export function regionGate(deps: RegionGatewayDeps): readonly ServedService[] {
+export function createRegionGateway(deps: RegionGatewayDeps): readonly ServedService[] {
   return [RaftService, LockService, ClusterService].map((service) =>
     forwardedService(service, deps),
   );
@@ -44,7 +44,7 @@ export function regionGate(deps: RegionGatewayDeps): readonly ServedService[] {
 
 function forwardedService(service: DescService, deps: RegionGatewayDeps): ServedService {
   const { connections, guard, settings, headers } = deps;
-  const nodes = nodesOfRegion(settings);
+  const nodes = getRegionNodes(settings);
   const paths = service.methods.map((method) => [method.localName, getMethodPath(method)] as const);
   const handle = (path: string) => (stream: ByteStream) => {
     try {
@@ -58,7 +58,7 @@ function forwardedService(service: DescService, deps: RegionGatewayDeps): Served
       const metadata = buildForwardedMetadata(stream.metadata, headers);
       const forwarded = connections.use(address, async (client) => {
         // The caller learns it soon, and tries another node of this region.
-        await connected(client, address);
+        await waitForConnection(client, address);
         await relay(stream, client, path, metadata);
       });
       forwarded.catch((error: unknown) => stream.emit('error', error));
@@ -76,7 +76,7 @@ function forwardedService(service: DescService, deps: RegionGatewayDeps): Served
 function buildForwardedMetadata(given: Metadata, headers: CallHeaders): Metadata {
   const marks = { [groupKey]: regionsGroup, [forwardedKey]: '1' };
   const metadata = callMetadata({ ...headers, ...marks }, null);
-  for (const key of keptKeys) for (const value of given.get(key)) metadata.add(key, value);
+  for (const key of forwardedKeys) for (const value of given.get(key)) metadata.add(key, value);
   return metadata;
 }
 

@@ -23,7 +23,7 @@ export function memberName(region: string, node: string): string {
 }
 
 /** The nodes of this region, by name. A region with one node may have no LOCKMGR_PEERS. */
-export function nodesOfRegion(settings: RegionSettings): ReadonlyMap<string, string> {
+export function getRegionNodes(settings: RegionSettings): ReadonlyMap<string, string> {
   const { grpcHost, grpcPort, nodeName, peers } = settings;
   const nodes = parsePeers(peers).map(({ address, name }) => [name, address] as const);
   return new Map(nodes.length > 0 ? nodes : [[nodeName, `${grpcHost}:${grpcPort}`]]);
@@ -32,7 +32,7 @@ export function nodesOfRegion(settings: RegionSettings): ReadonlyMap<string, str
 /** @param headers metadata for calls between nodes of this region */
 export function regionRoutes(settings: RegionSettings, headers: CallHeaders): FindRoute {
   const { regionId, regionPeers } = settings;
-  const nodes = nodesOfRegion(settings);
+  const nodes = getRegionNodes(settings);
   const regions = new Map(parsePeers(regionPeers).map(({ address, name }) => [name, address]));
   return (address) => {
     const [region = '', node = ''] = address.split('/');

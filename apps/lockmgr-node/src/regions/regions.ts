@@ -23,7 +23,7 @@ import { createPeerGuard } from '../peers/peer-guard.ts';
 import { type GroupHistory, readHistory, withGroup, writeHistory } from './group-history.ts';
 import { regionsFolder, useNext } from './next-folder.ts';
 import { createOtherGroups } from './other-groups.ts';
-import { regionGate } from './region-gate.ts';
+import { createRegionGateway } from './region-gate.ts';
 import { memberName, regionRoutes } from './region-routes.ts';
 import { createRoster, describeRegion } from './roster.ts';
 
@@ -48,7 +48,7 @@ export type Regions = {
   readonly listen: (tls: ServerTlsFiles | null) => Promise<void>;
 };
 
-/** Call this only if the regions can prove their identity (missingForRegions in config.ts). */
+/** Call this only if the regions can prove their identity (findMissingRegionSetting in config.ts). */
 export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   const { log, metrics, scope } = deps;
   const settings = toGlobalGroupSettings(deps.settings);
@@ -85,7 +85,7 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
     const server = await startGrpcServer({
       address: grpcHost,
       port: regionPort,
-      services: regionGate({ settings, guard: gate, headers: guard.headers, connections }),
+      services: createRegionGateway({ settings, guard: gate, headers: guard.headers, connections }),
       log,
       metrics,
       tls,

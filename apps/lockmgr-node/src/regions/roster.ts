@@ -9,7 +9,7 @@ import { ProbeRequestSchema, type RegionDescription } from '@windlass/proto/lock
 import type { Log } from '@windlass/telemetry';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
-import { memberName, nodesOfRegion, type RegionSettings } from './region-routes.ts';
+import { getRegionNodes, memberName, type RegionSettings } from './region-routes.ts';
 
 /** Enough for distant regions. A running node answers at once. */
 const probeDeadlineMs = 3_000;
@@ -22,7 +22,7 @@ type RosterDeps = {
 
 /** What this node reports about its region to the others. */
 export function describeRegion(settings: RegionSettings) {
-  const nodes = [...nodesOfRegion(settings).keys()];
+  const nodes = [...getRegionNodes(settings).keys()];
   const peers = parsePeers(settings.regionPeers).map(({ name }) => name);
   return { id: settings.regionId, nodes, peers };
 }
@@ -44,7 +44,7 @@ export function createRoster({ calls, log, settings }: RosterDeps) {
     const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
     const problem = probed.ok
       ? findMismatch(own, region, probed.value.region)
-      : whyNot(probed.error);
+      : describeProbeError(probed.error);
     if (problem === null && probed.ok) known.set(region, probed.value.region?.nodes ?? []);
     else logProblem(region, problem ?? '');
   }
@@ -68,7 +68,7 @@ export function createRoster({ calls, log, settings }: RosterDeps) {
 const unavailable: number = status.UNAVAILABLE;
 
 /** Without REGION_PEERS, the port for other regions is closed. So the region can't say it itself. */
-function whyNot({ code, message }: GrpcError): string {
+function describeProbeError({ code, message }: GrpcError): string {
   if (code !== unavailable) return message;
   return `can't be reached. Do its nodes run, with REGION_PEERS and REGION_TOKEN? ${message}`;
 }

@@ -19,8 +19,11 @@ export function servedGroups(regional: ServedService, regions: ServedService): S
       const other = regions.implementation(log, observe);
       const chosen = Object.keys(own).map((name) => {
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both are of one service
-        const [here, there] = [own[name], other[name]] as [Handler, Handler];
-        return [name, name === 'session' ? bySession(here, there) : routeUnary(here, there)];
+        const [regional, global] = [own[name], other[name]] as [Handler, Handler];
+        return [
+          name,
+          name === 'session' ? routeSession(regional, global) : routeUnary(regional, global),
+        ];
       });
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as grpc-js calls them
       return Object.fromEntries(chosen) as UntypedServiceImplementation;
@@ -28,29 +31,29 @@ export function servedGroups(regional: ServedService, regions: ServedService): S
   };
 }
 
-function routeUnary(here: Handler, there: Handler): Handler {
+function routeUnary(regional: Handler, global: Handler): Handler {
   return (call, callback) =>
-    (isForRegions(call) || isGlobal(call.request) ? there : here)(call, callback);
+    (isForRegions(call) || isGlobal(call.request) ? global : regional)(call, callback);
 }
 
 /** The first frame contains the scope of the session. */
-function bySession(here: Handler, there: Handler) {
+function routeSession(regional: Handler, global: Handler) {
   return (stream: ByteStream, callback: unknown) => {
     if (isForRegions(stream)) {
-      there(stream, callback);
+      global(stream, callback);
       return;
     }
-    const endUnasked = () => stream.end();
-    stream.once('end', endUnasked);
+    const endEmptyStream = () => stream.end();
+    stream.once('end', endEmptyStream);
     stream.once('data', (first: Buffer) => {
-      stream.off('end', endUnasked);
+      stream.off('end', endEmptyStream);
       stream.pause();
       const decoded = decodeSessionRequest(first);
       const scope = decoded.ok ? decoded.value.hello?.scope : undefined;
       stream.unshift(first);
       // First, because the handler may pause the stream until it knows the leader.
       stream.resume();
-      (scope === LockScope.Global ? there : here)(stream, callback);
+      (scope === LockScope.Global ? global : regional)(stream, callback);
     });
   };
 }

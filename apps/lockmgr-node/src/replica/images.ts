@@ -4,37 +4,39 @@
  */
 import type { LockReplica } from '@windlass/lock-replica';
 
-type TakenImage = ReturnType<LockReplica['beginSnapshot']>;
+type OpenSnapshot = ReturnType<LockReplica['beginSnapshot']>;
 
 /** How long the node's own snapshot waits for backups. Its log grows meanwhile. */
 const ownWaitMsMax = 60_000;
 
-export class Images {
+export class SnapshotQueue {
   readonly #replica: Pick<LockReplica, 'beginSnapshot'>;
   #last: Promise<void> = Promise.resolve();
   /** Aborted when the node's own snapshot has waited too long. */
-  #recall = new AbortController();
+  #preemption = new AbortController();
 
   constructor(replica: Pick<LockReplica, 'beginSnapshot'>) {
     this.#replica = replica;
   }
 
   /** For the node's own snapshot: waits its turn, starts an image, and closes it after the work. */
-  take<Value>(work: (taken: TakenImage) => Promise<Value>): Promise<Value> {
-    const overdue = setTimeout(() => this.#recall.abort(), ownWaitMsMax);
-    return this.#inTurn((taken) => {
+  runForNode<Value>(work: (taken: OpenSnapshot) => Promise<Value>): Promise<Value> {
+    const overdue = setTimeout(() => this.#preemption.abort(), ownWaitMsMax);
+    return this.#enqueue((taken) => {
       clearTimeout(overdue);
-      this.#recall = new AbortController();
+      this.#preemption = new AbortController();
       return work(taken);
     });
   }
 
   /** The same for a backup, which must end when the signal aborts. */
-  lend<Value>(work: (taken: TakenImage, recalled: AbortSignal) => Promise<Value>): Promise<Value> {
-    return this.#inTurn((taken) => work(taken, this.#recall.signal));
+  runForBackup<Value>(
+    work: (taken: OpenSnapshot, preempted: AbortSignal) => Promise<Value>,
+  ): Promise<Value> {
+    return this.#enqueue((taken) => work(taken, this.#preemption.signal));
   }
 
-  async #inTurn<Value>(work: (taken: TakenImage) => Promise<Value>): Promise<Value> {
+  async #enqueue<Value>(work: (taken: OpenSnapshot) => Promise<Value>): Promise<Value> {
     const before = this.#last;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#last = promise;

@@ -77,13 +77,13 @@ export async function openReplica(
   wal: Wal,
   start: WalStart,
 ): Promise<LockReplica> {
-  const machine = await machineFrom(wal);
+  const machine = await restoreMachine(wal);
   const raftStart: RaftStart = { ...start, applied: machine.appliedIndex };
   assert(machine.appliedIndex === (start.snapshot?.index ?? 0), 'the snapshot is the one named');
   return new LockReplica(settings, raftStart, machine, systemClock.monotonicMs());
 }
 
-async function machineFrom(wal: Wal): Promise<LockMachine> {
+async function restoreMachine(wal: Wal): Promise<LockMachine> {
   const snapshot = wal.openSnapshot();
   if (snapshot === null) return new LockMachine();
   const restore = LockMachine.restore();

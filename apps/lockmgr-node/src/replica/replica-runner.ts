@@ -30,13 +30,13 @@ import type { SessionRequestFrame, SessionResponseFrame } from '@windlass/lock-w
 import type { Entry, Message, PersistBatch } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { Wal } from '@windlass/wal';
-import { Images } from './images.ts';
+import { SnapshotQueue } from './images.ts';
 import { logNotice } from './notices.ts';
 import { tickMs } from './open-replica.ts';
 import { createSnapshots, type Snapshots } from './snapshots.ts';
 
 /** A handover takes a few heartbeats. There is no use in waiting much longer. */
-const handOverDeadlineMs = 1_000;
+const transferDeadlineMs = 1_000;
 
 /** Receives the replica's output for one Session stream. */
 type StreamSink = {
@@ -62,7 +62,7 @@ export class ReplicaRunner {
   /** Call wake() after you have passed input to it. */
   readonly replica: LockReplica;
   readonly wal: Wal;
-  readonly images: Images;
+  readonly snapshotQueue: SnapshotQueue;
   readonly #snapshots: Snapshots;
   readonly #fail: (error: unknown) => void;
 
@@ -88,9 +88,16 @@ export class ReplicaRunner {
     this.nodeId = nodeId;
     this.replica = replica;
     this.wal = wal;
-    const images = new Images(replica);
-    this.images = images;
-    this.#snapshots = createSnapshots({ replica, images, store: wal, log, fail, startEntries });
+    const snapshotQueue = new SnapshotQueue(replica);
+    this.snapshotQueue = snapshotQueue;
+    this.#snapshots = createSnapshots({
+      replica,
+      snapshotQueue,
+      store: wal,
+      log,
+      fail,
+      startEntries,
+    });
     this.#fail = fail;
     this.onNotice((notice) => logNotice(log, notice));
   }
@@ -210,10 +217,10 @@ export class ReplicaRunner {
   }
 
   /** Transfers the leadership before this node stops, so that the next grant isn't delayed. */
-  async handOver(): Promise<void> {
+  async transferLeadership(): Promise<void> {
     const { replica } = this;
     if (!replica.isServing || !replica.handOver()) return;
-    const untilMs = performance.now() + handOverDeadlineMs;
+    const untilMs = performance.now() + transferDeadlineMs;
     while (replica.isServing && performance.now() < untilMs) {
       // Tries again: the first node may be down, which is only noticed after an election timeout.
       replica.handOver();

@@ -9,9 +9,9 @@ import {
 import { createLog } from '@windlass/telemetry';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { firstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { newMember } from '../testing/new-member.ts';
-import { Images } from './images.ts';
+import { SnapshotQueue } from './images.ts';
 import { persistBatch } from './replica-runner.ts';
 import { createSnapshots } from './snapshots.ts';
 
@@ -55,8 +55,8 @@ async function openMember(folder: string, startEntries: readonly Entry[] = []) {
   const fail = (error: unknown) => {
     throw error;
   };
-  const images = new Images(replica);
-  const snapshots = createSnapshots({ replica, images, store, log, fail, startEntries });
+  const snapshotQueue = new SnapshotQueue(replica);
+  const snapshots = createSnapshots({ replica, snapshotQueue, store, log, fail, startEntries });
   return { compacted, replica, saved, snapshots };
 }
 
@@ -147,7 +147,7 @@ it("aren't taken of a state that the leader has just sent", async () => {
   try {
     const members = [{ id: 8, name: 'lockmgr-1', address: '127.0.0.1:2' }];
     const configuration = { voters: [8], outgoing: [], learners: [], members };
-    const { description, machine } = firstState(configuration, 1);
+    const { description, machine } = createFirstState(configuration, 1);
     await wal.receiveSnapshot(description, streamSnapshot(machine));
     const message = fromLeader({ kind: MessageKind.Snapshot, snapshot: description });
     replica.receivedSnapshot({ message, machine });
@@ -157,7 +157,7 @@ it("aren't taken of a state that the leader has just sent", async () => {
     const failures: unknown[] = [];
     const snapshots = createSnapshots({
       replica,
-      images: new Images(replica),
+      snapshotQueue: new SnapshotQueue(replica),
       store: wal,
       log,
       fail: (error) => failures.push(error),

@@ -10,7 +10,7 @@ import {
   type SnapshotDescription,
 } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import type { Images } from './images.ts';
+import type { SnapshotQueue } from './images.ts';
 
 /**
  * Minimum log since the last snapshot before the next one. It increases with the state, so that
@@ -25,11 +25,11 @@ const entriesMax = 200_000;
  * Entries before the image that stay in memory, so that a follower that lags a little needs no
  * image. Their size is limited, too, because an entry can have 512 KiB.
  */
-const keptEntries = 5_000;
-const keptBytes = 32 * 1024 * 1024;
+const retainedEntries = 5_000;
+const retainedBytes = 32 * 1024 * 1024;
 
 /** Size of a piece of the image: about 1 ms of work, far below the limit of 20 ms per turn. */
-const pieceBytes = 64 * 1024;
+const chunkBytes = 64 * 1024;
 
 type SnapshotStore = {
   readonly saveSnapshot: (
@@ -49,7 +49,7 @@ export type Snapshots = {
 
 type SnapshotDeps = {
   readonly replica: LockReplica;
-  readonly images: Images;
+  readonly snapshotQueue: SnapshotQueue;
   readonly store: SnapshotStore;
   readonly log: Log;
   readonly fail: (error: unknown) => void;
@@ -58,11 +58,11 @@ type SnapshotDeps = {
 };
 
 export function createSnapshots(deps: SnapshotDeps): Snapshots {
-  const { fail, images, log, replica, startEntries, store } = deps;
+  const { fail, snapshotQueue, log, replica, startEntries, store } = deps;
   let logBytes = startEntries.reduce((sum, entry) => sum + entryBytes(entry), 0);
   let logEntries = startEntries.length;
   const startIndex = startEntries.at(-1)?.index ?? 0;
-  let imageBytes = 0;
+  let snapshotBytes = 0;
   let running: Promise<void> | null = null;
   let stopping = false;
   /** Called when something has become durable, or the node stops. */
@@ -80,7 +80,7 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
 
   function save(): Promise<void> {
     const startedMs = performance.now();
-    return images.take(async ({ description, image }) => {
+    return snapshotQueue.runForNode(async ({ description, image }) => {
       const { index } = description;
       // The log must not end before its snapshot.
       await untilDurable(index);
@@ -94,7 +94,7 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
         for (;;) {
           // An incomplete image must not look complete.
           if (stopping) throw new Error('the node stops');
-          const piece = image.next(pieceBytes);
+          const piece = image.next(chunkBytes);
           if (piece === null) return;
           bytes += piece.length;
           yield piece;
@@ -102,9 +102,13 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
         }
       }
       await store.saveSnapshot(description, pieces());
-      imageBytes = bytes;
-      const keptFrom = replica.raft.firstWithin(index - keptEntries + 1, index, keptBytes);
-      replica.snapshotSaved(description, keptFrom);
+      snapshotBytes = bytes;
+      const retainedFrom = replica.raft.firstWithin(
+        index - retainedEntries + 1,
+        index,
+        retainedBytes,
+      );
+      replica.snapshotSaved(description, retainedFrom);
       // If this snapshot is damaged, the previous one is used, with the log after it.
       await store.compact(snapshotIndex);
       const durationMs = Math.round(performance.now() - startedMs);
@@ -117,7 +121,7 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       checkDurable?.();
       for (const entry of entries) logBytes += entryBytes(entry);
       logEntries += entries.length;
-      const enough = logBytes >= Math.max(logBytesMin, imageBytes) || logEntries >= entriesMax;
+      const enough = logBytes >= Math.max(logBytesMin, snapshotBytes) || logEntries >= entriesMax;
       if (!enough || running !== null || stopping) return;
       // During the replay after a restart, an image would not replace most of that log.
       if (replica.machine.appliedIndex < startIndex) return;

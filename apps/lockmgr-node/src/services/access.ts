@@ -56,7 +56,8 @@ export function createAccessRules(
     }
     const token = bearerToken(metadata, operatorTokenKey) ?? bearerToken(metadata);
     const { adminToken } = settings;
-    if (adminToken !== null && token !== null && same(adminToken, token)) return 'admin token';
+    if (adminToken !== null && token !== null && equalsInConstantTime(adminToken, token))
+      return 'admin token';
     const name = getCertificateNames(peer).find((each) => adminNames.includes(each));
     if (name !== undefined) return name;
     if (peers.isNode(metadata, peer)) return `node at ${peer.address}`;
@@ -78,7 +79,7 @@ export function createAccessRules(
   };
 }
 
-function same(expected: string, given: string): boolean {
+function equalsInConstantTime(expected: string, given: string): boolean {
   const [left, right] = [Buffer.from(expected), Buffer.from(given)];
   return left.length === right.length && timingSafeEqual(left, right);
 }

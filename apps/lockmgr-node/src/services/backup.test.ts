@@ -1,8 +1,8 @@
 import { Writable } from 'node:stream';
 import { LockCode } from '@windlass/lock-wire';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Images } from '../replica/images.ts';
-import { sendImage, splitIntoChunks } from './backup.ts';
+import { SnapshotQueue } from '../replica/images.ts';
+import { sendSnapshotChunks, splitIntoChunks } from './backup.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -11,7 +11,7 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
   const configuration = { voters: [], outgoing: [], learners: [], members: [] };
   const description = { index: 1, term: 1, configuration };
   const image = { index: 1, next: () => Buffer.from('endless'), close: () => undefined };
-  const images = new Images({ beginSnapshot: () => ({ description, image }) });
+  const snapshotQueue = new SnapshotQueue({ beginSnapshot: () => ({ description, image }) });
   const slow = new Writable({
     objectMode: true,
     highWaterMark: 1,
@@ -19,10 +19,10 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
   });
   const ended = vi.fn<(reason: unknown) => void>();
   const { signal } = new AbortController();
-  sendImage(images, slow, (chunk) => chunk, signal).catch(ended);
+  sendSnapshotChunks(snapshotQueue, slow, (chunk) => chunk, signal).catch(ended);
   await vi.advanceTimersByTimeAsync(300_000);
   const saved = vi.fn<() => Promise<void>>(() => Promise.resolve());
-  const own = images.take(saved);
+  const own = snapshotQueue.runForNode(saved);
   await vi.advanceTimersByTimeAsync(59_000);
   expect(ended).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1_000);

@@ -8,14 +8,14 @@ import type { MachineSnapshot } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
-import type { Images } from '../replica/images.ts';
+import type { SnapshotQueue } from '../replica/images.ts';
 import type { CatchUp } from './catch-up.ts';
 import { createStreamContext } from './stream-context.ts';
 
 /** The first bytes of a backup of this format. */
 export const backupMark = Buffer.from('WINDLASS LOCKS 1\n');
 
-const pieceBytes = 64 * 1024;
+const chunkBytes = 64 * 1024;
 
 /** The limit in the description of BackupResponse. */
 const chunkBytesMax = 1024 * 1024;
@@ -34,28 +34,28 @@ export async function sendBackup<Response>(
 ): Promise<void> {
   const context = createStreamContext(stream);
   await catchUp(anyKey, context);
-  await sendImage(calls.runner().images, stream, respond, context.signal);
+  await sendSnapshotChunks(calls.runner().snapshotQueue, stream, respond, context.signal);
   stream.end();
 }
 
 /** Writes the mark and the image. Rejects if the reader is too slow. */
-export function sendImage(
-  images: Images,
+export function sendSnapshotChunks(
+  snapshotQueue: SnapshotQueue,
   stream: Writable,
   respond: (chunk: Uint8Array) => unknown,
   cancelled: AbortSignal,
 ): Promise<void> {
-  return images.lend(async ({ image }, recalled) => {
-    const interrupted = AbortSignal.any([cancelled, recalled]);
+  return snapshotQueue.runForBackup(async ({ image }, preempted) => {
+    const interrupted = AbortSignal.any([cancelled, preempted]);
     stream.write(respond(backupMark));
     for (const chunk of splitIntoChunks(image)) {
       if (cancelled.aborted) return;
-      if (recalled.aborted) {
+      if (preempted.aborted) {
         const message =
           "ownWaitMsMax: the backup is read too slowly, and delays the node's own snapshot";
         throw new LockFailure(LockCode.ResourceExhausted, message);
       }
-      if (!stream.write(respond(chunk))) await drained(stream, interrupted);
+      if (!stream.write(respond(chunk))) await waitForDrain(stream, interrupted);
       else await new Promise<void>((resolve) => setImmediate(resolve));
     }
   });
@@ -63,7 +63,7 @@ export function sendImage(
 
 /** Splits large pieces. A session is always one piece, whatever its size. */
 export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
-  for (let piece = next(pieceBytes); piece !== null; piece = next(pieceBytes)) {
+  for (let piece = next(chunkBytes); piece !== null; piece = next(chunkBytes)) {
     for (let at = 0; at < piece.length; at += chunkBytesMax) {
       yield piece.subarray(at, at + chunkBytesMax);
     }
@@ -71,7 +71,7 @@ export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Gener
 }
 
 /** Waits for the reader. Rejects if it reads nothing for too long. */
-function drained(stream: Writable, signal: AbortSignal) {
+function waitForDrain(stream: Writable, signal: AbortSignal) {
   return new Promise<void>((resolve, reject) => {
     const overdue = setTimeout(() => {
       reject(
@@ -81,11 +81,11 @@ function drained(stream: Writable, signal: AbortSignal) {
         ),
       );
     }, unreadMsMax);
-    const goOn = () => {
+    const resume = () => {
       clearTimeout(overdue);
       resolve();
     };
-    stream.once('drain', goOn);
-    signal.addEventListener('abort', goOn, { once: true });
+    stream.once('drain', resume);
+    signal.addEventListener('abort', resume, { once: true });
   });
 }

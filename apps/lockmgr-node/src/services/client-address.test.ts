@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import { expect, it } from 'vitest';
-import { clientAddresses, clientKey, toClientNetwork } from './client-address.ts';
+import { clientKey, createClientAddressResolver, toClientNetwork } from './client-address.ts';
 
 it.each([
   ['10.0.0.9:5000', '10.0.0.9'],
@@ -17,8 +17,8 @@ it('only nodes can say for which client they call', () => {
   const metadata = new Metadata();
   metadata.set(clientKey, '10.0.0.1');
   const peer = { address: '10.0.0.9:5000', certificate: null };
-  expect(clientAddresses({ isNode: () => true })(metadata, peer)).toBe('10.0.0.1');
-  const getClientAddress = clientAddresses({ isNode: () => false });
+  expect(createClientAddressResolver({ isNode: () => true })(metadata, peer)).toBe('10.0.0.1');
+  const getClientAddress = createClientAddressResolver({ isNode: () => false });
   expect(getClientAddress(metadata, peer)).toBe('10.0.0.9');
   expect(getClientAddress(metadata, { ...peer, address: 'unknown' })).toBeNull();
 });

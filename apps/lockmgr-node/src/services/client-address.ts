@@ -16,7 +16,9 @@ export type ClientAddressResolver = (metadata: Metadata, peer: PeerIdentity) => 
 /** The address that grpc-js returns for a closed stream. */
 const closedStreamAddress = 'unknown';
 
-export function clientAddresses(peers: Pick<PeerGuard, 'isNode'>): ClientAddressResolver {
+export function createClientAddressResolver(
+  peers: Pick<PeerGuard, 'isNode'>,
+): ClientAddressResolver {
   return (metadata, peer) => {
     const [forwarded] = metadata.get(clientKey);
     if (forwarded !== undefined && peers.isNode(metadata, peer)) return forwarded.toString();

@@ -34,18 +34,18 @@ import {
 import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { programTooOld } from '../base/program-versions.ts';
+import { versionTooOldError } from '../base/program-versions.ts';
 import { isAddress, type PeerAddress } from '../base/settings.ts';
-import { type CallContext, type LockCalls, unexpected } from '../group/lock-calls.ts';
+import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
-import { regionViews } from '../group/region-views.ts';
+import { computeRegionViews } from '../group/region-views.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { isForRegions } from '../peers/routes.ts';
 import type { AccessRules } from './access.ts';
 import { sendBackup } from './backup.ts';
 import type { CatchUp } from './catch-up.ts';
 import type { Forwarding, UnaryHandler } from './forwarding.ts';
-import { integer } from './lock-messages.ts';
+import { toSafeInteger } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
 
 /** A new node is already running, and answers at once. */
@@ -77,7 +77,7 @@ type ClusterServiceDeps = {
 };
 
 /** Shortens an unchecked name for the log, because it can have several MiB. Valid names fit. */
-function loggedName(name: string): string {
+function truncateName(name: string): string {
   return name.slice(0, 256);
 }
 
@@ -97,7 +97,7 @@ export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
       method.addMember,
       async (request, context) => {
         const actor = requireOperator(deps, context);
-        log.info('member_add_requested', { actor, name: loggedName(request.name) });
+        log.info('member_add_requested', { actor, name: truncateName(request.name) });
         return addMember(deps, request, context);
       },
       'operators',
@@ -106,7 +106,7 @@ export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
       method.removeMember,
       async (request, context) => {
         const actor = requireOperator(deps, context);
-        log.info('member_remove_requested', { actor, name: loggedName(request.name) });
+        log.info('member_remove_requested', { actor, name: truncateName(request.name) });
         return removeMember(deps, request, context);
       },
       'operators',
@@ -194,7 +194,7 @@ function buildStatus({ buildVersion, group, region }: ClusterServiceDeps): Statu
     sessionCount: BigInt(counts.sessions),
     lockCount: BigInt(counts.locks),
     waiterCount: BigInt(counts.waiters),
-    regions: regionViews(status).map((view) => create(RegionSchema, view)),
+    regions: computeRegionViews(status).map((view) => create(RegionSchema, view)),
     suspended: isSuspended,
   });
 }
@@ -217,14 +217,14 @@ function toMemberMessages(
 }
 
 /** The progress according to this node, which was the leader until now. */
-function progressIn(calls: LockCalls): RaftStatus['progress'] {
+function getProgress(calls: LockCalls): RaftStatus['progress'] {
   return calls.runner().replica.raft.status().progress;
 }
 
 /** Only the leader knows for certain who is a member. Other nodes throw, and forward the call. */
 async function readConfiguration(calls: LockCalls, context: CallContext): Promise<Configuration> {
   const leads = await calls.submit({ kind: 'barrier' }, context);
-  if (leads.kind !== 'barrier') throw unexpected(leads);
+  if (leads.kind !== 'barrier') throw toLockFailure(leads);
   return calls.runner().replica.raft.status().configuration;
 }
 
@@ -261,8 +261,8 @@ async function addMember(
   }
   const { machineVersionMax } = probed.value;
   const addition = { kind: 'add-member', member, machineVersionMax } as const;
-  const configuration = isMember ? before : await change(calls, addition, context);
-  const added = toMemberMessages(configuration, progressIn(calls)).find(
+  const configuration = isMember ? before : await changeMembers(calls, addition, context);
+  const added = toMemberMessages(configuration, getProgress(calls)).find(
     ({ id }) => Number(id) === member.id,
   );
   return create(AddMemberResponseSchema, added === undefined ? {} : { member: added });
@@ -274,13 +274,17 @@ async function removeMember(
   context: CallContext,
 ): Promise<RemoveMemberResponse> {
   const before = await readConfiguration(calls, context);
-  const requestedId = integer('id', request.id);
+  const requestedId = toSafeInteger('id', request.id);
   const member = before.members.find(({ id, name }) =>
     requestedId === 0 ? name === request.name : id === requestedId,
   );
   if (member === undefined) throw new LockFailure(LockCode.NotFound, 'id, name: no such member');
-  const configuration = await change(calls, { kind: 'remove-member', id: member.id }, context);
-  const members = toMemberMessages(configuration, progressIn(calls));
+  const configuration = await changeMembers(
+    calls,
+    { kind: 'remove-member', id: member.id },
+    context,
+  );
+  const members = toMemberMessages(configuration, getProgress(calls));
   return create(RemoveMemberResponseSchema, { members });
 }
 
@@ -289,7 +293,7 @@ async function transferLeadership(
   request: TransferLeadershipRequest,
   context: CallContext,
 ): Promise<TransferLeadershipResponse> {
-  const to = integer('id', request.id);
+  const to = toSafeInteger('id', request.id);
   const { replica } = calls.runner();
   // Only the leader knows the voters for certain. Other nodes forward the call.
   if (replica.isServing && replica.raft.status().configuration.voters.length === 1) {
@@ -299,14 +303,14 @@ async function transferLeadership(
     );
   }
   const response = await calls.submit({ kind: 'transfer', to }, context);
-  if (response.kind !== 'transferring') throw unexpected(response);
+  if (response.kind !== 'transferring') throw toLockFailure(response);
   // Another node takes over within an election timeout, or this one stays the leader.
-  const leader = await calls.successor(context);
+  const leader = await calls.waitForNextLeader(context);
   return create(TransferLeadershipResponseSchema, { leaderId: BigInt(leader) });
 }
 
 /** Changes the members. Waits if that isn't possible yet, mostly because of an automatic change. */
-async function change(
+async function changeMembers(
   calls: LockCalls,
   request: Extract<CallRequest, { readonly kind: 'add-member' | 'remove-member' }>,
   context: CallContext,
@@ -317,9 +321,9 @@ async function change(
     if (response.kind === 'members') return response.configuration;
     if (response.kind === 'program-too-old' && request.kind === 'add-member') {
       const { machineVersionMax, member } = request;
-      throw programTooOld(member.name, machineVersionMax, response.machineVersion);
+      throw versionTooOldError(member.name, machineVersionMax, response.machineVersion);
     }
-    if (response.kind !== 'not-now' || performance.now() > untilMs) throw unexpected(response);
+    if (response.kind !== 'not-now' || performance.now() > untilMs) throw toLockFailure(response);
     await pause(pendingChangePollMs, context.signal);
   }
 }

@@ -14,7 +14,7 @@ const entriesMax = 10_000;
 const bytesMax = 16 * 1024 * 1024;
 
 export class EventHistory {
-  #kept: IndexedEvents[] = [];
+  #entries: IndexedEvents[] = [];
   #bytes = 0;
   /** All events after this index are stored. */
   #completeAfter: number;
@@ -31,7 +31,7 @@ export class EventHistory {
 
   /** Index of the newest events; 0 if there are none. */
   get newestIndex(): number {
-    return this.#kept.at(-1)?.index ?? 0;
+    return this.#entries.at(-1)?.index ?? 0;
   }
 
   /** Stores the events of this replica from now on. */
@@ -44,17 +44,17 @@ export class EventHistory {
   }
 
   add(events: IndexedEvents): void {
-    this.#kept.push(events);
+    this.#entries.push(events);
     this.#bytes += estimateBytes(events);
     // Deletes half of them at once. Each deletion moves all remaining entries.
-    if (this.#kept.length >= 2 * entriesMax || this.#bytes >= 2 * bytesMax) this.#trim();
+    if (this.#entries.length >= 2 * entriesMax || this.#bytes >= 2 * bytesMax) this.#trim();
   }
 
   /** Call this after a snapshot has replaced the state. The events in between are unknown. */
   reset(appliedIndex: number): void {
     // Later entries may have been applied in the same turn.
-    this.#kept = this.#kept.filter(({ index }) => index > appliedIndex);
-    this.#bytes = this.#kept.reduce((bytes, events) => bytes + estimateBytes(events), 0);
+    this.#entries = this.#entries.filter(({ index }) => index > appliedIndex);
+    this.#bytes = this.#entries.reduce((bytes, events) => bytes + estimateBytes(events), 0);
     this.#completeAfter = appliedIndex;
   }
 
@@ -70,7 +70,7 @@ export class EventHistory {
     const gap = index < this.#completeAfter;
     const events: IndexedEvents[] = [];
     let bytes = 0;
-    for (const each of this.#kept) {
+    for (const each of this.#entries) {
       if (each.index <= index) continue;
       if (bytes >= partBytesMax) break;
       bytes += estimateBytes(each);
@@ -82,7 +82,7 @@ export class EventHistory {
   /** True if this node knows that an operator has force-released this hold. */
   wasForceReleased(key: string, token: number): boolean {
     const { ForceReleased } = LockEventKind;
-    return this.#kept.some(({ events }) =>
+    return this.#entries.some(({ events }) =>
       events.some(
         (each) => each.token === token && each.kind === ForceReleased && each.key === key,
       ),
@@ -90,15 +90,15 @@ export class EventHistory {
   }
 
   #trim(): void {
-    let first = this.#kept.length;
+    let first = this.#entries.length;
     this.#bytes = 0;
-    for (const each of this.#kept.toReversed()) {
-      if (this.#kept.length - first >= entriesMax || this.#bytes >= bytesMax) break;
+    for (const each of this.#entries.toReversed()) {
+      if (this.#entries.length - first >= entriesMax || this.#bytes >= bytesMax) break;
       first -= 1;
       this.#bytes += estimateBytes(each);
       this.#completeAfter = each.index - 1;
     }
-    this.#kept = this.#kept.slice(first);
+    this.#entries = this.#entries.slice(first);
   }
 }
 

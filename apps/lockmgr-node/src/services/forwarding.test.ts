@@ -1,6 +1,12 @@
 import { create } from '@bufbuild/protobuf';
 import { credentials, Metadata, status } from '@grpc/grpc-js';
-import { errorOfStatus, serve, startGrpcServer, statusOf, type UnaryContext } from '@windlass/grpc';
+import {
+  fromGrpcStatus,
+  serve,
+  startGrpcServer,
+  statusOf,
+  type UnaryContext,
+} from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import {
   FormRequestSchema,
@@ -99,7 +105,7 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it answ
   const failure = answered.catch((error: unknown) => error);
   await asked;
   await leader.close(0);
-  const error = errorOfStatus(statusOf(await failure));
+  const error = fromGrpcStatus(statusOf(await failure));
   expect(error).toMatchObject({ code: status.UNAVAILABLE });
   expect(error.detail(LockErrorSchema)).toMatchObject({ code: LockCode.Unavailable });
   forwarding.close();

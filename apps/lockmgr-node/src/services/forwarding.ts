@@ -10,7 +10,7 @@ import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js'
 import { pause } from '@windlass/base';
 import {
   asBuffer,
-  errorOfStatus,
+  fromGrpcStatus,
   GrpcError,
   getMethodPath,
   type UnaryContext,
@@ -18,7 +18,11 @@ import {
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
-import { connected, type LeaderConnections, notConnected } from '../peers/leader-connections.ts';
+import {
+  type LeaderConnections,
+  notConnected,
+  waitForConnection,
+} from '../peers/leader-connections.ts';
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { type AccessRules, forwardedKey, operatorKey, operatorTokenKey } from './access.ts';
@@ -31,8 +35,8 @@ const retryMs = 50;
 const unavailable: number = status.UNAVAILABLE;
 
 /** Statuses that gRPC itself sets when a connection breaks during a call. */
-const brokenOffStatuses: ReadonlySet<number> = new Set([unavailable, status.CANCELLED]);
-const brokenOffMessage = 'Received RST_STREAM';
+const connectionLostStatuses: ReadonlySet<number> = new Set([unavailable, status.CANCELLED]);
+const streamResetMessage = 'Received RST_STREAM';
 
 type ForwardingOptions = {
   readonly calls: LockCalls;
@@ -83,13 +87,13 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
       try {
         const { target } = options.findRoute(address);
         const response = await connections.use(target, async (client) => {
-          await connected(client, target);
+          await waitForConnection(client, target);
           return forward(client, getMethodPath(method), bytes, metadata, context, calls);
         });
         return fromBinary<Method['output']>(method.output, response);
       } catch (error) {
         if (!wasNeverSent(error) || performance.now() > untilMs) {
-          throw isBrokenOff(error, context) ? lostLeader(error) : error;
+          throw isConnectionLost(error, context) ? lostLeader(error) : error;
         }
         await pause(retryMs, context.signal);
       }
@@ -122,9 +126,9 @@ function wasNeverSent(error: unknown): boolean {
 }
 
 /** True if the error isn't from a leader, whose errors have details. */
-function isBrokenOff(error: unknown, { signal }: UnaryContext): error is GrpcError {
+function isConnectionLost(error: unknown, { signal }: UnaryContext): error is GrpcError {
   if (!(error instanceof GrpcError) || error.details.length > 0 || signal.aborted) return false;
-  return brokenOffStatuses.has(error.code) || error.message.startsWith(brokenOffMessage);
+  return connectionLostStatuses.has(error.code) || error.message.startsWith(streamResetMessage);
 }
 
 function lostLeader(error: GrpcError): LockFailure {
@@ -185,7 +189,7 @@ function forward(
         forget();
         context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
-        else reject(error === null ? new Error('no answer') : errorOfStatus(error, error));
+        else reject(error === null ? new Error('no answer') : fromGrpcStatus(error, error));
       },
     );
     function cancel(): void {

@@ -4,7 +4,7 @@ import type { LockScan, LockView } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { type ListRequest, type ListResponse, ListResponseSchema } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
-import { type CallContext, type LockCalls, unexpected } from '../group/lock-calls.ts';
+import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
 import { toLockMessage } from './lock-messages.ts';
 import type { TokenAges } from './token-ages.ts';
 
@@ -40,7 +40,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
     const afterKey = decodePageToken(pageToken);
     const limit = pageSize === 0 ? pageSizeDefault : pageSize;
     const response = await calls.submit({ kind: 'barrier' }, context);
-    if (response.kind !== 'barrier') throw unexpected(response);
+    if (response.kind !== 'barrier') throw toLockFailure(response);
     const reading = newest.then(() => {
       const { machine } = calls.runner().replica;
       return readPage(machine.scan(prefix, afterKey, limit, waitedOnly), context.signal);

@@ -22,11 +22,11 @@ import {
   type Release,
 } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
-import { unexpected } from '../group/lock-calls.ts';
+import { toLockFailure } from '../group/lock-calls.ts';
 import type { TokenAges } from './token-ages.ts';
 
 /** Rejects numbers from 2^53. */
-export function integer(field: string, value: bigint): number {
+export function toSafeInteger(field: string, value: bigint): number {
   if (value <= BigInt(Number.MAX_SAFE_INTEGER)) return Number(value);
   throw new LockFailure(LockCode.Invalid, `${field}: must be below 2^53`);
 }
@@ -40,7 +40,7 @@ export function toAcquireOperation(
   if (message === undefined) throw new LockFailure(LockCode.Invalid, 'acquire: is missing');
   const { key, limit, metadata, mode, permits, scope } = message;
   return acquire({
-    sequence: integer('sequence', sequence),
+    sequence: toSafeInteger('sequence', sequence),
     key,
     mode: parseMode(mode),
     permits: permits === 0 ? 1 : permits,
@@ -54,9 +54,9 @@ export function toAcquireOperation(
 export function toReleaseOperation(sequence: bigint, message: Release | undefined): Operation {
   if (message === undefined) throw new LockFailure(LockCode.Invalid, 'release: is missing');
   return release({
-    sequence: integer('sequence', sequence),
+    sequence: toSafeInteger('sequence', sequence),
     key: message.key,
-    token: integer('token', message.token),
+    token: toSafeInteger('token', message.token),
     scope: parseScope(message.scope),
   });
 }
@@ -68,9 +68,9 @@ export function toMetadataOperation(
   metadata: Uint8Array,
 ): Operation {
   return setMetadata({
-    sequence: integer('sequence', sequence),
+    sequence: toSafeInteger('sequence', sequence),
     key,
-    token: integer('term', term),
+    token: toSafeInteger('term', term),
     metadata,
   });
 }
@@ -98,7 +98,7 @@ function parseMode(mode: number): LockMode {
 
 /** Returns the result of an operation. Throws if it has failed. */
 export function unwrapResult(response: CallResponse): OperationResult {
-  if (response.kind !== 'result') throw unexpected(response);
+  if (response.kind !== 'result') throw toLockFailure(response);
   const { code, message } = response.result;
   if (code !== LockCode.Ok) throw new LockFailure(code, message || codeTexts[code] || '');
   return response.result;

@@ -30,8 +30,8 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { machineVersionMax, programTooOld } from '../base/program-versions.ts';
-import { type CallContext, unexpected } from '../group/lock-calls.ts';
+import { machineVersionMax, versionTooOldError } from '../base/program-versions.ts';
+import { type CallContext, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import { isReachableAt } from '../peers/peer-calls.ts';
 import { bufferedBytesMax } from '../peers/peer-link.ts';
@@ -116,11 +116,11 @@ function guarded<Method extends DescMethodUnary>(
 ): (bytes: Buffer, context: UnaryContext) => Promise<Uint8Array> {
   return async (bytes, context) => {
     network.guard.require(context.metadata, context.peer());
-    return toBinary(output, await handle(decoded<Method['input']>(input, bytes), context));
+    return toBinary(output, await handle(decode<Method['input']>(input, bytes), context));
   };
 }
 
-function decoded<Schema extends DescMessage>(schema: Schema, bytes: Buffer): MessageShape<Schema> {
+function decode<Schema extends DescMessage>(schema: Schema, bytes: Buffer): MessageShape<Schema> {
   try {
     return fromBinary(schema, bytes);
   } catch (cause) {
@@ -186,7 +186,7 @@ async function join(
   const { configuration } = replica;
   // Checked before the name: a node that waits for an operator learns that its program is too old.
   const { version } = replica.machine.counts();
-  if (supported < version) throw programTooOld(name, supported, version);
+  if (supported < version) throw versionTooOldError(name, supported, version);
   if (configuration.members.some((member) => member.id === id)) return;
   if (!configuration.members.some((member) => member.name === name)) {
     const message = `name: ${name} isn't a member; an operator must add it first (AddMember)`;
@@ -203,8 +203,8 @@ async function join(
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;
   const response = await group.calls.submit(addition, context);
   if (response.kind === 'program-too-old') {
-    throw programTooOld(name, supported, response.machineVersion);
+    throw versionTooOldError(name, supported, response.machineVersion);
   }
-  if (response.kind !== 'members') throw unexpected(response);
+  if (response.kind !== 'members') throw toLockFailure(response);
   log.info('member_rejoined', { name, address, id });
 }

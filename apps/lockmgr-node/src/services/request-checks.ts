@@ -14,7 +14,7 @@ import {
   utf8Bytes,
   validateOperation,
 } from '@windlass/lock-wire';
-import { scopeOfSession } from '../base/ids.ts';
+import { getSessionScope } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
 
 type CheckedBounds = {
@@ -106,7 +106,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   }
 
   function requireSession(sessionId: number): void {
-    const own = scopeOfSession(sessionId);
+    const own = getSessionScope(sessionId);
     if (own === scope) return;
     const name = own === LockScope.Global ? 'GLOBAL' : 'REGIONAL';
     const message = `the session is unknown, closed or expired; if its ID is correct, scope must be ${name}`;

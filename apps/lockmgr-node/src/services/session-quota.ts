@@ -19,13 +19,13 @@ export type Opened = (sessionId: number | null) => void;
 export class SessionQuota {
   readonly #sessionsMax: number;
   #runner: FollowedRunner | null = null;
-  #places: AddressQuota;
+  #slots: AddressQuota;
   /** By session: gives its place back. */
   #sessions = new Map<number, () => void>();
 
   constructor(sessionsMax: number) {
     this.#sessionsMax = sessionsMax;
-    this.#places = new AddressQuota('sessions', sessionsMax);
+    this.#slots = new AddressQuota('sessions', sessionsMax);
   }
 
   /** Call this when the node has become a member. */
@@ -38,21 +38,21 @@ export class SessionQuota {
         this.#sessions.delete(notice.sessionId);
       }
       if (kind !== 'leadership-lost') return;
-      this.#places = new AddressQuota('sessions', this.#sessionsMax);
+      this.#slots = new AddressQuota('sessions', this.#sessionsMax);
       this.#sessions = new Map();
     });
   }
 
   /** Call this before a session is opened. Throws like AddressQuota.take(). */
   open(address: string | null): Opened {
-    const giveBack = this.#places.take(address);
+    const releaseSlot = this.#slots.take(address);
     const sessions = this.#sessions;
     let isOpening = true;
     return (sessionId) => {
       if (!isOpening) return;
       isOpening = false;
-      if (sessionId === null) giveBack();
-      else sessions.set(sessionId, giveBack);
+      if (sessionId === null) releaseSlot();
+      else sessions.set(sessionId, releaseSlot);
     };
   }
 
@@ -61,6 +61,6 @@ export class SessionQuota {
     const replica = this.#runner?.replica;
     if (replica?.isServing !== true || this.#sessions.has(sessionId)) return;
     const address = replica.machine.session(sessionId) === null ? null : getAddress();
-    if (address !== null) this.#sessions.set(sessionId, this.#places.add(address));
+    if (address !== null) this.#sessions.set(sessionId, this.#slots.add(address));
   }
 }

@@ -9,7 +9,7 @@ import { pause } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import type { RaftGroup } from '../group/raft-group.ts';
 import type { CatchUp } from './catch-up.ts';
-import { ownContext } from './stream-context.ts';
+import { createInternalContext } from './stream-context.ts';
 
 /** If there is a leader, a member hears from it much sooner, even after some failed connections. */
 const leaderWaitMs = 10_000;
@@ -47,7 +47,7 @@ export async function awaitStartup({ catchUp, group, log, signal }: StartupDeps)
 }
 
 function hasCaughtUp(catchUp: CatchUp): Promise<boolean> {
-  const context = ownContext(catchUpDeadlineMs);
+  const context = createInternalContext(catchUpDeadlineMs);
   return catchUp('any', context).then(
     () => !context.signal.aborted,
     () => false,

@@ -17,7 +17,7 @@ export function createStreamContext(stream: ServerWritableStream<unknown, unknow
 }
 
 /** Context for a call that this node makes for itself. */
-export function ownContext(deadlineMs: number): UnaryContext {
+export function createInternalContext(deadlineMs: number): UnaryContext {
   const signal = AbortSignal.timeout(deadlineMs);
   return {
     metadata: new Metadata(),

@@ -10,7 +10,7 @@ function agesAfter(notes: readonly (readonly [number, number])[]) {
   const ages = new TokenAges(() => nowMs);
   for (const [minute, token] of notes) {
     nowMs = minute * minuteMs;
-    ages.note(token, nowMs);
+    ages.record(token, nowMs);
   }
   return (token: number) => {
     const { minMs, maxMs } = ages.getAge(token);

@@ -7,18 +7,18 @@ import { pause, systemClock } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { CatchUp } from './catch-up.ts';
-import { ownContext } from './stream-context.ts';
+import { createInternalContext } from './stream-context.ts';
 
-const noteIntervalMs = 60_000;
+const sampleIntervalMs = 60_000;
 /** At most 43,200 notes, which take about 4 MB. */
-const keptMs = 30 * 24 * 3_600_000;
+const retentionMs = 30 * 24 * 3_600_000;
 /** Enough for an election, and for a leader on another continent. */
 const catchUpDeadlineMs = 5_000;
 /** Without a leader, nothing is granted, so there is no hurry. */
 const retryMs = 5_000;
 
 /** All tokens up to this one existed at `fromMs`. No higher one existed at `untilMs`. */
-type Note = { readonly token: number; readonly fromMs: number; untilMs: number };
+type Sample = { readonly token: number; readonly fromMs: number; untilMs: number };
 
 /** Whole milliseconds. `maxMs` is at least 1, or null if the token is older than all notes. */
 type TokenAge = { readonly minMs: number; readonly maxMs: number | null };
@@ -26,26 +26,26 @@ type TokenAge = { readonly minMs: number; readonly maxMs: number | null };
 export class TokenAges {
   readonly #monotonicMs: () => number;
   /** Sorted by token, and so by time. */
-  readonly #notes: Note[] = [];
+  readonly #samples: Sample[] = [];
 
   constructor(monotonicMs: () => number) {
     this.#monotonicMs = monotonicMs;
   }
 
   /** @param requestedMs this node has applied all that was committed before this time */
-  note(newestToken: number, requestedMs: number): void {
-    const notes = this.#notes;
+  record(newestToken: number, requestedMs: number): void {
+    const samples = this.#samples;
     const nowMs = this.#monotonicMs();
-    const last = notes.at(-1);
+    const last = samples.at(-1);
     if (last?.token === newestToken) last.untilMs = requestedMs;
-    else notes.push({ token: newestToken, fromMs: nowMs, untilMs: requestedMs });
-    while ((notes[0]?.untilMs ?? nowMs) < nowMs - keptMs) notes.shift();
+    else samples.push({ token: newestToken, fromMs: nowMs, untilMs: requestedMs });
+    while ((samples[0]?.untilMs ?? nowMs) < nowMs - retentionMs) samples.shift();
   }
 
   getAge(token: number): TokenAge {
     const nowMs = this.#monotonicMs();
-    const index = this.#firstWith(token);
-    const [before, after] = [this.#notes[index - 1], this.#notes[index]];
+    const index = this.#findFirstSample(token);
+    const [before, after] = [this.#samples[index - 1], this.#samples[index]];
     return {
       minMs: after === undefined ? 0 : Math.floor(nowMs - after.fromMs),
       maxMs: before === undefined ? null : Math.floor(nowMs - before.untilMs) + 1,
@@ -53,11 +53,11 @@ export class TokenAges {
   }
 
   /** Index of the first note from after the grant; the number of notes if there is none yet. */
-  #firstWith(token: number): number {
-    let [low, high] = [0, this.#notes.length];
+  #findFirstSample(token: number): number {
+    let [low, high] = [0, this.#samples.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#notes[middle]?.token ?? token) < token) low = middle + 1;
+      if ((this.#samples[middle]?.token ?? token) < token) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -76,15 +76,15 @@ type SamplingDeps = {
  * Takes notes until the signal aborts. Catches up before each one: a node that replays its log or
  * was cut off would otherwise take old holds for new ones.
  */
-export async function noteTokens({ ages, runner, catchUp, log, signal }: SamplingDeps) {
+export async function sampleTokens({ ages, runner, catchUp, log, signal }: SamplingDeps) {
   while (!signal.aborted) {
     const requestedMs = systemClock.monotonicMs();
-    const context = ownContext(catchUpDeadlineMs);
+    const context = createInternalContext(catchUpDeadlineMs);
     try {
       await catchUp('any', context);
       context.signal.throwIfAborted();
-      ages.note(runner.replica.machine.counts().lastToken, requestedMs);
-      await pause(noteIntervalMs, signal);
+      ages.record(runner.replica.machine.counts().lastToken, requestedMs);
+      await pause(sampleIntervalMs, signal);
     } catch (error) {
       log.debug('token_not_noted', { error });
       await pause(retryMs, signal);

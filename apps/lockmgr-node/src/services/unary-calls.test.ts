@@ -13,7 +13,7 @@ import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
-import { clientAddresses } from './client-address.ts';
+import { createClientAddressResolver } from './client-address.ts';
 import { EventHistory } from './event-history.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
@@ -30,7 +30,7 @@ const context = {
 function createService(calls: LockCalls, history = new EventHistory(0)): UnaryLockCalls {
   const bounds = { ttlMinMs: 1, ttlMaxMs: 2, missingForGlobal: null };
   const checks = createRequestChecks({ ...bounds, scope: LockScope.Regional });
-  const getClientAddress = clientAddresses({ isNode: () => false });
+  const getClientAddress = createClientAddressResolver({ isNode: () => false });
   const ages = new TokenAges(() => 0);
   return new UnaryLockCalls({
     ages,

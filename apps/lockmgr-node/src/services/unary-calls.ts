@@ -53,19 +53,19 @@ import { LockFailure } from '../base/lock-failure.ts';
 import {
   type CallContext,
   type LockCalls,
+  toLockFailure,
   uncancellable,
-  unexpected,
 } from '../group/lock-calls.ts';
 import type { ClientAddressResolver } from './client-address.ts';
 import type { EventHistory } from './event-history.ts';
 import {
-  integer,
   parseScope,
   toAcquireOperation,
   toGrant,
   toLockMessage,
   toMetadataOperation,
   toReleaseOperation,
+  toSafeInteger,
   unwrapResult,
 } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
@@ -119,7 +119,7 @@ export class UnaryLockCalls {
     let sessionId: number | null = null;
     try {
       const response = await this.#calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
-      if (response.kind !== 'opened') throw unexpected(response);
+      if (response.kind !== 'opened') throw toLockFailure(response);
       sessionId = response.sessionId;
       return create(OpenSessionResponseSchema, {
         sessionId: BigInt(sessionId),
@@ -137,7 +137,7 @@ export class UnaryLockCalls {
   ): Promise<RenewSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
     const response = await this.#calls.submit({ kind: 'renew', sessionId }, context);
-    if (response.kind !== 'renewed') throw unexpected(response);
+    if (response.kind !== 'renewed') throw toLockFailure(response);
     return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
   }
 
@@ -147,7 +147,7 @@ export class UnaryLockCalls {
   ): Promise<CloseSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
     // If this is a retry after a lost answer, the session is already gone.
-    await unless(
+    await ignoreCode(
       LockCode.SessionExpired,
       this.#operate(sessionId, close({ sequence: 0 }), context),
     );
@@ -196,9 +196,9 @@ export class UnaryLockCalls {
   async validate(request: ValidateRequest, context: CallContext): Promise<ValidateResponse> {
     const { key } = request;
     this.#checkRead(key, request.scope);
-    const token = integer('token', request.token);
+    const token = toSafeInteger('token', request.token);
     const response = await this.#calls.submit({ kind: 'validate', key, token }, context);
-    if (response.kind !== 'validity') throw unexpected(response);
+    if (response.kind !== 'validity') throw toLockFailure(response);
     const lastExclusiveToken = BigInt(response.lastExclusiveToken);
     return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
   }
@@ -212,7 +212,7 @@ export class UnaryLockCalls {
     const { key } = request;
     this.#checkRead(key, request.scope);
     const response = await this.#calls.submit({ kind: 'get', key }, context);
-    if (response.kind !== 'lock') throw unexpected(response);
+    if (response.kind !== 'lock') throw toLockFailure(response);
     return create(GetResponseSchema, {
       lock: toLockMessage(key, response.lock, showsSessions, this.#ages),
       index: BigInt(response.index),
@@ -231,12 +231,12 @@ export class UnaryLockCalls {
       const message = `reason: must have 1 to ${reasonBytesMax} bytes`;
       throw new LockFailure(LockCode.Invalid, message);
     }
-    const token = integer('token', request.token);
+    const token = toSafeInteger('token', request.token);
     const response = await this.#calls.submit(
       { kind: 'force-release', key, token, actor, reason },
       context,
     );
-    if (response.kind !== 'force-released') throw unexpected(response);
+    if (response.kind !== 'force-released') throw toLockFailure(response);
     const { released } = response;
     if (released > 0) return create(ForceReleaseResponseSchema, { released });
     // A retry after a lost answer gets the same answer again. A token always means the same hold.
@@ -292,14 +292,14 @@ export class UnaryLockCalls {
     // although the others may already be done.
     while (left !== null && left.holdCount > 0) {
       const released = this.#operate(sessionId, toReleaseOperation(0n, release), context);
-      left = await unless(LockCode.NotHeld, released);
+      left = await ignoreCode(LockCode.NotHeld, released);
     }
     return create(ResignResponseSchema);
   }
 
   #session(sessionId: bigint, context: ClientContext): number {
     if (sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
-    const id = integer('session_id', sessionId);
+    const id = toSafeInteger('session_id', sessionId);
     this.#checks.requireSession(id);
     this.#quota.use(id, () => this.#getClientAddress(context.metadata, context.peer()));
     return id;
@@ -340,7 +340,7 @@ export class UnaryLockCalls {
 const noBytes = new Uint8Array(0);
 
 /** Returns null if the work fails with this code. */
-async function unless<Value>(code: LockCode, work: Promise<Value>): Promise<Value | null> {
+async function ignoreCode<Value>(code: LockCode, work: Promise<Value>): Promise<Value | null> {
   try {
     return await work;
   } catch (error) {

@@ -30,8 +30,8 @@ export class OrphanedGrants {
   async submit(call: AcquireCall, context: CallContext): Promise<CallResponse> {
     // Without a sequence, there can't be a retry, and the request leaves the queue at once.
     if (call.operation.sequence === 0) return this.#calls.submit(call, context);
-    const place = toCallKey(call);
-    this.#newest.set(place, call);
+    const key = toCallKey(call);
+    this.#newest.set(key, call);
     let isCancelled = false;
     try {
       return await this.#calls.submit(call, context);
@@ -40,9 +40,9 @@ export class OrphanedGrants {
       throw error;
     } finally {
       // Otherwise, a retry has overtaken this call.
-      if (this.#newest.get(place) === call) {
+      if (this.#newest.get(key) === call) {
         if (isCancelled) this.#releaseLater(call);
-        else this.#newest.delete(place);
+        else this.#newest.delete(key);
       }
     }
   }
@@ -54,22 +54,22 @@ export class OrphanedGrants {
 
   async #release(call: AcquireCall, term: number): Promise<void> {
     const { operation, sessionId } = call;
-    const place = toCallKey(call);
-    if (this.#newest.get(place) !== call) return;
+    const key = toCallKey(call);
+    if (this.#newest.get(key) !== call) return;
     try {
       // Look first, because a Cancel renews the session, and its client may have crashed.
       const response = await this.#calls.submit({ kind: 'get', key: operation.key }, uncancellable);
       const holders = response.kind === 'lock' ? (response.lock?.holders ?? []) : [];
       const isHeld = holders.some((holder) => holder.sessionId === sessionId);
       // A retry may have come meanwhile. If there was another leader, it may have come there.
-      if (!isHeld || this.#newest.get(place) !== call || term !== this.#term()) return;
+      if (!isHeld || this.#newest.get(key) !== call || term !== this.#term()) return;
       const release = cancel({ sequence: 0, acquireSequence: operation.sequence });
       await this.#calls.submit({ kind: 'operation', sessionId, operation: release }, uncancellable);
     } catch (error) {
       // This node isn't the leader any more, or is shutting down.
       if (!(error instanceof LockFailure)) throw error;
     } finally {
-      if (this.#newest.get(place) === call) this.#newest.delete(place);
+      if (this.#newest.get(key) === call) this.#newest.delete(key);
     }
   }
 

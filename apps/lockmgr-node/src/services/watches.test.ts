@@ -55,7 +55,7 @@ function createStream<Request>(request: Request) {
 }
 
 /** A leader's heartbeat, which comes every 50 ms. */
-function hearLeader(): void {
+function receiveHeartbeat(): void {
   const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
   const flags = { reject: false, transfer: false, entries: [], snapshot: null };
   const kind = MessageKind.Heartbeat;
@@ -211,7 +211,7 @@ describe('without a leader', () => {
   afterEach(() => void vi.useRealTimers());
 
   it('sends its watchers to another node after a longer time than an election', () => {
-    hearLeader();
+    receiveHeartbeat();
     const watching = createStream(create(WatchRequestSchema));
     watches().watch(watching);
     const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
@@ -234,7 +234,7 @@ describe('without a leader', () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     await watches().observe(stream, upToDate);
     expect(stream.read()).toBeNull();
-    hearLeader();
+    receiveHeartbeat();
     member.runner.deliver(member.replica.turn(performance.now()));
     expect(stream.read()).toMatchObject({ term: 0n });
     stream.destroy();
@@ -242,7 +242,7 @@ describe('without a leader', () => {
 });
 
 describe('an observer of an election', () => {
-  beforeEach(hearLeader);
+  beforeEach(receiveHeartbeat);
 
   it('gets the current leader', async () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));

@@ -19,11 +19,11 @@ import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { EventHistory } from './event-history.ts';
-import { integer } from './lock-messages.ts';
+import { toSafeInteger } from './lock-messages.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
 
 /** How often an idle watch reports that it still works, and from where to resume. */
-const signOfLifeMs = 10_000;
+const progressIntervalMs = 10_000;
 
 /**
  * A disconnected node sees no changes, and its clients wouldn't notice. After this many checks in a
@@ -72,9 +72,9 @@ export class Watches {
   watch(stream: ChangeStream<WatchRequest>, showsSessions = false): void {
     const { afterIndex, prefix } = stream.request;
     const unread = new UnreadMessages<Response>(stream, unreadBytesMax);
-    const write = writerTo(unread);
+    const write = createWriter(unread);
     const runner = this.#calls.runner();
-    let index = integer('after_index', afterIndex);
+    let index = toSafeInteger('after_index', afterIndex);
     const appliedIndex = runner.replica.machine.appliedIndex;
     const send = (events: IndexedEvents, isPast: boolean) => {
       index = Math.max(index, events.index);
@@ -114,7 +114,7 @@ export class Watches {
     const alive = setInterval(() => {
       if (!isBehind) index = Math.max(index, runner.replica.machine.appliedIndex);
       write([toWatchResponse(index, [], false)]);
-    }, signOfLifeMs);
+    }, progressIntervalMs);
     onClose(stream, () => {
       isClosed = true;
       stopEvents();
@@ -134,7 +134,7 @@ export class Watches {
     showsSessions = false,
   ): Promise<void> {
     const { election } = stream.request;
-    const write = writerTo(new UnreadMessages(stream, unreadBytesMax));
+    const write = createWriter(new UnreadMessages(stream, unreadBytesMax));
     const runner = this.#calls.runner();
     let term = -1;
     let value: Uint8Array = noBytes;
@@ -218,11 +218,11 @@ function splitIntoResponses(
   const responses: WatchResponse[] = [];
   let first = 0;
   let bytes = 0;
-  for (const [place, event] of events.entries()) {
+  for (const [position, event] of events.entries()) {
     bytes += eventBytes(event);
-    if (bytes <= partBytesMax || place === first) continue;
-    responses.push(toWatchResponse(index - 1, events.slice(first, place), false));
-    first = place;
+    if (bytes <= partBytesMax || position === first) continue;
+    responses.push(toWatchResponse(index - 1, events.slice(first, position), false));
+    first = position;
     bytes = eventBytes(event);
   }
   responses.push(toWatchResponse(index, first === 0 ? events : events.slice(first), false));
@@ -252,7 +252,7 @@ type Response = ObserveResponse | WatchResponse;
 /** @param isPast the node stores these events anyway, so they don't count as unread */
 type Write = (responses: readonly Response[], isPast?: boolean) => void;
 
-function writerTo(unread: UnreadMessages<Response>): Write {
+function createWriter(unread: UnreadMessages<Response>): Write {
   return (responses, isPast = false) => {
     unread.disconnectIfFull();
     for (const response of responses) unread.write(response, isPast ? 0 : estimateBytes(response));

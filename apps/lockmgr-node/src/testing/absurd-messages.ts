@@ -3,7 +3,7 @@ import { create, type DescField, type DescMessage, ScalarType, toBinary } from '
 import { type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect';
 import type { Random } from '@windlass/base';
 
-export const AbsurdKind = {
+export const FuzzKind = {
   /** Random bytes. */
   Noise: 'noise',
   /** A message with extreme values. */
@@ -19,7 +19,7 @@ export const AbsurdKind = {
   /** Strings and bytes of 1 MiB. */
   Large: 'large',
 } as const;
-export type AbsurdKind = (typeof AbsurdKind)[keyof typeof AbsurdKind];
+export type FuzzKind = (typeof FuzzKind)[keyof typeof FuzzKind];
 
 /** Valid values by field name. With these, the extreme values get past the first checks. */
 export type KnownValues = Readonly<Record<string, readonly (bigint | number | string)[]>>;
@@ -31,19 +31,19 @@ const largeBytes = 1024 * 1024;
 const depthMax = 3;
 const itemsMax = 4;
 
-export function absurdBytes(
-  kind: AbsurdKind,
+export function generateFuzzBytes(
+  kind: FuzzKind,
   schema: DescMessage,
   known: KnownValues,
   random: Random,
 ): Uint8Array {
-  if (kind === AbsurdKind.Noise) return noise(random.integer(0, 300), random);
-  if (kind === AbsurdKind.Mistyped) return mistyped(schema, random);
-  if (kind === AbsurdKind.Overlong) return overlong(schema, random);
-  if (kind === AbsurdKind.Large) return large(schema, random);
+  if (kind === FuzzKind.Noise) return noise(random.integer(0, 300), random);
+  if (kind === FuzzKind.Mistyped) return mistyped(schema, random);
+  if (kind === FuzzKind.Overlong) return overlong(schema, random);
+  if (kind === FuzzKind.Large) return large(schema, random);
   const bytes = toBinary(schema, extremeMessage(schema, known, random, 0).message);
-  if (kind === AbsurdKind.Truncated) return bytes.subarray(0, random.integer(0, bytes.length));
-  if (kind === AbsurdKind.Flipped) {
+  if (kind === FuzzKind.Truncated) return bytes.subarray(0, random.integer(0, bytes.length));
+  if (kind === FuzzKind.Flipped) {
     for (let flips = random.integer(1, 4); flips > 0 && bytes.length > 0; flips -= 1) {
       const at = random.integer(0, bytes.length - 1);
       bytes[at] = (bytes[at] ?? 0) ^ (1 << random.integer(0, 7));

@@ -9,7 +9,7 @@ it.each(brokenPrograms)(
   ({ changes }) => {
     for (const { file, from } of changes) {
       const text = readFileSync(new URL(file, root), 'utf8');
-      expect({ from, places: text.split(from).length - 1 }).toEqual({ from, places: 1 });
+      expect({ from, ordinals: text.split(from).length - 1 }).toEqual({ from, ordinals: 1 });
     }
   },
 );

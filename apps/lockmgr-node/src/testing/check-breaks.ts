@@ -7,8 +7,8 @@
 import { join } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import { type BrokenProgram, brokenPrograms, buildBroken } from './broken-programs.ts';
-import { hurtCluster } from './faulty-cluster.ts';
-import { hurtRegions } from './faulty-regions.ts';
+import { runFaultyCluster } from './faulty-cluster.ts';
+import { runFaultyRegions } from './faulty-regions.ts';
 
 const [seconds = '10', rounds = '6', part = '', where = 'one region'] = process.argv.slice(2);
 for (const program of brokenPrograms.filter(({ name }) => name.includes(part))) {
@@ -30,8 +30,8 @@ async function findViolation(program: string, seed: number): Promise<string | nu
   try {
     const options = { program, seed, durationMs: Number(seconds) * 1_000 };
     const { problem } = await (where === 'regions'
-      ? hurtRegions(options)
-      : hurtCluster({ ...options, hurt: 'all' }));
+      ? runFaultyRegions(options)
+      : runFaultyCluster({ ...options, hurt: 'all' }));
     return problem;
   } catch (error) {
     return `a user or a node: ${String(error)}`;

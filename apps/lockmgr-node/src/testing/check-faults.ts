@@ -2,8 +2,8 @@
  * Runs the fault tests by hand, with any number of seeds:
  * `node apps/lockmgr-node/src/testing/check-faults.ts <processes|network|all|regions> <seconds> <seed>...`
  */
-import { faultTargets, hurtCluster } from './faulty-cluster.ts';
-import { hurtRegions } from './faulty-regions.ts';
+import { faultTargets, runFaultyCluster } from './faulty-cluster.ts';
+import { runFaultyRegions } from './faulty-regions.ts';
 
 const [part = 'processes', seconds = '20', ...seeds] = process.argv.slice(2);
 const hurt = faultTargets.find((each) => each === part);
@@ -11,7 +11,9 @@ if (hurt === undefined && part !== 'regions')
   throw new Error(`${faultTargets.join(', ')} or regions`);
 for (const seed of seeds.map(Number)) {
   const options = { seed, durationMs: Number(seconds) * 1_000 };
-  const run = await (hurt === undefined ? hurtRegions(options) : hurtCluster({ ...options, hurt }));
+  const run = await (hurt === undefined
+    ? runFaultyRegions(options)
+    : runFaultyCluster({ ...options, hurt }));
   process.stdout.write(`${JSON.stringify({ hurt: part, seed, ...run })}\n`);
   if (run.problem !== null) process.exitCode = 1;
 }

@@ -9,7 +9,7 @@ import { eventually } from '@windlass/testkit';
 import { HistoryRecorder } from './history-recorder.ts';
 import type { Fault } from './process-faults.ts';
 import { runReader, runUser, type UserOptions } from './recorded-user.ts';
-import { runVanishingUser } from './vanishing-user.ts';
+import { runStallingUser } from './vanishing-user.ts';
 
 export type FaultRunOptions = {
   readonly addresses: readonly string[];
@@ -42,7 +42,7 @@ const readersCount = 9;
 const ttlsMs = { regional: 2_500, global: 10_000 };
 const calmMs = { min: 200, max: 1_000 };
 /** Time for the last answers after the faults are over. */
-const lastWordsMs = 500;
+const drainMs = 500;
 
 /** A shorter history proves nothing. On an idle machine, it is 20 times as long at the end. */
 const knownMin = 100;
@@ -66,27 +66,27 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
       return runReader({ ...common, addresses: [address], random: child });
     }),
   );
-  const vanishing = runVanishingUser({ ...common, random: random.child('vanishing') });
-  const working = Promise.all([...users, ...readers, vanishing]);
-  const inflict = async () => {
-    const names = await inflictFaults(faults, random.child('faults'), durationMs, done.signal);
+  const stalling = runStallingUser({ ...common, random: random.child('vanishing') });
+  const working = Promise.all([...users, ...readers, stalling]);
+  const inject = async () => {
+    const names = await injectFaults(faults, random.child('faults'), durationMs, done.signal);
     const isEnough = () => done.signal.aborted || recorder.counts().known > knownMin;
     await eventually(isEnough, { deadlineMs: knownDeadlineMs });
     return names;
   };
-  const inflicted = inflict();
+  const injected = inject();
   try {
     // Users only stop when the signal aborts. One that stops earlier has failed.
-    await Promise.race([inflicted, working]);
+    await Promise.race([injected, working]);
   } finally {
     done.abort();
-    await Promise.allSettled([inflicted, working]);
+    await Promise.allSettled([injected, working]);
   }
   await working;
   const { all, known } = recorder.counts();
   const check = checkLockHistory(recorder.history());
   return {
-    faults: await inflicted,
+    faults: await injected,
     operations: all,
     known,
     stepsMost: Math.max(0, ...check.keys.map(({ verdict }) => verdict.steps)),
@@ -95,7 +95,7 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
 }
 
 /** All faults in random order, then all of them again. */
-async function inflictFaults(
+async function injectFaults(
   faults: readonly Fault[],
   random: Random,
   durationMs: number,
@@ -110,8 +110,8 @@ async function inflictFaults(
     deck = deck.filter((other) => other !== fault);
     await sleep(random.integer(calmMs.min, calmMs.max));
     names.push(fault.name);
-    await fault.inflict(random);
+    await fault.inject(random);
   }
-  await sleep(lastWordsMs);
+  await sleep(drainMs);
   return names;
 }

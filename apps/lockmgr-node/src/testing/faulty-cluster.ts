@@ -21,7 +21,7 @@ export type FaultyClusterOptions = {
 };
 
 /** Rejects if a client saw something impossible, or if a node didn't exit normally. */
-export async function hurtCluster(options: FaultyClusterOptions): Promise<FaultRun> {
+export async function runFaultyCluster(options: FaultyClusterOptions): Promise<FaultRun> {
   const { durationMs, hurt, program, seed } = options;
   const network = await openNetwork();
   const cluster = await startLockmgr({

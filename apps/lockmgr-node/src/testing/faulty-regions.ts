@@ -15,7 +15,7 @@ export type FaultyRegionsOptions = {
 };
 
 /** Rejects if a client saw something impossible, or a fault affected locks of another region. */
-export async function hurtRegions(options: FaultyRegionsOptions): Promise<FaultRun> {
+export async function runFaultyRegions(options: FaultyRegionsOptions): Promise<FaultRun> {
   const { durationMs, seed } = options;
   const distance = createDistance(oneWayMs);
   const regions = await startRegions({

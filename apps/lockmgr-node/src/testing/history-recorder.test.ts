@@ -5,7 +5,7 @@ import { HistoryRecorder } from './history-recorder.ts';
 function recordDeadline(lock: { readonly remainingMs: number }): number {
   const recorder = new HistoryRecorder();
   const session = recorder.newSession();
-  recorder.sure(session, lock);
+  recorder.recordLease(session, lock);
   recorder.letExpire(session);
   return recorder.history().deadlines[0]?.at ?? Number.NaN;
 }

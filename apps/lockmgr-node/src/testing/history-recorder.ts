@@ -10,7 +10,7 @@ export type Call = {
 export class HistoryRecorder {
   readonly #records: LockRecord[] = [];
   /** For each session: until when its client could rely on it. */
-  readonly #sureUntil = new Map<number, number>();
+  readonly #validUntil = new Map<number, number>();
   readonly #closedSessions = new Set<number>();
   #sessions = 0;
 
@@ -35,13 +35,13 @@ export class HistoryRecorder {
    * The client can rely on the session for the remaining time of the lock. If no time is left, the
    * session may have ended while this process was paused.
    */
-  sure(session: number, lock: { readonly remainingMs: number }): void {
+  recordLease(session: number, lock: { readonly remainingMs: number }): void {
     // Read before the remaining time. So a pause in between makes the result shorter, not longer.
     const nowMs = performance.now();
     const { remainingMs } = lock;
     if (remainingMs <= 0) return;
     const until = nowMs + remainingMs;
-    this.#sureUntil.set(session, Math.max(this.#sureUntil.get(session) ?? 0, until));
+    this.#validUntil.set(session, Math.max(this.#validUntil.get(session) ?? 0, until));
   }
 
   /** Its client no longer uses it. It is closed, or expires if the call gets lost. */
@@ -59,7 +59,7 @@ export class HistoryRecorder {
   history(): LockHistory {
     const deadlines = [...this.#closedSessions].map((session) => ({
       session,
-      at: this.#sureUntil.get(session) ?? 0,
+      at: this.#validUntil.get(session) ?? 0,
     }));
     return { records: this.#records, deadlines };
   }

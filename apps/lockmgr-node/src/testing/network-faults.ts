@@ -18,7 +18,7 @@ const shapes = {
 export function networkFaults(cluster: LockmgrCluster, network: OneWayNetwork): readonly Fault[] {
   const cuts = Object.entries(shapes).map(([name, { fromLeader, toLeader }]) => ({
     name,
-    inflict: async (random: Random) => {
+    inject: async (random: Random) => {
       const { leader, followers } = await cluster.roles();
       const hit = random.chance(0.5) ? followers : followers.toReversed();
       for (const follower of hit.slice(0, fromLeader)) network.cut(leader, follower);
@@ -27,12 +27,12 @@ export function networkFaults(cluster: LockmgrCluster, network: OneWayNetwork): 
       network.heal();
     },
   }));
-  const wakesAlone = async (random: Random) => wokenAlone(cluster, network, random);
-  return [...cuts, { name: 'the leader is frozen, and wakes up cut off', inflict: wakesAlone }];
+  const injectResume = async (random: Random) => resumeIsolated(cluster, network, random);
+  return [...cuts, { name: 'the leader is frozen, and wakes up cut off', inject: injectResume }];
 }
 
 /** The leader still believes that it leads, and can't learn otherwise. It must answer nothing. */
-async function wokenAlone(
+async function resumeIsolated(
   cluster: LockmgrCluster,
   network: OneWayNetwork,
   random: Random,

@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { LockmgrCluster, LockmgrNode } from '@windlass/testkit';
 
-export type Fault = { readonly name: string; readonly inflict: (random: Random) => Promise<void> };
+export type Fault = { readonly name: string; readonly inject: (random: Random) => Promise<void> };
 
 type Nodes = readonly LockmgrNode[];
 
 /** After this time without contact, a leader steps down, and acknowledges nothing anyway. */
-const unheardMsMax = 300;
+const isolationMsMax = 300;
 const downtimeMsMax = 800;
 
 export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
@@ -18,34 +18,34 @@ export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
   return [
     {
       name: 'kill the leader',
-      inflict: async (random) => killed([await cluster.leader()], downtimeMs(random)),
+      inject: async (random) => killAndRestart([await cluster.leader()], downtimeMs(random)),
     },
     {
       name: 'end the leader',
-      inflict: async () => restarted(await cluster.leader()),
+      inject: async () => restart(await cluster.leader()),
     },
     {
       name: 'pause the leader',
-      inflict: async (random) => paused([await cluster.leader()], pauseMs(random)),
+      inject: async (random) => pauseAndResume([await cluster.leader()], pauseMs(random)),
     },
     {
       name: 'kill a follower',
-      inflict: async (random) => killed([await follower(random)], downtimeMs(random)),
+      inject: async (random) => killAndRestart([await follower(random)], downtimeMs(random)),
     },
     {
       name: 'pause a follower',
-      inflict: async (random) => paused([await follower(random)], pauseMs(random)),
+      inject: async (random) => pauseAndResume([await follower(random)], pauseMs(random)),
     },
     {
       name: 'freeze the followers and kill the leader',
-      inflict: async (random) => {
+      inject: async (random) => {
         const { leader, followers } = await cluster.roles();
-        await killedUnheard([leader], followers, random);
+        await killWhileIsolated([leader], followers, random);
       },
     },
     {
       name: 'restart all, one after the other',
-      inflict: async () => restartedAll(cluster),
+      inject: async () => rollingRestart(cluster),
     },
   ];
 }
@@ -54,48 +54,52 @@ export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
  * Restarts all nodes like a rollout: the next one follows when the last one is ready, and
  * `isNextDue` has resolved.
  */
-export async function restartedAll(
+export async function rollingRestart(
   cluster: LockmgrCluster,
   isNextDue: () => Promise<void> = () => Promise.resolve(),
 ): Promise<void> {
   for (const node of cluster.nodes) {
-    await restarted(node);
+    await restart(node);
     await isNextDue();
   }
 }
 
-async function restarted(node: LockmgrNode): Promise<void> {
+async function restart(node: LockmgrNode): Promise<void> {
   const { code, signal } = await node.stop();
   if (code !== 0) throw new Error(`${node.name} ended with ${code ?? signal} after SIGTERM`);
   await node.start();
 }
 
-export async function killed(nodes: Nodes, downtimeMs: number): Promise<void> {
-  await ofAll(nodes, (node) => node.kill());
+export async function killAndRestart(nodes: Nodes, downtimeMs: number): Promise<void> {
+  await forEachNode(nodes, (node) => node.kill());
   await sleep(downtimeMs);
-  await ofAll(nodes, (node) => node.start());
+  await forEachNode(nodes, (node) => node.start());
 }
 
-export async function paused(nodes: Nodes, pauseMs: number): Promise<void> {
-  await ofAll(nodes, (node) => node.pause());
+export async function pauseAndResume(nodes: Nodes, pauseMs: number): Promise<void> {
+  await forEachNode(nodes, (node) => node.pause());
   await sleep(pauseMs);
-  await ofAll(nodes, (node) => node.resume());
+  await forEachNode(nodes, (node) => node.resume());
 }
 
 /**
  * Nobody receives the messages that the nodes send between these two faults. If they have confirmed
  * anything, that is lost.
  */
-export async function killedUnheard(nodes: Nodes, others: Nodes, random: Random): Promise<void> {
-  await ofAll(others, (node) => node.pause());
-  await sleep(random.integer(20, unheardMsMax));
-  await ofAll(nodes, (node) => node.kill());
-  await ofAll(others, (node) => node.resume());
+export async function killWhileIsolated(
+  nodes: Nodes,
+  others: Nodes,
+  random: Random,
+): Promise<void> {
+  await forEachNode(others, (node) => node.pause());
+  await sleep(random.integer(20, isolationMsMax));
+  await forEachNode(nodes, (node) => node.kill());
+  await forEachNode(others, (node) => node.resume());
   await sleep(random.integer(0, downtimeMsMax));
-  await ofAll(nodes, (node) => node.start());
+  await forEachNode(nodes, (node) => node.start());
 }
 
-export async function ofAll(
+export async function forEachNode(
   nodes: Nodes,
   act: (node: LockmgrNode) => Promise<unknown>,
 ): Promise<void> {

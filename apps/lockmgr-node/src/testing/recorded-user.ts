@@ -18,10 +18,10 @@ export type UserOptions = {
   readonly signal: AbortSignal;
 };
 
-type Wish = LockKind & { readonly key: string };
+type LockTarget = LockKind & { readonly key: string };
 
 /** Few keys, so that there is always contention. The second one is used in two modes. */
-const wishes: readonly Wish[] = [
+const targets: readonly LockTarget[] = [
   { key: 'exclusive', mode: 'exclusive', limit: 0 },
   { key: 'mixed', mode: 'exclusive', limit: 0 },
   { key: 'mixed', mode: 'shared', limit: 0 },
@@ -96,37 +96,41 @@ type UserClient = {
   readonly locks: LockClient;
   sequence: number;
   /** A lock that is held as long as the session lives. Null until this first step is done. */
-  sign: Lock | null;
+  sentinel: Lock | null;
 };
 
 function openClient({ addresses, recorder, scope, ttlMs }: UserOptions): UserClient {
   const session = recorder.newSession();
   const clientName = String(session);
   const locks = createLockClient({ addresses, scope, clientName, retryAcquires: false, ttlMs });
-  return { session, locks, sequence: 0, sign: null };
+  return { session, locks, sequence: 0, sentinel: null };
 }
 
 /** Returns false if the outcome is unknown. */
 async function useAny(client: UserClient, options: UserOptions): Promise<boolean> {
   const { random } = options;
-  if (client.sign !== null) {
+  if (client.sentinel !== null) {
     if (random.chance(ownChance)) return useOwnLock(client, options);
-    return useLock(client, options, random.pick(wishes));
+    return useLock(client, options, random.pick(targets));
   }
-  const wish: Wish = { key: `sign of ${client.session}`, mode: 'exclusive', limit: 0 };
-  const taken = await acquire(client, options, wish, false, false);
-  if (taken.kind === 'granted') client.sign = taken.lock;
+  const target: LockTarget = { key: `sign of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const taken = await acquire(client, options, target, false, false);
+  if (taken.kind === 'granted') client.sentinel = taken.lock;
   return taken.kind === 'granted';
 }
 
-async function useLock(client: UserClient, options: UserOptions, wish: Wish): Promise<boolean> {
+async function useLock(
+  client: UserClient,
+  options: UserOptions,
+  target: LockTarget,
+): Promise<boolean> {
   const { random } = options;
-  const taken = await acquire(client, options, wish, random.chance(0.25), false);
+  const taken = await acquire(client, options, target, random.chance(0.25), false);
   if (taken.kind !== 'granted') return taken.kind === 'held';
   const { lock } = taken;
   await sleep(random.integer(0, holdMsMax));
-  if (wish.mode === 'semaphore' || !random.chance(0.2)) return release(client, options, lock, 0);
-  const again = await acquire(client, options, wish, false, true);
+  if (target.mode === 'semaphore' || !random.chance(0.2)) return release(client, options, lock, 0);
+  const again = await acquire(client, options, target, false, true);
   if (again.kind !== 'granted') return false;
   // The first hold was lost meanwhile, so this isn't the same session any more.
   if (again.lock.token !== lock.token) return false;
@@ -137,9 +141,9 @@ async function useLock(client: UserClient, options: UserOptions, wish: Wish): Pr
 
 /** The same for a lock that nobody else uses, several times without a pause. */
 async function useOwnLock(client: UserClient, options: UserOptions): Promise<boolean> {
-  const wish: Wish = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const target: LockTarget = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
   for (let round = 0; round < ownRounds; round += 1) {
-    const taken = await acquire(client, options, wish, false, false);
+    const taken = await acquire(client, options, target, false, false);
     if (taken.kind !== 'granted') return false;
     if (!(await release(client, options, taken.lock, 0))) return false;
   }
@@ -154,20 +158,24 @@ type Taken =
 async function acquire(
   client: UserClient,
   { recorder }: UserOptions,
-  wish: Wish,
+  target: LockTarget,
   isTry: boolean,
   reentrant: boolean,
 ): Promise<Taken> {
   client.sequence += 1;
   const { locks, sequence, session } = client;
-  const { key, limit, mode } = wish;
+  const { key, limit, mode } = target;
   const permits = mode === 'semaphore' ? 1 : 0;
   const call = recorder.call(key, { kind: 'acquire', session, sequence, mode, permits, limit });
   try {
-    const lock = await takeLock(locks, { key, kind: wish, waitMs: isTry ? 0 : waitMs }, reentrant);
+    const lock = await takeLock(
+      locks,
+      { key, kind: target, waitMs: isTry ? 0 : waitMs },
+      reentrant,
+    );
     recorder.complete(call, toOutput(lock));
     if (lock === null) return { kind: 'held' };
-    recorder.sure(session, lock);
+    recorder.recordLease(session, lock);
     return { kind: 'granted', lock };
   } catch (error) {
     if (!(error instanceof LockError) || !outcomesUnknown.has(error.code)) throw error;
@@ -183,18 +191,18 @@ function toOutput(lock: Lock | null) {
 
 /** @param holdCount count of the hold after the release */
 async function release(
-  { session, sign }: UserClient,
+  { session, sentinel }: UserClient,
   { recorder }: UserOptions,
   lock: Lock,
   holdCount: number,
 ): Promise<boolean> {
-  recorder.sure(session, lock);
+  recorder.recordLease(session, lock);
   const call = recorder.call(lock.key, { kind: 'release', session, token: lock.token });
   try {
     const { lost } = await lock.release();
     if (!lost) recorder.complete(call, { kind: 'released', holdCount });
     // If the session is alive, the answer is definite: the session doesn't hold the lock.
-    else recorder.complete(call, sign?.signal.aborted === false ? { kind: 'not-held' } : null);
+    else recorder.complete(call, sentinel?.signal.aborted === false ? { kind: 'not-held' } : null);
     return !lost;
   } catch (error) {
     if (!(error instanceof LockError) || !outcomesUnknown.has(error.code)) throw error;

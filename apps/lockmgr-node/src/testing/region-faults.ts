@@ -13,35 +13,41 @@ import {
   type LockmgrRegions,
 } from '@windlass/testkit';
 import { connectOperator } from './operator.ts';
-import { type Fault, killed, killedUnheard, ofAll, paused } from './process-faults.ts';
+import {
+  type Fault,
+  forEachNode,
+  killAndRestart,
+  killWhileIsolated,
+  pauseAndResume,
+} from './process-faults.ts';
 import { patiently } from './test-cluster.ts';
 
 /** Cuts a region off from the others. Returns a function that connects it again. */
 export type CutOff = (region: LockmgrCluster) => () => void;
 
-type Hurt = (
+type InjectFault = (
   nodes: readonly LockmgrNode[],
   random: Random,
   others: readonly LockmgrNode[],
   cutOff: () => () => void,
 ) => Promise<void>;
 
-const kinds: Readonly<Record<string, Hurt>> = {
-  'kill a region': (nodes, random) => killed(nodes, random.integer(0, 4_000)),
+const kinds: Readonly<Record<string, InjectFault>> = {
+  'kill a region': (nodes, random) => killAndRestart(nodes, random.integer(0, 4_000)),
   'freeze the others, and kill a region': (nodes, random, others) =>
-    killedUnheard(nodes, others, random),
-  'freeze a region': (nodes, random) => paused(nodes, random.integer(1_000, 6_000)),
+    killWhileIsolated(nodes, others, random),
+  'freeze a region': (nodes, random) => pauseAndResume(nodes, random.integer(1_000, 6_000)),
   'cut off a region': async (_nodes, random, _others, cutOff) => {
     const connect = cutOff();
     await sleep(random.integer(1_000, 6_000));
     connect();
   },
   'wipe a region, and install it again': async (nodes) => {
-    await ofAll(nodes, async (node) => {
+    await forEachNode(nodes, async (node) => {
       await node.kill();
       rmSync(node.dataFolder, { recursive: true });
     });
-    await ofAll(nodes, (node) => node.start());
+    await forEachNode(nodes, (node) => node.start());
   },
 };
 
@@ -52,21 +58,21 @@ export function regionFaults(
   cutOff: CutOff,
 ): readonly Fault[] {
   const regions = Object.values(clusters);
-  return Object.entries(kinds).map(([name, hurt]) => ({
+  return Object.entries(kinds).map(([name, inject]) => ({
     name,
-    inflict: async (random) => {
+    inject: async (random) => {
       const hit = random.chance(0.5) ? await eventually(leading, patiently) : random.pick(regions);
       const others = regions.filter((region) => region !== hit);
       const users = others.map(({ addresses }) => useLocks({ addresses }));
-      await hurt(
+      await inject(
         hit.nodes,
         random,
         others.flatMap(({ nodes }) => nodes),
         () => cutOff(hit),
       );
       await eventually(() => mayAllBeLost(regions, operatorToken), patiently);
-      for (const { stop, goOn } of users) {
-        await goOn();
+      for (const { stop, waitForProgress } of users) {
+        await waitForProgress();
         await stop();
       }
     },

@@ -26,10 +26,10 @@ export type SmallDisk = {
 /** Arguments of nsenter, as JSON: read by small-disk-node.ts. */
 export const enterVariable = 'SMALL_DISK_ENTER';
 
-type Way = { readonly unshare: readonly string[]; readonly enter: readonly string[] };
+type MountMethod = { readonly unshare: readonly string[]; readonly enter: readonly string[] };
 
 /** For root, and for other users. */
-const ways: readonly Way[] = [
+const methods: readonly MountMethod[] = [
   { unshare: ['--mount'], enter: ['--mount'] },
   {
     unshare: ['--user', '--map-root-user', '--mount'],
@@ -41,26 +41,26 @@ const ways: readonly Way[] = [
 export async function openSmallDisk(folder: string, sizeMib: number): Promise<SmallDisk> {
   await mkdir(folder, { recursive: true });
   const problems: string[] = [];
-  for (const way of ways) {
-    const held = await hold(way, folder, sizeMib);
-    if (held.ok) return createDisk(held, way, folder);
-    problems.push(`unshare ${way.unshare.join(' ')}: ${held.problem}`);
+  for (const method of methods) {
+    const held = await mount(method, folder, sizeMib);
+    if (held.ok) return createDisk(held, method, folder);
+    problems.push(`unshare ${method.unshare.join(' ')}: ${held.problem}`);
   }
   throw new Error(`no small disk can be made: ${problems.join('; ')}`);
 }
 
-type Held = {
+type Mount = {
   readonly ok: true;
   readonly pid: number;
   readonly end: () => Promise<void>;
 };
 
 /** Runs a process that mounts the disk, prints `ready`, and exits when its input ends. */
-async function hold(
-  { unshare }: Way,
+async function mount(
+  { unshare }: MountMethod,
   folder: string,
   sizeMib: number,
-): Promise<Held | { readonly ok: false; readonly problem: string }> {
+): Promise<Mount | { readonly ok: false; readonly problem: string }> {
   const script = 'mount -t tmpfs -o "size=$1m" none "$0" && echo ready && cat';
   const holder = spawn('unshare', [...unshare, '--', 'sh', '-c', script, folder, `${sizeMib}`]);
   const ended = new Promise<void>((resolve) => {
@@ -77,7 +77,7 @@ async function hold(
   return { ok: true, pid: required(holder.pid, 'a pid'), end };
 }
 
-function createDisk({ pid, end }: Held, { enter }: Way, folder: string): SmallDisk {
+function createDisk({ pid, end }: Mount, { enter }: MountMethod, folder: string): SmallDisk {
   const args = ['--target', String(pid), ...enter, '--'];
   return {
     env: { [enterVariable]: JSON.stringify(args) },

@@ -10,21 +10,21 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import { createLog, createMetrics } from '@windlass/telemetry';
 
-export type StandInPeer = { readonly address: string; readonly close: () => Promise<void> };
+export type FakePeer = { readonly address: string; readonly close: () => Promise<void> };
 
 /** @param join throws the error with which the call is rejected */
-export async function standInPeer(
+export async function startFakePeer(
   probeResponse: MessageInitShape<typeof ProbeResponseSchema>,
-  join: (request: JoinRequest) => void = unheard,
-): Promise<StandInPeer> {
+  join: (request: JoinRequest) => void = notImplemented,
+): Promise<FakePeer> {
   const server = await startGrpcServer({
     address: '127.0.0.1',
     port: 0,
     services: [
       serve(RaftService, {
-        exchange: unheard,
-        installSnapshot: unheard,
-        form: unheard,
+        exchange: notImplemented,
+        installSnapshot: notImplemented,
+        form: notImplemented,
         probe: () => create(ProbeResponseSchema, probeResponse),
         join: (request) => {
           join(request);
@@ -39,6 +39,6 @@ export async function standInPeer(
   return { address: `127.0.0.1:${server.port}`, close: () => server.close(1_000) };
 }
 
-function unheard(): never {
+function notImplemented(): never {
   throw new WindlassError('conflict', 'a stand-in does nothing');
 }

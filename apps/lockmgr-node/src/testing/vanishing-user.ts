@@ -23,12 +23,12 @@ const scopes = { regional: LockScope.REGIONAL, global: LockScope.GLOBAL };
 const waitMs = 800;
 
 /** Acquires locks and goes silent, until the signal aborts. Rejects on an unexpected answer. */
-export async function runVanishingUser(options: UserOptions): Promise<void> {
+export async function runStallingUser(options: UserOptions): Promise<void> {
   const { addresses, random, scope, signal } = options;
   const nodes = lockNodes(addresses);
   try {
     while (!signal.aborted) {
-      const held = await vanish(nodes, options);
+      const held = await acquireAndStall(nodes, options);
       await sleep(random.integer(0, 2 * ttlsMs[scope]));
       if (held !== null) await wakeUp(nodes, options, held);
     }
@@ -37,10 +37,13 @@ export async function runVanishingUser(options: UserOptions): Promise<void> {
   }
 }
 
-type Vanished = { readonly key: string; readonly token: number };
+type StalledHold = { readonly key: string; readonly token: number };
 
 /** Returns null if no lock is known to be held. */
-async function vanish(nodes: LockNodes, options: UserOptions): Promise<Vanished | null> {
+async function acquireAndStall(
+  nodes: LockNodes,
+  options: UserOptions,
+): Promise<StalledHold | null> {
   const { random, recorder } = options;
   const [scope, ttlMs] = [scopes[options.scope], ttlsMs[options.scope]];
   const session = recorder.newSession();
@@ -51,7 +54,7 @@ async function vanish(nodes: LockNodes, options: UserOptions): Promise<Vanished 
   const kind = { mode: 'exclusive', limit: 0 } as const;
   const call = recorder.call(key, { kind: 'acquire', session, sequence: 1, permits: 0, ...kind });
   const outcome = await opened.acquire({ key, kind, waitMs });
-  await opened.fallAsleep();
+  await opened.stopRenewing();
   recorder.letExpire(session);
   if (outcome.kind === 'unexpected') throw new Error(`${outcome.rule}: ${outcome.detail}`);
   if (outcome.kind !== 'granted') {
@@ -60,7 +63,7 @@ async function vanish(nodes: LockNodes, options: UserOptions): Promise<Vanished 
   }
   const { remainingMs, token } = outcome.held;
   recorder.complete(call, { kind: 'granted', token, holdCount: 1 });
-  recorder.sure(session, {
+  recorder.recordLease(session, {
     get remainingMs() {
       return remainingMs();
     },
@@ -71,7 +74,7 @@ async function vanish(nodes: LockNodes, options: UserOptions): Promise<Vanished 
 async function wakeUp(
   nodes: LockNodes,
   { random, recorder, scope }: UserOptions,
-  { key, token }: Vanished,
+  { key, token }: StalledHold,
 ): Promise<void> {
   const call = recorder.call(key, { kind: 'validate', token });
   const valid = await isValid(nodes, { key, token, scope: scopes[scope] }, random);

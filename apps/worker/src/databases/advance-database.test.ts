@@ -1,6 +1,6 @@
 /** Single checks of a database, with a cluster in memory. */
 import { required } from '@windlass/base';
-import { type DatabaseSpec, type OperationType, usualSpec } from '@windlass/database-model';
+import { type DatabaseSpec, defaultSpec, type OperationType } from '@windlass/database-model';
 import type {
   DatabaseLease,
   DatabaseOperation,
@@ -13,7 +13,7 @@ import { expect, it } from 'vitest';
 import { type AdvanceDeps, advanceDatabase } from './advance-database.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
-const spec: DatabaseSpec = { ...usualSpec, version: '17.2' };
+const spec: DatabaseSpec = { ...defaultSpec, version: '17.2' };
 const metadata = { name: 'orders-x7k2p', namespace: 'default', uid: '1', resourceVersion: '7' };
 const ready: KubeObject & { readonly spec: object; readonly status: object } = {
   metadata,
@@ -172,7 +172,10 @@ it.each([
   "a %s with the operator %s needs a version that the operator offers, because the API couldn't check it",
   async (type, operator) => {
     const images = [{ major: 17 }, { major: 18 }];
-    const catalogue = { metadata: { ...metadata, name: 'standard' }, spec: { images } };
+    const catalogue = {
+      metadata: { ...metadata, name: 'standard' },
+      spec: { snapshotQueue: images },
+    };
     const cluster = { metadata, spec: { imageCatalogRef: { name: 'standard', major: 17 } } };
     const clusters = type === 'update' ? [cluster] : [];
     const checkWith = (version: string) => {

@@ -55,7 +55,7 @@ export async function applyStep(
   if (step.kind === 'wait-to-start')
     return { kind: 'starting', reason: 'The resource is still being deleted.' };
   const problem = await checkWrite(deps, context, step.kind);
-  if (problem !== null) return failed(problem);
+  if (problem !== null) return toFailure(problem);
   await renewLease(deps, context);
   try {
     const notReady = step.kind === 'make-request' ? await prepareRequest(deps, context) : null;
@@ -64,11 +64,11 @@ export async function applyStep(
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const kind = classifyKubeError(error);
-    if (kind === 'final') return failed(`Kubernetes rejected the change: ${error.message}`);
+    if (kind === 'final') return toFailure(`Kubernetes rejected the change: ${error.message}`);
     // With these two, an earlier attempt has made the write, but couldn't record it.
     if (kind !== 'already-exists' && kind !== 'not-found') throw error;
   }
-  if (step.failure !== undefined) return failed(step.failure);
+  if (step.failure !== undefined) return toFailure(step.failure);
   return { kind: step.kind === 'make-request' ? 'pending' : 'progressing' };
 }
 
@@ -96,7 +96,7 @@ async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise
   }
 }
 
-function failed(reason: string): StepOutcome {
+function toFailure(reason: string): StepOutcome {
   return { kind: 'end', status: 'failed', reason };
 }
 
@@ -135,7 +135,7 @@ async function prepareRequest(
   const notReady = context.backupObjects.find(({ reading }) => reading?.state !== 'ready');
   if (notReady === undefined) return null;
   const { reading } = notReady;
-  if (reading?.state === 'failed') return failed(`The operator failed: ${reading.message}`);
+  if (reading?.state === 'failed') return toFailure(`The operator failed: ${reading.message}`);
   if (reading === null) await applyBackupObjects(deps, context);
   return { kind: 'starting', reason: reading?.message ?? 'The operator is preparing it.' };
 }
@@ -174,10 +174,10 @@ async function changeResource(
 ): Promise<void> {
   const { namespace, resourceName: name } = database;
   const input = { type, change, spec, acceptedAt: operation.createdAt, now: new Date() };
-  const made = driver.changes.make(input, required(resource, 'the resource'));
-  if (made.kind === 'patch') {
+  const planned = driver.changes.make(input, required(resource, 'the resource'));
+  if (planned.kind === 'patch') {
     const options = { fieldManager, signal };
-    await kube.jsonPatch(driver.resource, { namespace, name }, made.operations, options);
+    await kube.jsonPatch(driver.resource, { namespace, name }, planned.operations, options);
   } else {
     const { secret } = driver.connection(database);
     await kube.delete(secrets, { namespace, name: secret.name }, { signal });

@@ -6,8 +6,8 @@ import { fail, ok, type Result } from '@windlass/base';
 import {
   type DatabaseSpec,
   type Driver,
-  driverFor,
   drivers,
+  getDriver,
   newestVersion,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
@@ -30,7 +30,7 @@ async function choose(
   { engine, operator, spec }: DatabaseRecord,
 ): Promise<Choice> {
   if (operator !== null && spec.version !== null) {
-    return ok({ driver: driverFor(engine, operator), spec });
+    return ok({ driver: getDriver(engine, operator), spec });
   }
   for (const driver of drivers) {
     if (driver.engine !== engine || (operator !== null && driver.operator !== operator)) continue;

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
-import { driverFor, type Engine, usualSpec } from '@windlass/database-model';
+import { defaultSpec, type Engine, getDriver } from '@windlass/database-model';
 import {
   eventually,
   findRedis,
@@ -29,7 +29,7 @@ const awkward = [
 
 function writeConfig(engine: Engine, config: Readonly<Record<string, string>>) {
   const identity = { name: 'a', resourceName: 'a', namespace: 'a', userId: 'a', userLabel: 'a' };
-  const resource = driverFor(engine, 'kubedb').toResource(identity, { ...usualSpec, config });
+  const resource = getDriver(engine, 'kubedb').toResource(identity, { ...defaultSpec, config });
   const { inline } = JSON.parse(JSON.stringify(resource)).spec.configuration;
   const { path: folder, remove } = temporaryFolder();
   onTestFinished(remove);

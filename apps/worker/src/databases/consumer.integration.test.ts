@@ -1,6 +1,6 @@
 /** When a worker checks a database, with a real stream and real leases. The cluster is in memory. */
 import { newUuid } from '@windlass/base';
-import { type Operator, usualSpec } from '@windlass/database-model';
+import { defaultSpec, type Operator } from '@windlass/database-model';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
 import { KubeError } from '@windlass/kube';
 import {
@@ -111,7 +111,7 @@ async function createDatabase(store: DatabaseStore, operator: Operator): Promise
     resourceName,
     engine: 'postgres',
     operator,
-    spec: { ...usualSpec, version: '17.2' },
+    spec: { ...defaultSpec, version: '17.2' },
     deletionProtection: false,
   });
 }

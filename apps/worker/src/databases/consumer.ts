@@ -15,7 +15,7 @@ import {
   type Consumption,
   consume,
   encodeMessage,
-  lastOnSubject,
+  fetchLastOnSubject,
   publishOrThrow,
   type ReceivedMessage,
   StreamKind,
@@ -27,8 +27,8 @@ import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
 import type { Log } from '@windlass/telemetry';
 import { createBulkhead, slowAfterMs } from '../bulkhead.ts';
 import type { WorkerSettings } from '../config.ts';
-import type { DeadLetterOffice } from '../dead-letters.ts';
-import { readingValidMs } from '../sync/cluster-reading.ts';
+import type { DeadLetterWriter } from '../dead-letters.ts';
+import { getReadingValidMs } from '../sync/cluster-reading.ts';
 import { advanceDatabase, leaseMs } from './advance-database.ts';
 
 export type ConsumerDeps = {
@@ -44,7 +44,7 @@ export type ConsumerDeps = {
   readonly kube: KubeClient;
   readonly log: Log;
   readonly scope: Scope;
-  readonly letters: DeadLetterOffice;
+  readonly deadLetterWriter: DeadLetterWriter;
   readonly wakeActivity: (name: string) => void;
 };
 
@@ -87,7 +87,8 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
         advanceDatabase(check, resourceName, attempting),
       );
     }),
-    onDeadLetter: (message, reason) => deps.letters.message(message, reason, message.deliveries),
+    onDeadLetter: (message, reason) =>
+      deps.deadLetterWriter.message(message, reason, message.deliveries),
   });
   log.info('operation_workers_started', { count: settings.operationWorkers });
 
@@ -128,7 +129,7 @@ async function findChanged(
   const unknown = new Set<string>();
   const denied = new Map<string, KubeError>();
   const labelSelector = `${labelNames.managedBy}=${managerName}`;
-  const validMs = readingValidMs(settings);
+  const validMs = getReadingValidMs(settings);
   // At the same time, so that one kind that doesn't answer doesn't delay the others.
   const readings = drivers.map(async (driver) => {
     const kind = `${driver.engine} ${driver.operator}`;
@@ -179,7 +180,7 @@ async function wakeAgainIfReplaced(
   resourceName: string,
   { stream, subject, sequence }: ReceivedMessage,
 ): Promise<void> {
-  const last = await lastOnSubject(deps.bus, stream, subject);
+  const last = await fetchLastOnSubject(deps.bus, stream, subject);
   if (last.ok && last.value !== null && last.value.sequence > sequence) {
     await wakeAll(deps, [resourceName]);
   }

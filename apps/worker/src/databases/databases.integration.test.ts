@@ -1,6 +1,6 @@
 /** Databases on a real API server, with a stand-in for KubeDB. */
 import { required } from '@windlass/base';
-import { driverFor, kubeStashKinds } from '@windlass/database-model';
+import { getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { persistentVolumeClaims, secrets } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DatabaseFixture, databaseFixture } from '../testing/database-fixture.ts';
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
-const driver = driverFor('postgres', 'kubedb');
+const driver = getDriver('postgres', 'kubedb');
 
 let fixture: WorkerFixture;
 let databases: DatabaseFixture;

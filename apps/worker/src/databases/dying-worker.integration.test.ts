@@ -1,6 +1,6 @@
 /** A worker that crashes in every other step, before it can record the result. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { driverFor, getRequestDriver } from '@windlass/database-model';
+import { getDriver, getRequestDriver } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { createLog } from '@windlass/telemetry';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { type DatabaseFixture, databaseFixture } from '../testing/database-fixtu
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 import { advanceDatabase } from './advance-database.ts';
 
-const driver = driverFor('postgres', 'kubedb');
+const driver = getDriver('postgres', 'kubedb');
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
 /** Short, so that the next worker doesn't have to wait for the lease of the crashed one. */
 const leaseMs = 50;

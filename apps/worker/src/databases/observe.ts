@@ -178,12 +178,12 @@ async function readLiveState(
   if (selectors === undefined) {
     return { ...state, pods: [], logs: [], claims: [], catalogue: [], secret: null };
   }
-  const ofClaims = { namespace, labelSelector: selectors.claims, signal };
+  const claimOptions = { namespace, labelSelector: selectors.claims, signal };
   const isUpdate = operation.type === OperationType.Update;
   const [podList, claimList, secretList, catalogue] = await Promise.all([
     kube.listAll(pods, { namespace, labelSelector: selectors.pods, signal }),
-    kube.listAll(persistentVolumeClaims, ofClaims),
-    kube.listMetadata(secrets, ofClaims),
+    kube.listAll(persistentVolumeClaims, claimOptions),
+    kube.listMetadata(secrets, claimOptions),
     isUpdate ? kube.listAll(driver.catalogue, { namespace: null, signal }) : { items: [] },
   ]);
   const { secret } = driver.connection(database);
@@ -224,7 +224,7 @@ export async function hasVolumes(
   { kube, signal }: Cluster,
   { database: { namespace, resourceName }, driver, resource }: OperationContext,
 ): Promise<boolean> {
-  const options = { namespace, labelSelector: dataSelector(driver, resourceName), signal };
+  const options = { namespace, labelSelector: getDataSelector(driver, resourceName), signal };
   return (await kube.listMetadata(persistentVolumeClaims, options)).some(
     ({ metadata: { deletionTimestamp, ownerReferences = [] } }) =>
       deletionTimestamp === undefined && (resource !== null || ownerReferences.length === 0),
@@ -236,7 +236,7 @@ export async function findData(
   { kube, signal }: Cluster,
   { database: { namespace, resourceName }, driver }: OperationContext,
 ): Promise<readonly { readonly kind: ObjectKind; readonly name: string }[]> {
-  const labelSelector = dataSelector(driver, resourceName);
+  const labelSelector = getDataSelector(driver, resourceName);
   const found = [];
   for (const kind of [persistentVolumeClaims, secrets] as const) {
     const items = await kube.listMetadata(kind, { namespace, labelSelector, signal });
@@ -245,7 +245,7 @@ export async function findData(
   return found;
 }
 
-function dataSelector({ changes }: Driver, resourceName: string): string {
+function getDataSelector({ changes }: Driver, resourceName: string): string {
   return (
     changes.labelSelectors?.(resourceName).claims ?? `app.kubernetes.io/instance=${resourceName}`
   );

@@ -11,13 +11,13 @@ import {
   type DatabaseIdentity,
   type DatabaseSpec,
   type Driver,
+  defaultSpec,
   drivers,
   kubeStashKinds,
   OperationType,
   type RequestDriver,
   type RequestInput,
   type SpecChange,
-  usualSpec,
 } from '@windlass/database-model';
 import { connectKube, type KubeClient, type KubeInput, type Resource } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
@@ -45,7 +45,7 @@ const identity: DatabaseIdentity = {
   userId: 'alice@example.com',
   userLabel: 'alice',
 };
-const usual: DatabaseSpec = { ...usualSpec, version: '17.2' };
+const usual: DatabaseSpec = { ...defaultSpec, version: '17.2' };
 /** Each one covers an option that differs from the defaults. */
 const specs: Readonly<Record<string, Partial<DatabaseSpec>>> = {
   'as it is by default': {},
@@ -133,7 +133,7 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
     for (const type of requests) {
       if (type === OperationType.Scale && driver.replicasProblem(5, 3) !== null) continue;
       const change = changes[type] ?? {};
-      const { kind, getTargetName, changeIn } = driver.requests;
+      const { kind, getTargetName, getChange } = driver.requests;
       const created = await kube.create(
         kind,
         driver.requests.make(buildInput(type, change)),
@@ -141,7 +141,7 @@ describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout:
       );
       expect(getTargetName(created)).toBe(identity.resourceName);
       const { config: _unread, ...readable } = change;
-      expect(changeIn(created)).toEqual(readable);
+      expect(getChange(created)).toEqual(readable);
     }
   });
 

@@ -37,7 +37,7 @@ const notCreated = 'NotCreated';
 
 export function updateAfterStep(context: OperationContext, outcome: StepOutcome): DatabaseUpdate {
   const { operation, driver, spec, resource } = context;
-  const progress = progressAfter(operation, outcome);
+  const progress = toProgress(operation, outcome);
   const reading = toReading(context, driver, resource, progress);
   const update = { operator: driver.operator, reading, operation: progress };
   if (outcome.kind !== 'end' || outcome.status !== 'done') {
@@ -48,7 +48,7 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   return {
     ...update,
     spec: { ...spec, version, ...operation.change },
-    status: statusAfter(context),
+    status: getStatusWhenDone(context),
   };
 }
 
@@ -59,7 +59,7 @@ export function updateWithoutOperation(
   resource: KubeObject | null,
 ): DatabaseUpdate {
   const reading = toReading(lease, driver, resource, null);
-  return { ...unchanged(lease.database), operator: driver.operator, reading };
+  return { ...toEmptyUpdate(lease.database), operator: driver.operator, reading };
 }
 
 /**
@@ -71,7 +71,7 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
   const isDeletion = operation?.type === OperationType.Delete && !operation.isCancelled;
   if (database.operator === null && isDeletion) {
     const done = { kind: 'settled', status: 'done', reason: '' } as const;
-    return { ...unchanged(database), status: 'gone', operation: done };
+    return { ...toEmptyUpdate(database), status: 'gone', operation: done };
   }
   const reading = {
     health: 'missing',
@@ -82,28 +82,28 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
   if (operation?.isCancelled === true && operation.step === 'starting') {
     const reason = 'It was cancelled before it began.';
     return {
-      ...unchanged(database),
+      ...toEmptyUpdate(database),
       reading,
       operation: { kind: 'settled', status: 'cancelled', reason },
     };
   }
-  const progress = operation && blocked(operation, message, { hasFailed: false });
-  return { ...unchanged(database), reading, operation: progress };
+  const progress = operation && toBlockedProgress(operation, message, { hasFailed: false });
+  return { ...toEmptyUpdate(database), reading, operation: progress };
 }
 
 export function updateAfterError(lease: DatabaseLease, message: string): DatabaseUpdate {
   const { database, operation } = lease;
-  const progress = operation && blocked(operation, message, { hasFailed: true });
-  return { ...unchanged(database), operation: progress };
+  const progress = operation && toBlockedProgress(operation, message, { hasFailed: true });
+  return { ...toEmptyUpdate(database), operation: progress };
 }
 
-function unchanged({ operator, status }: DatabaseRecord): DatabaseUpdate {
+function toEmptyUpdate({ operator, status }: DatabaseRecord): DatabaseUpdate {
   return { operator, status, spec: null, reading: null, operation: null };
 }
 
-function progressAfter(operation: DatabaseOperation, outcome: StepOutcome): OperationProgress {
+function toProgress(operation: DatabaseOperation, outcome: StepOutcome): OperationProgress {
   if (outcome.kind === 'end') return { ...outcome, kind: 'settled' };
-  const recheckMs = recheckDelayMs(operation);
+  const recheckMs = computeRecheckDelayMs(operation);
   if (outcome.kind === 'report-deadline') {
     const reason =
       'The deadline has passed. The operator is still working on it, and may still finish.';
@@ -114,7 +114,7 @@ function progressAfter(operation: DatabaseOperation, outcome: StepOutcome): Oper
 }
 
 /** No step was possible. The operation is tried again, and becomes overdue at its deadline. */
-function blocked(
+function toBlockedProgress(
   operation: DatabaseOperation,
   reason: string,
   { hasFailed }: { readonly hasFailed: boolean },
@@ -130,17 +130,17 @@ function blocked(
     operation.step === 'queued' || operation.step === 'ended' ? 'starting' : operation.step;
   const recheckMs = hasFailed
     ? backoffDelayMs(operation.failures + 1, failureBackoff, systemRandom)
-    : recheckDelayMs(operation);
+    : computeRecheckDelayMs(operation);
   return { kind: 'open', step, reason, recheckMs, hasFailed };
 }
 
-function recheckDelayMs({ startedAt }: DatabaseOperation): number {
-  const takenMs = Date.now() - (startedAt?.getTime() ?? Date.now());
-  return Math.min(recheckMsMax, Math.max(recheckMsMin, takenMs / 2));
+function computeRecheckDelayMs({ startedAt }: DatabaseOperation): number {
+  const elapsedMs = Date.now() - (startedAt?.getTime() ?? Date.now());
+  return Math.min(recheckMsMax, Math.max(recheckMsMin, elapsedMs / 2));
 }
 
 /** The status of the database when the operation is done. */
-function statusAfter({ database, operation, wasCreated }: OperationContext): DatabaseStatus {
+function getStatusWhenDone({ database, operation, wasCreated }: OperationContext): DatabaseStatus {
   if (operation.type === OperationType.Create) return 'present';
   if (operation.type !== OperationType.Delete) return database.status;
   // A database that never existed has no data to keep, so its name is free again.

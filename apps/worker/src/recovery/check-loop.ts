@@ -26,7 +26,7 @@ const listIntervalMs = 600_000;
 const backoff = { initialMs: 500, maxMs: 5_000 };
 const labelSelector = `${labelNames.managedBy}=${managerName}`;
 
-export function keepCheckingRecords(
+export function runRecoveryLoop(
   deps: CheckDeps,
   compareAll: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {

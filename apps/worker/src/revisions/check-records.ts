@@ -32,7 +32,7 @@ export async function checkRecords(
   const isRemoval = operation === 'DELETE' || operation === 'UNADOPT';
   const isGone = live === null || !isManaged(live.metadata);
   if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
-    return failure(
+    return toFailure(
       FailureCode.ObjectMissing,
       'The Deployment was deleted or unadopted, and this change is from before a restore or restart of PostgreSQL. If you still want it, send it again.',
     );
@@ -43,16 +43,16 @@ export async function checkRecords(
     const isReused = revision === claim.revision && isUnwritten && applied !== null;
     if (revision <= claim.revision && !isReused) return null;
     if (!(await checks.catchUp(live))) return nothingToDo;
-    return failure(FailureCode.RecordsOutdated, `The cluster already has revision ${revision}.`);
+    return toFailure(FailureCode.RecordsOutdated, `The cluster already has revision ${revision}.`);
   }
   if (operation === 'ADOPT' || !(await checks.isUnknown(live))) return null;
   if (isRemoval) return nothingToDo;
-  return failure(
+  return toFailure(
     FailureCode.ForeignObject,
     `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
   );
 }
 
-function failure(code: string, message: string): AttemptOutcome {
+function toFailure(code: string, message: string): AttemptOutcome {
   return { kind: 'final', error: { code, message } };
 }

@@ -87,7 +87,7 @@ export async function handleWake(deps: HandleWakeDeps, identifier: string): Prom
         break;
       }
       case 'claimed': {
-        const verdict = await carryOut(deps, claimed.revision, isLeased);
+        const verdict = await runAttempt(deps, claimed.revision, isLeased);
         if (verdict !== 'next') return verdict;
         break;
       }
@@ -98,7 +98,7 @@ export async function handleWake(deps: HandleWakeDeps, identifier: string): Prom
   return { kind: 'retry', delayMs: 0, reason: 'more revisions than the limit per message' };
 }
 
-async function carryOut(
+async function runAttempt(
   deps: HandleWakeDeps,
   claim: ClaimedRevision,
   isLeased: () => boolean,
@@ -107,7 +107,7 @@ async function carryOut(
     withSpan(
       'revision.try',
       { identifier: claim.identifier, revision: claim.revision, operation: claim.operation },
-      () => keepingClaim(deps, claim, () => deps.attemptRevision(claim, isLeased)),
+      () => withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
   deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
@@ -187,7 +187,7 @@ async function giveUp(
   { revision: claim, attempts, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
 ): Promise<void> {
   const error: Failure = {
-    code: lastError?.code ?? FailureCode.AttemptsUsedUp,
+    code: lastError?.code ?? FailureCode.AttemptsExhausted,
     message: `Given up after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   await deps.publishDeadLetter(claim, error.message, attempts);
@@ -200,13 +200,13 @@ async function giveUp(
   await finishRevision(deps, claim, {
     kind: 'failure',
     error,
-    deadLetter: deadLetterInput(claim, error.message, attempts),
+    deadLetter: toDeadLetterInput(claim, error.message, attempts),
   });
 }
 
-function deadLetterInput(claim: ClaimedRevision, reason: string, attempts: number) {
+function toDeadLetterInput(claim: ClaimedRevision, reason: string, attempts: number) {
   return {
-    deduplicationId: deadLetterId(claim),
+    deduplicationId: toDeadLetterId(claim),
     stream: '',
     subject: '',
     payload: new Uint8Array(0),
@@ -216,7 +216,7 @@ function deadLetterInput(claim: ClaimedRevision, reason: string, attempts: numbe
 }
 
 /** The same for all attempts to give up a revision, so that the table stores it only once. */
-function deadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): string {
+function toDeadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): string {
   return `revision:${claim.identifier}:${claim.revision}`;
 }
 
@@ -244,7 +244,7 @@ function logLostClaim({ log }: HandleWakeDeps, { identifier, revision }: Claimed
 }
 
 /** Renews the claim during the attempt. Ending the revision shows whether the claim was lost. */
-async function keepingClaim<Value>(
+async function withClaimRenewal<Value>(
   deps: HandleWakeDeps,
   claim: ClaimedRevision,
   run: () => Promise<Value>,

@@ -1,9 +1,9 @@
 import { KubeError } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { outcomeOfError } from './outcome.ts';
+import { toErrorOutcome } from './outcome.ts';
 
 const toOutcome = (status: number) =>
-  outcomeOfError(new KubeError({ operation: 'get', status, reason: '', message: 'no' }));
+  toErrorOutcome(new KubeError({ operation: 'get', status, reason: '', message: 'no' }));
 
 it.each([0, 401, 429, 502, 503, 504])('%i is an outage, which uses up no attempt', (status) => {
   expect(toOutcome(status)).toMatchObject({ kind: 'passing', counts: false });

@@ -43,7 +43,7 @@ export const FailureCode = {
   /** The object is being deleted, and something blocks the deletion. */
   Terminating: 'object-terminating',
   /** All attempts failed with temporary errors. */
-  AttemptsUsedUp: 'attempts-used-up',
+  AttemptsExhausted: 'attempts-used-up',
 } as const;
 
 /** Delay until an object that is being deleted is checked again. */
@@ -52,7 +52,7 @@ const terminatingRetryMs = 1_000;
 /** No response from the API server, or one that isn't about the request, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
-export function outcomeOfObstacle({
+export function toObstacleOutcome({
   obstacle,
   message,
 }: Extract<Plan, { readonly kind: 'obstacle' }>): AttemptOutcome {
@@ -79,7 +79,7 @@ export function outcomeOfObstacle({
   }
 }
 
-export function outcomeOfError(error: KubeError): AttemptOutcome {
+export function toErrorOutcome(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
   switch (kind) {
     case 'final':

@@ -34,8 +34,8 @@ import {
   type AttemptOutcome,
   FailureCode,
   nothingToDo,
-  outcomeOfError,
-  outcomeOfObstacle,
+  toErrorOutcome,
+  toObstacleOutcome,
 } from './outcome.ts';
 
 export type AttemptDeps = RecordChecks & {
@@ -56,7 +56,7 @@ export type AttemptDeps = RecordChecks & {
 /** Rollouts often update the status between a read and a write, but not this often in a row. */
 const conflictRereadsMax = 8;
 
-const nothingThere: DeploymentState = {
+const emptyState: DeploymentState = {
   deployment: null,
   service: null,
   ingress: null,
@@ -85,7 +85,7 @@ export async function attemptRevision(
     const error = { code: FailureCode.Contended, message };
     return { kind: 'passing', error, retryAfterMs: null, counts: true };
   } catch (error) {
-    if (error instanceof KubeError) return outcomeOfError(error);
+    if (error instanceof KubeError) return toErrorOutcome(error);
     throw error;
   }
 }
@@ -114,11 +114,11 @@ function takesOverBackupSecret(
   { deployment, formerTemplate }: DeploymentState,
   backupSecret: string | null,
 ): boolean {
-  const readsIt = (pod: unknown) =>
+  const readsSecret = (pod: unknown) =>
     podSecretNames(pod).some((name) => `${namespace}/${name}` === backupSecret);
   const present = deployment?.spec?.template?.spec;
-  if (operation === 'ADOPT') return readsIt(present);
-  return readsIt(formerTemplate?.spec) && !readsIt(present);
+  if (operation === 'ADOPT') return readsSecret(present);
+  return readsSecret(formerTemplate?.spec) && !readsSecret(present);
 }
 
 /**
@@ -156,9 +156,9 @@ async function applyOnce(
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const kind = classifyKubeError(error);
-    const moved = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
+    const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
     // A missing namespace is a 404 too, but reading again can't fix it.
-    if (moved && error.about === 'object') return 'read-again';
+    if (isStale && error.about === 'object') return 'read-again';
     throw error;
   }
 }
@@ -175,12 +175,12 @@ async function readAndWrite(
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =
     isFirstAttempt && operation === 'CREATE' && spec.service === undefined
-      ? nothingThere
+      ? emptyState
       : await readDeploymentState(kube, change, { signal });
   const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
   if (stopped !== null) return stopped;
   const plan = planRevision(change, state);
-  if (plan.kind === 'obstacle') return outcomeOfObstacle(plan);
+  if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const lostHost = await checkHost(deps, claim, state, plan.calls);
   if (lostHost !== null) return lostHost;
@@ -207,7 +207,7 @@ async function send(
     if (call.kind !== 'Deployment') continue;
     if (call.verb === 'delete') {
       const left = planDeletion(change, object);
-      return left.kind === 'obstacle' ? outcomeOfObstacle(left) : nothingToDo;
+      return left.kind === 'obstacle' ? toObstacleOutcome(left) : nothingToDo;
     }
     owner = object;
     written = object !== null && isDeployment(object) ? object : null;

@@ -13,7 +13,7 @@ import type { WorkerSettings } from '../config.ts';
  */
 const graceMs = 30_000;
 
-export function readingValidMs({
+export function getReadingValidMs({
   statusSyncIntervalSeconds,
 }: Pick<WorkerSettings, 'statusSyncIntervalSeconds'>): number {
   return 2 * statusSyncIntervalSeconds * 1_000 + graceMs;

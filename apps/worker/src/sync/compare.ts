@@ -14,7 +14,7 @@ import {
   KubeError,
 } from '@windlass/kube';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
-import { isShown, type SyncDeps, syncPresent } from './handle-sync.ts';
+import { matchesDeployment, type SyncDeps, syncPresent } from './handle-sync.ts';
 
 /** Rows read per query. */
 const rowsPerPageMax = 1_000;
@@ -45,7 +45,7 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
     for (const row of rows) {
       const key = `${row.namespace}/${objectName(row)}`;
       const object = present.get(key);
-      if (object === undefined || !isShown(row, object)) {
+      if (object === undefined || !matchesDeployment(row, object)) {
         const { namespace, identifier } = row;
         const isGone =
           deleted.get(namespace) ??
@@ -72,9 +72,9 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
   }
   for (const object of present.values()) {
     const { namespace = '', name = '' } = object.metadata;
-    const holder = await deps.store.findHolder(namespace, name);
-    if (holder !== null && isShown(holder, object)) {
-      await syncIfPossible(deps, holder, object, unavailable);
+    const target = await deps.store.findHolder(namespace, name);
+    if (target !== null && matchesDeployment(target, object)) {
+      await syncIfPossible(deps, target, object, unavailable);
     }
   }
   // So that the comparison is repeated.
@@ -89,14 +89,14 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
  */
 async function syncIfPossible(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
   unavailable: Map<string, KubeError>,
 ): Promise<void> {
-  const { namespace, identifier } = holder;
+  const { namespace, identifier } = target;
   if (unavailable.has(namespace)) return;
   try {
-    await syncPresent(deps, holder, object);
+    await syncPresent(deps, target, object);
   } catch (error) {
     if (deps.signal.aborted || (!(error instanceof KubeError) && isTransient(error))) throw error;
     if (error instanceof KubeError && classifyKubeError(error) === 'passing') {

@@ -8,15 +8,20 @@ import type {
   DeploymentName,
   NewerObject,
   ObservedStore,
-  Standing,
+  RevisionComparison,
 } from '@windlass/deployment-store';
-import { computePodHash, isRevisionOfOurs, readRunningSpec } from '@windlass/deployment-store';
+import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/deployment-store';
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../meters.ts';
-import { observe } from './observe.ts';
-import { isYoung, type JudgedHealth, readHealth, readHealthQuickly } from './read-health.ts';
+import { toObservedDeployment } from './observe.ts';
+import {
+  type HealthAssessment,
+  hasRecentProgress,
+  readHealth,
+  readHealthQuickly,
+} from './read-health.ts';
 import type { RecordedVersions } from './recorded-versions.ts';
 
 export type SyncDeps = {
@@ -37,80 +42,81 @@ export async function handleSync(
   const { namespace, name, resourceVersion } = wake;
   // Usually, this is the event of our own write.
   if (resourceVersion !== '' && deps.recorded.covers(namespace, name, resourceVersion)) return;
-  const holder = await deps.store.findHolder(namespace, name);
+  const target = await deps.store.findHolder(namespace, name);
   // Belongs to another installation, whose namespaces this one may not be allowed to read.
-  if (holder === null) return;
-  const object = await find(deps, holder);
+  if (target === null) return;
+  const object = await find(deps, target);
   if (object === null) {
-    await syncAbsent(deps, holder);
+    await syncAbsent(deps, target);
     return;
   }
   // A rollout that has just progressed needs no reason yet. It is checked again soon. But Kubernetes
   // also calls it progress when a crashing pod is ready for a moment.
-  const read = isYoung(object, Date.now()) && !holder.isDegraded ? readHealthQuickly : readHealth;
-  await syncJudged(deps, holder, object, await read(deps.kube, object, deps.signal));
+  const read =
+    hasRecentProgress(object, Date.now()) && !target.isDegraded ? readHealthQuickly : readHealth;
+  await syncAssessed(deps, target, object, await read(deps.kube, object, deps.signal));
 }
 
 /** Whether the object counts as this deployment's. Otherwise, the deployment is missing. */
-export function isShown(holder: DeploymentName, { metadata }: Deployment): boolean {
-  return isManaged(metadata) && isObjectOf(metadata, holder);
+export function matchesDeployment(target: DeploymentName, { metadata }: Deployment): boolean {
+  return isManaged(metadata) && isObjectOf(metadata, target);
 }
 
 /** Checks an unsettled rollout again, because its pods can change without its Deployment. */
-export async function recheck(deps: SyncDeps, holder: DeploymentName): Promise<void> {
-  const object = await find(deps, holder);
-  if (object === null) await syncAbsent(deps, holder);
-  else await syncPresent(deps, holder, object);
+export async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
+  const object = await find(deps, target);
+  if (object === null) await syncAbsent(deps, target);
+  else await syncPresent(deps, target, object);
 }
 
 /** Updates the row from the response to a write. Its pods can't have changed yet. */
 export async function recordWritten(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
 ): Promise<void> {
-  if (!isShown(holder, object)) return;
+  if (!matchesDeployment(target, object)) return;
   try {
-    await recordJudged(
+    await recordAssessed(
       deps,
-      holder,
+      target,
       object,
       await readHealthQuickly(deps.kube, object, deps.signal),
     );
   } catch (error) {
-    deps.log.warn('written_object_not_recorded', { identifier: holder.identifier, error });
+    deps.log.warn('written_object_not_recorded', { identifier: target.identifier, error });
   }
 }
 
 /** Updates the row from an object that is about to be changed, unless the row is up to date. */
 export async function recordFound(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
 ): Promise<void> {
   const { namespace = '', name = '', resourceVersion = '' } = object.metadata;
   if (!deps.recorded.covers(namespace, name, resourceVersion))
-    await recordWritten(deps, holder, object);
+    await recordWritten(deps, target, object);
 }
 
 /** Reads the health of an existing object, and updates its row. */
 export async function syncPresent(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
 ): Promise<void> {
-  await syncJudged(deps, holder, object, await readHealth(deps.kube, object, deps.signal));
+  await syncAssessed(deps, target, object, await readHealth(deps.kube, object, deps.signal));
 }
 
-async function syncJudged(
+async function syncAssessed(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
-  judged: JudgedHealth,
+  assessment: HealthAssessment,
 ): Promise<void> {
-  const { namespace, identifier } = holder;
-  const standing = await compareWithRecords(deps, holder, object);
-  if (standing.kind === 'unknown') {
+  const { namespace, identifier } = target;
+  const comparison = await compareWithRecords(deps, target, object);
+  if (comparison.kind === 'unknown') {
     // It has this name, but it may be another user's deployment.
     const { resourceVersion = '0' } = object.metadata;
     const changed = await deps.store.recordAbsent(namespace, identifier, resourceVersion);
@@ -118,31 +124,31 @@ async function syncJudged(
     return;
   }
   // First, because an object whose version is recorded isn't compared again.
-  if (standing.kind === 'newer') await catchUp(deps, holder, object, null);
-  await recordJudged(deps, holder, object, judged);
-  if (standing.kind === 'older') await reopenIfOlder(deps, holder, standing.finishedRevision);
+  if (comparison.kind === 'newer') await catchUp(deps, target, object, null);
+  await recordAssessed(deps, target, object, assessment);
+  if (comparison.kind === 'older') await reopenIfOlder(deps, target, comparison.finishedRevision);
 }
 
 export async function compareWithRecords(
   { store }: SyncDeps,
   { namespace, identifier }: DeploymentName,
   object: Deployment,
-): Promise<Standing> {
+): Promise<RevisionComparison> {
   // Somebody else has restored an older revision on purpose.
-  if (!isRevisionOfOurs(object)) return { kind: 'expected' };
+  if (!isWindlassRevision(object)) return { kind: 'expected' };
   return store.compareRevision({ namespace, identifier, ...readOwnership(object.metadata) });
 }
 
 /** Keeps what runs, after PostgreSQL has lost the object's revision. False if nothing was lost. */
 export async function catchUp(
   { kube, store, log, signal, wakeActivity }: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
   claim: NewerObject['claim'],
 ): Promise<boolean> {
-  const { identifier } = holder;
+  const { identifier } = target;
   const { requestId, revision } = readOwnership(object.metadata);
-  const spec = await readRunningSpec(kube, holder, object, { signal });
+  const spec = await readRunningSpec(kube, target, object, { signal });
   const running = { spec, uid: object.metadata.uid ?? '', podHash: computePodHash(object) };
   if (!(await store.catchUp({ identifier, requestId, revision, claim, ...running }))) return false;
   log.warn('records_caught_up', { identifier, revision });
@@ -150,28 +156,28 @@ export async function catchUp(
   return true;
 }
 
-async function recordJudged(
+async function recordAssessed(
   deps: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
   object: Deployment,
-  judged: JudgedHealth,
+  assessment: HealthAssessment,
 ): Promise<void> {
-  const observed = observe(holder, object, judged);
+  const observed = toObservedDeployment(target, object, assessment);
   if (await deps.store.recordObserved(observed)) deps.wakeActivity(observed.identifier);
-  deps.recorded.note(observed.namespace, objectName(holder), observed.resourceVersion);
+  deps.recorded.note(observed.namespace, objectName(target), observed.resourceVersion);
 }
 
 /** The resource version of a list without the object shows if the absence is newer than the row. */
-async function syncAbsent(deps: SyncDeps, holder: DeploymentName): Promise<void> {
-  const { namespace, identifier } = holder;
+async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void> {
+  const { namespace, identifier } = target;
   const list = await deps.kube.list(deployments, {
     namespace,
-    fieldSelector: `metadata.name=${objectName(holder)}`,
+    fieldSelector: `metadata.name=${objectName(target)}`,
     signal: deps.signal,
   });
   const appeared = list.items[0];
-  if (appeared !== undefined && isShown(holder, appeared)) {
-    await syncPresent(deps, holder, appeared);
+  if (appeared !== undefined && matchesDeployment(target, appeared)) {
+    await syncPresent(deps, target, appeared);
     return;
   }
   const isGone = await isNamespaceDeleted(deps.kube, { namespace, signal: deps.signal });
@@ -189,10 +195,10 @@ async function syncAbsent(deps: SyncDeps, holder: DeploymentName): Promise<void>
  * paused worker, or a restored backup. A newer revision may have been applied after the object was
  * read, so the object is read again to confirm this.
  */
-async function reopenIfOlder(deps: SyncDeps, holder: DeploymentName, ended: number): Promise<void> {
-  const { identifier } = holder;
-  const again = await find(deps, holder);
-  if (again === null || !isRevisionOfOurs(again)) return;
+async function reopenIfOlder(deps: SyncDeps, target: DeploymentName, ended: number): Promise<void> {
+  const { identifier } = target;
+  const again = await find(deps, target);
+  if (again === null || !isWindlassRevision(again)) return;
   if (again.metadata.deletionTimestamp !== undefined) return;
   const shown = readOwnership(again.metadata).revision;
   if (shown >= ended || !(await deps.store.reopenRevision(identifier, ended, shown))) return;
@@ -203,9 +209,9 @@ async function reopenIfOlder(deps: SyncDeps, holder: DeploymentName, ended: numb
 /** Null if the cluster has no such object, or it isn't this deployment's. */
 async function find(
   { kube, signal }: SyncDeps,
-  holder: DeploymentName,
+  target: DeploymentName,
 ): Promise<Deployment | null> {
-  const key = { namespace: holder.namespace, name: objectName(holder) };
+  const key = { namespace: target.namespace, name: objectName(target) };
   const object = await findObject(kube, deployments, { ...key, signal });
-  return object !== null && isShown(holder, object) ? object : null;
+  return object !== null && matchesDeployment(target, object) ? object : null;
 }

@@ -13,20 +13,20 @@ import {
   readRunningFields,
 } from '@windlass/deployment-model';
 import type { ObservedDeployment } from '@windlass/deployment-store';
-import { type Deployment, fieldManager, outsideChanges } from '@windlass/kube';
-import type { JudgedHealth } from './read-health.ts';
+import { type Deployment, fieldManager, listOutsideChanges } from '@windlass/kube';
+import type { HealthAssessment } from './read-health.ts';
 
-export function observe(
-  holder: DeploymentNames,
+export function toObservedDeployment(
+  names: DeploymentNames,
   object: Deployment,
-  { health, podsVersion, isSettled, recheckInMs }: JudgedHealth,
+  { health, podsVersion, isSettled, recheckInMs }: HealthAssessment,
 ): ObservedDeployment {
   const { metadata, spec, status } = object;
   const ownership = readOwnership(metadata);
   const pod = spec?.template?.spec ?? { containers: [] };
-  const running = readRunningFields(spec?.template ?? {}, containerName(holder));
+  const running = readRunningFields(spec?.template ?? {}, containerName(names));
   return {
-    identifier: holder.identifier,
+    identifier: names.identifier,
     namespace: required(metadata.namespace, 'metadata.namespace'),
     uid: required(metadata.uid, 'metadata.uid'),
     resourceVersion: required(metadata.resourceVersion, 'metadata.resourceVersion'),
@@ -54,7 +54,7 @@ export function observe(
       lastTransitionTime: condition.lastTransitionTime ?? null,
     })),
     labels: metadata.labels ?? {},
-    outsideChanges: outsideChanges(object, fieldManager),
+    outsideChanges: listOutsideChanges(object, fieldManager),
     running: { ...running, ...readRolloutFields(spec ?? {}) },
     podHash: hash('sha1', JSON.stringify(pod)),
     isSettled,

@@ -13,6 +13,7 @@ import {
 import {
   type Deployment,
   events,
+  formatSelector,
   type KubeClient,
   type KubeEvent,
   type KubeList,
@@ -20,14 +21,13 @@ import {
   pods,
   type ReplicaSet,
   replicaSets,
-  selectorText,
 } from '@windlass/kube';
 
 /**
  * A rollout that has progressed within this time is probably fine, so its pods aren't read. This
  * saves three lists for each event of a normal rollout.
  */
-const youngMs = 5_000;
+const recentProgressMs = 5_000;
 
 /** Kubernetes keeps 10 by default. */
 const replicaSetsMax = 200;
@@ -40,7 +40,7 @@ const podsWithEventsMax = 3;
 /** Kubernetes combines repeated events into one. */
 const eventsPerObjectMax = 50;
 
-export type JudgedHealth = {
+export type HealthAssessment = {
   readonly health: RolloutHealth;
   /** Resource version of the list of pods; null if they weren't read. */
   readonly podsVersion: string | null;
@@ -55,15 +55,17 @@ export async function readHealthQuickly(
   kube: KubeClient,
   deployment: Deployment,
   signal: AbortSignal,
-): Promise<JudgedHealth> {
-  return isComplete(deployment) ? readHealth(kube, deployment, signal) : healthAlone(deployment);
+): Promise<HealthAssessment> {
+  return isComplete(deployment)
+    ? readHealth(kube, deployment, signal)
+    : assessWithoutPods(deployment);
 }
 
-function healthAlone(deployment: Deployment): JudgedHealth {
-  return judge({ deployment, replicaSets: [], pods: [], events: [] }, null);
+function assessWithoutPods(deployment: Deployment): HealthAssessment {
+  return assess({ deployment, replicaSets: [], pods: [], events: [] }, null);
 }
 
-function judge(input: RolloutInput, podsVersion: string | null): JudgedHealth {
+function assess(input: RolloutInput, podsVersion: string | null): HealthAssessment {
   const nowMs = Date.now();
   const health = rolloutHealth(input, nowMs);
   const recheckInMs = health.recheckAtMs === undefined ? undefined : health.recheckAtMs - nowMs;
@@ -72,20 +74,20 @@ function judge(input: RolloutInput, podsVersion: string | null): JudgedHealth {
 }
 
 /** Uses Kubernetes' time of the last progress, in full seconds, and this machine's clock. */
-export function isYoung({ status }: Deployment, nowMs: number): boolean {
+export function hasRecentProgress({ status }: Deployment, nowMs: number): boolean {
   const progressing = status?.conditions?.find(({ type }) => type === 'Progressing');
-  const movedAt = progressing?.lastUpdateTime;
-  return movedAt === undefined || nowMs - Date.parse(movedAt) < youngMs;
+  const progressedAt = progressing?.lastUpdateTime;
+  return progressedAt === undefined || nowMs - Date.parse(progressedAt) < recentProgressMs;
 }
 
 export async function readHealth(
   kube: KubeClient,
   deployment: Deployment,
   signal: AbortSignal,
-): Promise<JudgedHealth> {
-  if (!needsPods(deployment)) return healthAlone(deployment);
+): Promise<HealthAssessment> {
+  if (!needsPods(deployment)) return assessWithoutPods(deployment);
   const { namespace = '' } = deployment.metadata;
-  const labelSelector = selectorText(deployment.spec?.selector);
+  const labelSelector = formatSelector(deployment.spec?.selector);
   const sets = await kube.list(replicaSets, {
     namespace,
     labelSelector,
@@ -95,7 +97,7 @@ export async function readHealth(
   const podList = await readNewPods(kube, deployment, sets.items, labelSelector, signal);
   const related = { deployment, replicaSets: sets.items, pods: podList.items, events: [] };
   const found = await readEvents(kube, namespace, related, signal);
-  return judge({ ...related, events: found }, podList.resourceVersion);
+  return assess({ ...related, events: found }, podList.resourceVersion);
 }
 
 /** Reads all pods of the newest template, by its hash, because only one of 1,000 may fail. */
@@ -115,10 +117,10 @@ async function readNewPods(
   });
   const uid = replicaSet?.metadata?.uid;
   const hash = sets.find(({ metadata }) => metadata.uid === uid)?.metadata.labels?.[templateHash];
-  const ofNewest = hash === undefined ? '' : `,${templateHash}=${hash}`;
+  const hashSelector = hash === undefined ? '' : `,${templateHash}=${hash}`;
   return kube.listAll(pods, {
     namespace,
-    labelSelector: `${labelSelector}${ofNewest}`,
+    labelSelector: `${labelSelector}${hashSelector}`,
     itemsMax: podsMax,
     signal,
   });

@@ -18,7 +18,7 @@ const listIntervalMs = 5_000;
 const namespacesMax = 10_000;
 
 /** Resolves when the signal has aborted. */
-export function keepCopyingTeams(deps: TeamsDeps, stopping: AbortSignal): Promise<void> {
+export function runTeamSyncLoop(deps: TeamsDeps, stopping: AbortSignal): Promise<void> {
   const { log } = deps;
   let wasForbidden = false;
   const reported = new Map<string, string>();

@@ -2,10 +2,10 @@
 import { newUuid, ok } from '@windlass/base';
 import {
   type DatabaseSpec,
+  defaultSpec,
   type OperationType,
   type SpecChange,
   toResourceName,
-  usualSpec,
 } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { encodeMessage, publish, subjects } from '@windlass/nats';
@@ -19,7 +19,7 @@ const scope = { userId: 'alice' } as const;
 /** On an overloaded machine, an operation takes ten times as long. */
 const patiently = { deadlineMs: 90_000 };
 
-const usual: DatabaseSpec = { ...usualSpec, storage: '1Gi' };
+const usual: DatabaseSpec = { ...defaultSpec, storage: '1Gi' };
 const accepting = {
   scope: { userId: null },
   actor: alice,

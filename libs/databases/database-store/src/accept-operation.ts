@@ -27,7 +27,7 @@ import {
 } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
-import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
+import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 import { findRepeated } from './repeated.ts';
 
 export function acceptOperation(
@@ -132,7 +132,7 @@ export async function lockDatabase(
 ): Promise<DatabaseRecord | null> {
   const id = isUuid(target) ? target : null;
   const row = await queryOne<DatabaseRow>(client, lockStatement, ...scopeValues(scope), target, id);
-  return row === null ? null : databaseRecord(row);
+  return row === null ? null : toDatabaseRecord(row);
 }
 
 /** Names are shorter than IDs, so a name can't be the ID of another database. */

@@ -4,7 +4,7 @@ import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import type { CancelOutcome } from './contract.ts';
 import { getOperation } from './read-databases.ts';
-import { type OperationRow, operationColumns, operationRecord } from './records.ts';
+import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';
 
 export async function cancelOperation(
   postgres: Postgres,
@@ -23,7 +23,7 @@ export async function cancelOperation(
     remoteAddress,
     newUuid(),
   );
-  if (row !== null) return { kind: 'accepted', operation: operationRecord(row) };
+  if (row !== null) return { kind: 'accepted', operation: toOperationRecord(row) };
   const operation = await getOperation(postgres, scope, id);
   return operation === null ? { kind: 'not-found' } : { kind: 'too-late', operation };
 }

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSpec, OperationMark } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { catchUpActions, ownJson } from '@windlass/postgres/sql';
+import { catchUpActions, toSanitizedJson } from '@windlass/postgres/sql';
 import type { DatabaseLease } from './contract.ts';
 
 /** @returns false if the lease is lost */
@@ -15,10 +15,11 @@ export async function catchUp(
   spec: DatabaseSpec,
 ): Promise<boolean> {
   const changed = Object.entries(spec).filter(
-    ([field, value]) => ownJson(value) !== ownJson(Reflect.get(database.spec, field)),
+    ([field, value]) =>
+      toSanitizedJson(value) !== toSanitizedJson(Reflect.get(database.spec, field)),
   );
-  const change = ownJson(Object.fromEntries(changed));
-  const values = [database.id, token, id, type, ownJson(spec), change];
+  const change = toSanitizedJson(Object.fromEntries(changed));
+  const values = [database.id, token, id, type, toSanitizedJson(spec), change];
   return (await prisma.$executeRawUnsafe(catchUpStatement, ...values)) > 0;
 }
 

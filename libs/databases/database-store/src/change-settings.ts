@@ -4,7 +4,7 @@ import type { Postgres } from '@windlass/postgres';
 import { type Queryable, queryOne } from '@windlass/postgres/sql';
 import { lockDatabase } from './accept-operation.ts';
 import type { DatabaseRecord, DatabaseSettingsInput, DatabaseStore } from './contract.ts';
-import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
+import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
 export function changeSettings(
   { prisma }: Postgres,
@@ -45,7 +45,7 @@ export async function writeSettings(
     role,
     remoteAddress,
   );
-  return databaseRecord(required(row, 'a locked database'));
+  return toDatabaseRecord(required(row, 'a locked database'));
 }
 
 const changeStatement = `

@@ -154,7 +154,7 @@ export type DatabaseQuota = {
   readonly storageBytesMax: number;
 };
 
-export type Accepting = {
+export type AcceptContext = {
   readonly scope: Scope;
   readonly actor: Actor;
   /** The caller's idempotency key. Null if the caller sent none. */
@@ -166,7 +166,7 @@ export type Accepting = {
   readonly traceparent: string | null;
 };
 
-export type CreateDatabaseInput = Accepting & {
+export type CreateDatabaseInput = AcceptContext & {
   readonly name: string;
   readonly namespace: string;
   /** For a new database. A database that is restored from kept data keeps its name. */
@@ -179,7 +179,7 @@ export type CreateDatabaseInput = Accepting & {
   readonly deletionProtection: boolean;
 };
 
-export type OperationInput = Accepting & {
+export type OperationInput = AcceptContext & {
   /** ID or name of a database. */
   readonly target: string;
   /** From If-Match. Null if the header is absent. */
@@ -220,9 +220,9 @@ export type OperationOutcome =
   | { readonly kind: 'refused'; readonly error: unknown }
   | QuotaExceeded;
 
-export type NewDatabase = Omit<CreateDatabaseInput, keyof Accepting>;
+export type NewDatabase = Omit<CreateDatabaseInput, keyof AcceptContext>;
 
-export type PutDatabaseInput = Accepting & {
+export type PutDatabaseInput = AcceptContext & {
   readonly name: string;
   /** True with If-Match, false with `If-None-Match: *`, otherwise null. */
   readonly ifExists: boolean | null;
@@ -362,7 +362,7 @@ export type DatabaseStore = {
   /** By ID or name. By ID, it also finds databases whose data is deleted. */
   readonly getDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
   /** By ID, or the newest one that had this name, even if its data is deleted. */
-  readonly lastDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
+  readonly getLastDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
   readonly listDatabases: (
     scope: Scope,
     filter: DatabaseFilter,
@@ -404,7 +404,7 @@ export type DatabaseStore = {
    * Owners of the databases with these resources. Resources without a database are left out.
    * @param transaction of another store, if the caller is inside one
    */
-  readonly ownersOfResources: (
+  readonly readResourceOwners: (
     resourceNames: readonly string[],
     transaction?: Queryable,
   ) => Promise<ReadonlyMap<string, string>>;

@@ -11,14 +11,14 @@ import {
 } from '@windlass/database-model';
 import { isInScope, type Postgres } from '@windlass/postgres';
 import {
-  callersJson,
   lockUsers,
   type Queryable,
   queryOne,
   retryRaces,
+  toStrictJson,
 } from '@windlass/postgres/sql';
 import {
-  type Accepting,
+  type AcceptContext,
   type CreateDatabaseInput,
   type CreateDatabaseOutcome,
   type DatabaseRecord,
@@ -26,7 +26,7 @@ import {
 } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
-import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
+import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 import { findRepeated } from './repeated.ts';
 
 /** If another transaction takes the name or key in between, the next try finds its row. */
@@ -49,8 +49,8 @@ export async function create(
     return { kind: 'deleted-since' };
   }
   if (repeated !== null) return repeated;
-  const holder = found === null ? null : databaseRecord(found);
-  if (holder !== null && !isTakenUp(holder, input)) {
+  const holder = found === null ? null : toDatabaseRecord(found);
+  if (holder !== null && !canReuse(holder, input)) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };
   }
   if (holder !== null && (await listUnsettled(client, holder.id)).length > 0) {
@@ -59,7 +59,7 @@ export async function create(
   // Kept data still counts for the user who created the database.
   const creator = holder?.userId ?? actor.userId;
   await lockUsers(client, [creator]);
-  const spec = holder === null ? input.spec : takenUpSpec(holder.spec, input.requested);
+  const spec = holder === null ? input.spec : buildReusedSpec(holder.spec, input.requested);
   const bytes = storageBytes(spec);
   const exceeded = await exceededDatabaseQuota(client, creator, quota, {
     databases: holder === null ? 1 : 0,
@@ -69,14 +69,14 @@ export async function create(
   const row =
     holder === null
       ? await insert(client, input, bytes)
-      : await takeUp(client, holder, spec, bytes, input.deletionProtection);
-  const database = databaseRecord(required(row, 'the database that was written'));
+      : await reuseDatabase(client, holder, spec, bytes, input.deletionProtection);
+  const database = toDatabaseRecord(required(row, 'the database that was written'));
   const operation = await openOperation(client, {
     database,
     planned:
       holder === null
         ? { type: OperationType.Create, change: {} }
-        : { type: OperationType.Recreate, change: changeTo(spec, input.requested) },
+        : { type: OperationType.Recreate, change: toRequestedChange(spec, input.requested) },
     origin: 'user',
     actor,
     key,
@@ -103,7 +103,7 @@ async function insert(
       operator,
       deletionProtection,
       userId: input.actor.userId,
-      spec: JSON.parse(callersJson(input.spec)),
+      spec: JSON.parse(toStrictJson(input.spec)),
       storageBytes: bytes,
       status: DatabaseStatus.Present,
       health: 'provisioning',
@@ -113,24 +113,24 @@ async function insert(
 }
 
 /** Prepares the locked row of a database without a resource for another creation. */
-export function takeUp(
+export function reuseDatabase(
   client: Queryable,
   { id }: DatabaseRecord,
   spec: DatabaseSpec,
   bytes: number,
   deletionProtection: boolean,
 ): Promise<DatabaseRow | null> {
-  return queryOne(client, takeUpStatement, id, callersJson(spec), bytes, deletionProtection);
+  return queryOne(client, reuseStatement, id, toStrictJson(spec), bytes, deletionProtection);
 }
 
 /** It is the caller's, or a team's. An admin doesn't get a user's data by choosing the same name. */
-export function isOwn(holder: DatabaseRecord, { scope, actor }: Accepting): boolean {
+export function isOwn(holder: DatabaseRecord, { scope, actor }: AcceptContext): boolean {
   const isOfTeam = scope.teams?.all.includes(holder.namespace) ?? false;
   return isInScope(scope, holder) && (isOfTeam || holder.userId === actor.userId);
 }
 
 /** The kept data fits if it is the caller's, and namespace, engine and version are the same. */
-function isTakenUp(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
+function canReuse(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
   return (
     holder.status === DatabaseStatus.Deleted &&
     isOwn(holder, input) &&
@@ -142,12 +142,12 @@ function isTakenUp(holder: DatabaseRecord, input: CreateDatabaseInput): boolean 
 }
 
 /** The kept spec with the requested changes. The kept volumes only grow with an operation. */
-function takenUpSpec(kept: DatabaseSpec, requested: SpecChange): DatabaseSpec {
-  return { ...kept, halted: false, ...requested, storage: kept.storage };
+function buildReusedSpec(retained: DatabaseSpec, requested: SpecChange): DatabaseSpec {
+  return { ...retained, halted: false, ...requested, storage: retained.storage };
 }
 
 /** The requested changes, with the values that the database gets. */
-function changeTo(spec: DatabaseSpec, requested: SpecChange): SpecChange {
+function toRequestedChange(spec: DatabaseSpec, requested: SpecChange): SpecChange {
   const fields = new Set<string>(['halted', ...Object.keys(requested)]);
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.has(field)));
 }
@@ -160,7 +160,7 @@ SELECT ${databaseColumns} FROM databases d WHERE d.name = $1 AND d.status <> 'go
  * back what it has read. `leased_until` stays, so that other workers wait until the lease ends: the
  * first one may still delete the resource.
  */
-const takeUpStatement = `
+const reuseStatement = `
 UPDATE databases d
    SET spec = $2::jsonb, storage_bytes = $3, deletion_protection = $4, status = 'present',
        health = 'provisioning', health_reason = '', health_message = '', version = version + 1,

@@ -4,9 +4,9 @@ import { ok } from '@windlass/base';
 import {
   type DatabaseHealth,
   type DatabaseSpec,
+  defaultSpec,
   OperationType,
   type SpecChange,
-  usualSpec,
 } from '@windlass/database-model';
 import { alice, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
@@ -34,7 +34,7 @@ async function checkAndClose(): Promise<void> {
   expect(unplaced).toEqual([]);
 }
 
-const spec: DatabaseSpec = { ...usualSpec, version: '17.2', storage: '1Gi' };
+const spec: DatabaseSpec = { ...defaultSpec, version: '17.2', storage: '1Gi' };
 const accepting = {
   scope: { userId: alice.userId },
   actor: alice,
@@ -152,9 +152,9 @@ describe('a lease', () => {
 
 describe('a repeated call', () => {
   it('returns nothing to somebody who has left the team', async () => {
-    const place = { name: 'left', namespace: 'shop', resourceName: 'left-abc12', key: 'left' };
+    const target = { name: 'left', namespace: 'shop', resourceName: 'left-abc12', key: 'left' };
     const database = { engine: 'postgres', operator: 'kubedb', spec, asked: {} } as const;
-    const input = { ...accepting, ...place, ...database, deletionProtection: false };
+    const input = { ...accepting, ...target, ...database, deletionProtection: false };
     await databases.createDatabase(input);
     expect(await databases.createDatabase(input)).toMatchObject({ kind: 'replayed' });
     const scope = { userId: 'alice', teams: { own: [], all: ['shop'] } };
@@ -226,7 +226,7 @@ it('tells each concurrent caller the owners of only its own resources', async ()
   const names = ['first', 'second'].map((name) => `${name}-abc12`);
   await Promise.all([create('first'), create('second')]);
   const requested = [['unknown'], ...names.map((name) => [name, 'unknown'])];
-  expect(await Promise.all(requested.map((each) => databases.ownersOfResources(each)))).toEqual([
+  expect(await Promise.all(requested.map((each) => databases.readResourceOwners(each)))).toEqual([
     new Map(),
     ...names.map((name) => new Map([[name, alice.userId]])),
   ]);

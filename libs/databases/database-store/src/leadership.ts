@@ -6,11 +6,11 @@
 import { required } from '@windlass/base';
 import type { DatabaseSpec, Operator, SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { binding, getSqlState, ownJson, queryOne } from '@windlass/postgres/sql';
+import { createBinder, getSqlState, queryOne, toSanitizedJson } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { type LastBackup, recordBackups } from './record-backups.ts';
-import { type DatabaseRow, databaseColumns, databaseRecord } from './records.ts';
+import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
 /** A database, as the reconciler sees it. */
 export type ReconciledDatabase = {
@@ -66,7 +66,7 @@ const noLeader = { instanceId: null, leasedUntil: null };
 const uniqueViolation = '23505';
 
 export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     leader: bound(readLeader),
     elect: bound((_postgres, instanceId: string, leaseMs: number) =>
@@ -94,7 +94,7 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
       });
     }),
     listSettled: bound(listSettled),
-    startFix: bound(startFix),
+    startFix: bound(startRepair),
     adopt: bound(adopt),
     recordBackups: bound(recordBackups),
   };
@@ -143,7 +143,7 @@ async function listSettled(
   type Row = DatabaseRow & Omit<ReconciledDatabase, 'database'>;
   const rows = await prisma.$queryRawUnsafe<Row[]>(settledStatement, afterId, limit);
   return rows.map((row) => ({
-    database: databaseRecord(row),
+    database: toDatabaseRecord(row),
     fixes: row.fixes,
     lastFixAt: row.lastFixAt,
     lastOperation: row.lastOperation,
@@ -165,7 +165,7 @@ SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
  ORDER BY d.id
  LIMIT $2`;
 
-async function startFix(
+async function startRepair(
   { prisma }: Postgres,
   term: string,
   database: DatabaseRecord,
@@ -204,7 +204,7 @@ async function adopt(
     term,
     id,
     version,
-    ownJson(wish),
+    toSanitizedJson(wish),
     reason,
   );
   return rows.length > 0;

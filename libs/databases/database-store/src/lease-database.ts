@@ -9,10 +9,10 @@ import { listUnsettled } from './open-operation.ts';
 import {
   type DatabaseRow,
   databaseColumns,
-  databaseRecord,
   type OperationRow,
   operationColumns,
-  operationRecord,
+  toDatabaseRecord,
+  toOperationRecord,
   waitMax,
   wasCreated,
   withDatabase,
@@ -28,7 +28,7 @@ export function leaseDatabase(
     const row = await queryOne<Row>(client, leaseStatement, resourceName, leaseMs);
     if (row === null) return busyOrUnknown(client, resourceName);
     const operation = await nextOperation(client, row.id);
-    const database = databaseRecord(row);
+    const database = toDatabaseRecord(row);
     const lease = { token: String(row.leases), database, operation, wasCreated: row.wasCreated };
     return { kind: 'leased', lease };
   });
@@ -57,7 +57,7 @@ async function nextOperation(
     data: { status: 'running', step: 'starting' },
     include: withDatabase,
   });
-  return operationRecord(row);
+  return toOperationRecord(row);
 }
 
 export async function renewLease(
@@ -75,7 +75,7 @@ export async function setDeadlineClock(
 ): Promise<DatabaseOperation | null> {
   const values = [operation?.id, database.id, token, isRunning];
   const row = await queryOne<OperationRow>(prisma, clockStatement, ...values);
-  return row === null ? null : operationRecord(row);
+  return row === null ? null : toOperationRecord(row);
 }
 
 const leaseStatement = `

@@ -4,14 +4,14 @@
  */
 import { newUuid, newUuidAfter, required } from '@windlass/base';
 import type { Actor } from '@windlass/postgres';
-import { callersJson, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
 import type {
   DatabaseOperation,
   DatabaseRecord,
   OperationOrigin,
   PlannedOperation,
 } from './contract.ts';
-import { type OperationRow, operationColumns, operationRecord, withDatabase } from './records.ts';
+import { type OperationRow, operationColumns, toOperationRecord, withDatabase } from './records.ts';
 
 export type NewOperation = {
   readonly database: DatabaseRecord;
@@ -53,7 +53,7 @@ export async function addOperation(
     more.after === undefined ? newUuid() : newUuidAfter(more.after),
     database.id,
     planned.type,
-    callersJson(planned.change),
+    toStrictJson(planned.change),
     planned.removesData ?? false,
     origin,
     more.traceparent,
@@ -68,7 +68,7 @@ export async function addOperation(
     more.term ?? null,
     database.version,
   );
-  return row === null ? null : operationRecord(row);
+  return row === null ? null : toOperationRecord(row);
 }
 
 /** `locked` is empty while somebody changes the database. It then gets no repair yet. */
@@ -119,5 +119,5 @@ export async function listUnsettled(
     include: withDatabase,
     orderBy: { id: 'asc' },
   });
-  return rows.map(operationRecord);
+  return rows.map(toOperationRecord);
 }

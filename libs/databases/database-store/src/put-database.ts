@@ -17,7 +17,7 @@ import {
   type PutDatabaseInput,
   type PutDatabaseOutcome,
 } from './contract.ts';
-import { create, isOwn, takeUp } from './create-database.ts';
+import { create, isOwn, reuseDatabase } from './create-database.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { databaseById } from './read-databases.ts';
 import { wasCreated } from './records.ts';
@@ -71,7 +71,7 @@ async function update(
   database: DatabaseRecord,
 ): Promise<PutDatabaseOutcome> {
   const unsettled = await listUnsettled(client, database.id);
-  const open = unsettled.filter(willBeCarriedOut);
+  const open = unsettled.filter(willRun);
   if (open.some(({ type }) => type === OperationType.Delete)) return { kind: 'deleting' };
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, input)) return { kind: 'name-taken', own: null };
@@ -97,7 +97,8 @@ async function update(
     const bytes = Math.max(...specsAfter(before, operations).map(storageBytes));
     const exceeded = await holdStorage(client, database, input.quota, before, bytes);
     if (exceeded !== null) return exceeded;
-    if (spec !== null) await takeUp(client, database, spec, bytes, database.deletionProtection);
+    if (spec !== null)
+      await reuseDatabase(client, database, spec, bytes, database.deletionProtection);
   } else if (settings.deletionProtection === undefined) {
     return { kind: 'unchanged', database, earlier: open, added: [], settings };
   }
@@ -115,7 +116,7 @@ async function update(
 }
 
 /** A cancellation has no effect once the operator has started. A deletion starts without it. */
-function willBeCarriedOut({ type, step, isCancelled }: DatabaseOperation): boolean {
+function willRun({ type, step, isCancelled }: DatabaseOperation): boolean {
   if (!isCancelled) return true;
   if (type === OperationType.Delete) return step !== OperationStep.Queued;
   return step === OperationStep.Progressing || step === OperationStep.Ended;

@@ -26,8 +26,8 @@ import type {
 import {
   type DatabaseRow,
   databaseColumns,
-  databaseRecord,
-  operationRecord,
+  toDatabaseRecord,
+  toOperationRecord,
   unreadSince,
   withDatabase,
 } from './records.ts';
@@ -47,17 +47,17 @@ export async function getDatabase(
     target,
     id,
   );
-  return row === null ? null : databaseRecord(row);
+  return row === null ? null : toDatabaseRecord(row);
 }
 
-export async function lastDatabase(
+export async function getLastDatabase(
   { prisma }: Postgres,
   scope: Scope,
   target: string,
 ): Promise<DatabaseRecord | null> {
   const id = isUuid(target) ? target : null;
   const row = await queryOne<DatabaseRow>(prisma, lastStatement, ...scopeValues(scope), target, id);
-  return row === null ? null : databaseRecord(row);
+  return row === null ? null : toDatabaseRecord(row);
 }
 
 const lastStatement = `
@@ -69,7 +69,7 @@ SELECT ${databaseColumns}
 
 export async function databaseById(client: Queryable, id: string): Promise<DatabaseRecord> {
   const row = await queryOne<DatabaseRow>(client, databaseStatement, ...anyRow, '', id);
-  return databaseRecord(required(row, `database ${id}`));
+  return toDatabaseRecord(required(row, `database ${id}`));
 }
 
 const databaseStatement = `
@@ -92,7 +92,7 @@ export async function listDatabases(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return toPage(rows, page, databaseRecord, ({ id }) => id);
+  return toPage(rows, page, toDatabaseRecord, ({ id }) => id);
 }
 
 const shownHealth = `CASE WHEN ${unreadSince} IS NULL THEN d.health ELSE 'unknown' END`;
@@ -113,11 +113,11 @@ export async function getOperation(
 ): Promise<DatabaseOperation | null> {
   if (!isUuid(id)) return null;
   const row = await prisma.databaseOperation.findFirst({ where: { id }, include: withDatabase });
-  return row !== null && isInScope(scope, row.database) ? operationRecord(row) : null;
+  return row !== null && isInScope(scope, row.database) ? toOperationRecord(row) : null;
 }
 
 export async function operationById(client: Queryable, id: string): Promise<DatabaseOperation> {
-  return operationRecord(
+  return toOperationRecord(
     await client.databaseOperation.findUniqueOrThrow({ where: { id }, include: withDatabase }),
   );
 }
@@ -142,5 +142,5 @@ export async function listOperations(
   });
   // They have the same database, so all or none are in the scope.
   const visible = rows.filter(({ database }) => isInScope(scope, database));
-  return toPage(visible, page, operationRecord, ({ id }) => id);
+  return toPage(visible, page, toOperationRecord, ({ id }) => id);
 }

@@ -1,10 +1,10 @@
 /** Who owns a database. Each new deployment asks, so concurrent calls share one statement. */
 import type { Postgres } from '@windlass/postgres';
 import {
-  convertingErrors,
   createStatementBatcher,
   type Model,
   type RawQueryable,
+  withErrorConversion,
 } from '@windlass/postgres/sql';
 import type { DatabaseStore } from './contract.ts';
 
@@ -12,16 +12,16 @@ type Names = readonly string[];
 type Owners = ReadonlyMap<string, string>;
 type Row = Pick<Model.Database, 'resourceName' | 'userId'>;
 
-export function createOwnersOfResources(postgres: Postgres): DatabaseStore['ownersOfResources'] {
+export function createReadResourceOwners(postgres: Postgres): DatabaseStore['readResourceOwners'] {
   const batcher = createStatementBatcher<Names, Owners>({
     name: 'owners',
     metrics: postgres.metrics,
     run: async (calls) => {
       const owners = await readOwners(postgres.hotPath, calls.flat());
-      return calls.map((names) => only(names, owners));
+      return calls.map((names) => pickOwners(names, owners));
     },
   });
-  const readTogether = convertingErrors(batcher.add);
+  const readTogether = withErrorConversion(batcher.add);
   return async (names, transaction) => {
     if (names.length === 0) return new Map();
     return transaction === undefined ? readTogether(names) : readOwners(transaction, names);
@@ -33,7 +33,7 @@ async function readOwners(target: RawQueryable, names: Names): Promise<Owners> {
   return new Map(rows.map(({ resourceName, userId }) => [resourceName, userId]));
 }
 
-function only(names: Names, owners: Owners): Owners {
+function pickOwners(names: Names, owners: Owners): Owners {
   return new Map(
     names.flatMap((name) => {
       const owner = owners.get(name);

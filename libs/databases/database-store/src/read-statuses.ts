@@ -5,10 +5,10 @@ import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from '
 import {
   type DatabaseRow,
   databaseColumns,
-  databaseRecord,
   type OperationRow,
   operationColumns,
-  operationRecord,
+  toDatabaseRecord,
+  toOperationRecord,
   unreadSince,
 } from './records.ts';
 
@@ -33,7 +33,7 @@ export async function listSuspects(
 ): Promise<readonly DatabaseWithOperations[]> {
   const values = [...scopeValues(scope), recentMs];
   const rows = await postgres.prisma.$queryRawUnsafe<DatabaseRow[]>(suspectsStatement, ...values);
-  return withOperations(postgres, rows.map(databaseRecord), recentMs);
+  return withOperations(postgres, rows.map(toDatabaseRecord), recentMs);
 }
 
 const suspectsStatement = `
@@ -57,7 +57,7 @@ export async function withOperations(
   if (databases.length === 0) return [];
   const values = [databases.map(({ id }) => id), recentMs];
   const rows = await prisma.$queryRawUnsafe<OperationRow[]>(operationsStatement, ...values);
-  const byDatabase = Map.groupBy(rows.map(operationRecord), ({ databaseId }) => databaseId);
+  const byDatabase = Map.groupBy(rows.map(toOperationRecord), ({ databaseId }) => databaseId);
   return databases.map((database) => ({ database, operations: byDatabase.get(database.id) ?? [] }));
 }
 
@@ -79,7 +79,7 @@ export async function listRecentOperations(
 ): Promise<readonly DatabaseOperation[]> {
   const values = [...scopeValues(scope), recentMs, limit];
   return (await prisma.$queryRawUnsafe<OperationRow[]>(recentStatement, ...values)).map(
-    operationRecord,
+    toOperationRecord,
   );
 }
 

@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import { storageBytes } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { boundedMessage, ownJson, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Queryable, queryOne, toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseUpdate, OperationProgress } from './contract.ts';
 
 /** @returns null if the lease is lost */
@@ -21,11 +21,11 @@ export function recordAndRelease(
       database.id,
       token,
       update.operator,
-      ownJson(spec),
+      toSanitizedJson(spec),
       update.status,
       reading.health,
       reading.reason,
-      boundedMessage(reading.message),
+      truncateMessage(reading.message),
       reading.resourceVersion,
     );
     if (held.length === 0) return null;
@@ -47,7 +47,7 @@ function progressValues(id: string, progress: OperationProgress): readonly unkno
     id,
     kind === 'overdue' ? 'deadline' : values.status,
     values.step,
-    boundedMessage(progress.reason),
+    truncateMessage(progress.reason),
     kind === 'settled',
     values.recheckMs,
     values.hasFailed,

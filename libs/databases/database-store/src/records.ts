@@ -2,10 +2,10 @@
 import {
   DatabaseHealth,
   type DatabaseSpec,
+  defaultSpec,
   Engine,
   OperationType,
   Operator,
-  usualSpec,
 } from '@windlass/database-model';
 import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import {
@@ -50,7 +50,7 @@ export const databaseColumns = `
   d.backups_read_at AS "backupsReadAt", d.backup_schedule_since AS "backupScheduleSince",
   d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
 
-export function databaseRecord(row: DatabaseRow): DatabaseRecord {
+export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
   return {
     id: row.id,
     name: row.name,
@@ -60,7 +60,7 @@ export function databaseRecord(row: DatabaseRow): DatabaseRecord {
     engine: oneOf(Engine, row.engine),
     operator: row.operator === null ? null : oneOf(Operator, row.operator),
     // Older rows lack the fields that were added later.
-    spec: { ...usualSpec, ...fromJson<Partial<DatabaseSpec>>(row.spec) },
+    spec: { ...defaultSpec, ...fromJson<Partial<DatabaseSpec>>(row.spec) },
     status: oneOf(DatabaseStatus, row.status),
     deletionProtection: row.deletionProtection,
     driftPolicy: fromJson(row.driftPolicy),
@@ -120,7 +120,7 @@ export const operationColumns = `
   jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
                      'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
 
-export function operationRecord(row: OperationRow): DatabaseOperation {
+export function toOperationRecord(row: OperationRow): DatabaseOperation {
   const { name, resourceName, engine, operator, userId } = row.database;
   return {
     id: row.id,

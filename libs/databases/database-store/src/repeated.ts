@@ -2,14 +2,14 @@
 import { isInScope } from '@windlass/postgres';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import {
-  type Accepting,
+  type AcceptContext,
   type DatabaseOperation,
   type DatabaseRecord,
   DatabaseStatus,
   type PutDatabaseOutcome,
 } from './contract.ts';
 import { databaseById, operationById } from './read-databases.ts';
-import { operationRecord, withDatabase } from './records.ts';
+import { toOperationRecord, withDatabase } from './records.ts';
 
 type Repeated =
   | {
@@ -22,7 +22,7 @@ type Repeated =
 /** Null if the key is new, or there is none. */
 export async function findRepeated(
   client: Queryable,
-  { scope, actor, key, payloadHash }: Accepting,
+  { scope, actor, key, payloadHash }: AcceptContext,
 ): Promise<Repeated | null> {
   if (key === null) return null;
   const used = await findKey(client, actor.userId, key);
@@ -38,7 +38,7 @@ export async function findRepeated(
 /** The same for a PUT. Its key names the database, because a PUT adds any number of operations. */
 export async function findRepeatedPut(
   client: Queryable,
-  { scope, actor, key, payloadHash }: Accepting,
+  { scope, actor, key, payloadHash }: AcceptContext,
 ): Promise<PutDatabaseOutcome | null> {
   if (key === null) return null;
   const used = await findKey(client, actor.userId, key);
@@ -53,7 +53,7 @@ export async function findRepeatedPut(
     include: withDatabase,
     orderBy: { id: 'asc' },
   });
-  const earlier = rows.map(operationRecord);
+  const earlier = rows.map(toOperationRecord);
   return { kind: 'replayed', database, earlier, added: [], settings: {} };
 }
 

@@ -1,7 +1,7 @@
 /** The store of databases: all methods of its contract, bound to a pool. */
 
 import type { Postgres } from '@windlass/postgres';
-import { binding, convertingErrors, recordClusterReading } from '@windlass/postgres/sql';
+import { createBinder, recordClusterReading, withErrorConversion } from '@windlass/postgres/sql';
 import { acceptOperation } from './accept-operation.ts';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
@@ -16,12 +16,12 @@ import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts
 import { putDatabase } from './put-database.ts';
 import {
   getDatabase,
+  getLastDatabase,
   getOperation,
-  lastDatabase,
   listDatabases,
   listOperations,
 } from './read-databases.ts';
-import { createOwnersOfResources } from './read-owners.ts';
+import { createReadResourceOwners } from './read-owners.ts';
 import { readStalledOperations } from './read-stalled.ts';
 import {
   countDatabases,
@@ -32,14 +32,14 @@ import {
 import { recordAndRelease } from './record-and-release.ts';
 
 export function createDatabaseStore(postgres: Postgres): DatabaseStore {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     createDatabase: bound(createDatabase),
     putDatabase: bound(putDatabase),
     acceptOperation: bound(acceptOperation),
     changeSettings: bound(changeSettings),
     getDatabase: bound(getDatabase),
-    lastDatabase: bound(lastDatabase),
+    getLastDatabase: bound(getLastDatabase),
     listDatabases: bound(listDatabases),
     getOperation: bound(getOperation),
     listOperations: bound(listOperations),
@@ -51,7 +51,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     cancelOperation: bound(cancelOperation),
     countOverdue: bound(countOverdue),
     readStalledOperations: bound(readStalledOperations),
-    ownersOfResources: createOwnersOfResources(postgres),
+    readResourceOwners: createReadResourceOwners(postgres),
     leaseDatabase: bound(leaseDatabase),
     renewLease: bound(renewLease),
     setDeadlineClock: bound(setDeadlineClock),
@@ -59,7 +59,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     catchUp: bound(catchUp),
     findNamespace: bound(findNamespace),
     findDue: bound(findDue),
-    recordReading: convertingErrors((engine, operator, validMs) =>
+    recordReading: withErrorConversion((engine, operator, validMs) =>
       recordClusterReading(postgres, [engine, operator], validMs),
     ),
     listKnownResources: bound(listKnownResources),

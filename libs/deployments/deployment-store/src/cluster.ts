@@ -25,6 +25,7 @@ import {
   deployments,
   fieldManager,
   findObject,
+  formatSelector,
   horizontalPodAutoscalers,
   ingresses,
   type KubeClient,
@@ -37,7 +38,6 @@ import {
   type ReplicaSet,
   type Resource,
   replicaSets,
-  selectorText,
   services,
 } from '@windlass/kube';
 
@@ -58,7 +58,7 @@ export async function readDeploymentState(
   ]);
   const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
   const autoscaler = isScaled ? await findAutoscaler(kube, key, options) : null;
-  const isRevisionOurs = deployment !== null && isRevisionOfOurs(deployment);
+  const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
   const former =
     deployment !== null && operation === 'ROLLBACK'
       ? formerTemplate(spec, identity, await listReplicaSets(kube, deployment, options))
@@ -136,13 +136,13 @@ export async function listReplicaSets(
   options: CallOptions,
 ): Promise<readonly ReplicaSet[]> {
   const { namespace = null, uid } = metadata;
-  const labelSelector = selectorText(spec?.selector);
+  const labelSelector = formatSelector(spec?.selector);
   const { items } = await kube.listAll(replicaSets, { namespace, labelSelector, ...options });
   return items.filter((set) => set.metadata.ownerReferences?.some((owner) => owner.uid === uid));
 }
 
 /** False if somebody else restored an older revision, for example with `kubectl rollout undo`. */
-export function isRevisionOfOurs(deployment: Deployment): boolean {
+export function isWindlassRevision(deployment: Deployment): boolean {
   return ownsField(deployment, fieldManager, ['metadata', 'annotations', annotationNames.revision]);
 }
 
@@ -187,12 +187,12 @@ export function sendPlanned(
   const write = { ...options, fieldManager };
   switch (call.verb) {
     case 'create':
-      return kube.create(resource, owned(call.object, call.kind, owner), write);
+      return kube.create(resource, withOwnerReference(call.object, call.kind, owner), write);
     case 'patch':
       return kube.mergePatch(
         resource,
         { namespace, name },
-        owned(call.patch, call.kind, owner),
+        withOwnerReference(call.patch, call.kind, owner),
         write,
       );
     case 'delete': {
@@ -205,7 +205,11 @@ export function sendPlanned(
   }
 }
 
-function owned(object: object, kind: PlannedKind, owner: KubeObject | null): KubeInput {
+function withOwnerReference(
+  object: object,
+  kind: PlannedKind,
+  owner: KubeObject | null,
+): KubeInput {
   const { metadata = {}, ...rest }: Partial<KubeInput> = object;
   const { name, uid } = owner?.metadata ?? {};
   if (kind === 'Deployment' || name === undefined || uid === undefined)

@@ -2,7 +2,7 @@
 export {
   computePodHash,
   type DeploymentState,
-  isRevisionOfOurs,
+  isWindlassRevision,
   listReplicaSets,
   readDeploymentState,
   readRunningSpec,

@@ -132,12 +132,12 @@ describe('scopes', () => {
     const asAlice = JSON.stringify(await read(stores, { userId: 'alice' }));
     const asBob = JSON.stringify(await read(stores, { userId: 'bob' }));
     const asAdmin = JSON.stringify(await read(stores, everything));
-    const asNobody = JSON.stringify(await read(stores, { userId: 'nobody' }));
+    const asStranger = JSON.stringify(await read(stores, { userId: 'nobody' }));
     const dead = /DeadLetter|ForReplay/.test(name);
     expect(named(asAlice).sort()).toEqual(dead ? ['read-2'] : ['read-0', 'read-2', 'read-4']);
     expect(named(asBob).sort()).toEqual(dead ? ['read-3'] : ['read-1', 'read-3']);
     expect(named(asAdmin)).toHaveLength(dead ? 2 : 5);
-    expect(named(asNobody)).toEqual([]);
+    expect(named(asStranger)).toEqual([]);
   });
 
   it('of somebody who left the team get nothing back with an old request ID', async () => {

@@ -1,10 +1,10 @@
 /** Binds the operations to a pool. Each one has its own file, in the folder of its store. */
 import type { Postgres } from '@windlass/postgres';
 import {
-  binding,
-  convertingErrors,
+  createBinder,
   deploymentsReadingKey,
   recordClusterReading,
+  withErrorConversion,
 } from '@windlass/postgres/sql';
 import { countOpen } from './dead-letters/count-open.ts';
 import type { DeadLetterStore } from './dead-letters/dead-letters.ts';
@@ -63,10 +63,10 @@ export type DeploymentStores = {
  * unreachable, a method throws `unavailable`.
  */
 export function createDeploymentStores(postgres: Postgres): DeploymentStores {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     requests: {
-      acceptRequest: convertingErrors(createAcceptRequest(postgres)),
+      acceptRequest: withErrorConversion(createAcceptRequest(postgres)),
       changeRequest: bound(changeRequest),
       putRequest: bound(putRequest),
       getRequest: bound(getRequest),
@@ -78,23 +78,23 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
       findManaging: bound(findManaging),
-      checkAddress: convertingErrors((scope, requestId, spec) =>
+      checkAddress: withErrorConversion((scope, requestId, spec) =>
         checkAddress(postgres.prisma, scope, requestId, spec),
       ),
       countUsage: bound(countUsage),
     },
     revisions: {
-      claimRevision: convertingErrors(createClaimRevision(postgres)),
+      claimRevision: withErrorConversion(createClaimRevision(postgres)),
       renewClaim: bound(renewClaim),
-      finishRevision: convertingErrors(createFinishRevision(postgres)),
+      finishRevision: withErrorConversion(createFinishRevision(postgres)),
       releaseRevision: bound(releaseRevision),
       findNamespace: bound(findNamespace),
       findStalled: bound(findStalled),
     },
     observed: {
-      recordObserved: convertingErrors(createRecordObserved(postgres)),
+      recordObserved: withErrorConversion(createRecordObserved(postgres)),
       recordAbsent: bound(recordAbsent),
-      recordReading: convertingErrors((validMs) =>
+      recordReading: withErrorConversion((validMs) =>
         recordClusterReading(postgres, deploymentsReadingKey, validMs),
       ),
       findHolder: bound(findHolder),

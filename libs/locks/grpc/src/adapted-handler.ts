@@ -14,7 +14,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Log } from '@windlass/telemetry';
-import { GrpcError, type GrpcStatus, isOurFault, statusOf } from './grpc-error.ts';
+import { GrpcError, type GrpcStatus, isServerError, statusOf } from './grpc-error.ts';
 import type { MethodObserver, ObservedCall } from './observe.ts';
 import { MalformedMessage } from './service-definition.ts';
 import { createUnaryContext } from './unary-context.ts';
@@ -45,7 +45,7 @@ type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => G
 export function createErrorHandler(method: string, log: Log): ErrorHandler {
   return (error, { cancelled }) => {
     const status = statusOf(error);
-    if (isOurFault(status)) {
+    if (isServerError(status)) {
       if (cancelled) log.debug('grpc_caller_gone', { method, error });
       else log.error('grpc_call_failed', { method, error });
     }
@@ -53,14 +53,14 @@ export function createErrorHandler(method: string, log: Log): ErrorHandler {
   };
 }
 
-export function adapted(method: AdaptedMethod): UntypedServiceImplementation[string] {
+export function adaptHandler(method: AdaptedMethod): UntypedServiceImplementation[string] {
   const { handler, kind } = method;
   switch (kind) {
     case 'unary':
       return (call: Unary, callback: Callback) => {
         const observed = method.observer.begin(call.metadata);
-        observeGoing(call, observed);
-        const handle = () => handler(readable(method, call), createUnaryContext(call));
+        observeCancellation(call, observed);
+        const handle = () => handler(requireDecoded(method, call), createUnaryContext(call));
         handleSingleResponse(method, call, observed, callback, handle);
       };
     case 'client_streaming':
@@ -71,14 +71,14 @@ export function adapted(method: AdaptedMethod): UntypedServiceImplementation[str
       };
     case 'server_streaming':
       return (stream: Writing) =>
-        respond(method, stream, () => {
-          readable(method, stream);
+        handleResponseStream(method, stream, () => {
+          requireDecoded(method, stream);
           return handler(stream);
         });
     case 'bidi_streaming':
       return (stream: Duplex) => {
         rejectMalformed(method, stream);
-        respond(method, stream, () => handler(stream));
+        handleResponseStream(method, stream, () => handler(stream));
       };
     default:
       return kind satisfies never;
@@ -119,7 +119,11 @@ function handleSingleResponse(
 }
 
 /** A call whose responses are written by the handler. */
-function respond(method: AdaptedMethod, stream: Writing | Duplex, handle: () => unknown): void {
+function handleResponseStream(
+  method: AdaptedMethod,
+  stream: Writing | Duplex,
+  handle: () => unknown,
+): void {
   const observed = observeStream(method, stream);
   // grpc-js converts an 'error' of the stream into its status, and ends it.
   const fail = (error: unknown) => void stream.emit('error', method.handleError(error, stream));
@@ -138,17 +142,17 @@ function observeStream(method: AdaptedMethod, stream: Reading | Writing | Duplex
     observed.end(typeof code === 'number' ? code : codes.UNKNOWN),
   );
   stream.once('finish', () => observed.end(codes.OK));
-  observeGoing(stream, observed);
+  observeCancellation(stream, observed);
   return observed;
 }
 
 /** grpc-js always emits 'cancelled' at the end. If it comes first, the caller has disconnected. */
-function observeGoing(call: EventEmitter, observed: ObservedCall): void {
+function observeCancellation(call: EventEmitter, observed: ObservedCall): void {
   call.once('cancelled', () => observed.end(codes.CANCELLED));
 }
 
-function readable(method: AdaptedMethod, { request }: Unary | Writing): unknown {
-  if (request instanceof MalformedMessage) throw malformed(method, request);
+function requireDecoded(method: AdaptedMethod, { request }: Unary | Writing): unknown {
+  if (request instanceof MalformedMessage) throw malformedError(method, request);
   return request;
 }
 
@@ -157,12 +161,12 @@ function rejectMalformed(method: AdaptedMethod, stream: Readable): void {
   const push = stream.push.bind(stream);
   stream.push = (message: unknown) => {
     if (!(message instanceof MalformedMessage)) return push(message);
-    stream.emit('error', malformed(method, message));
+    stream.emit('error', malformedError(method, message));
     return false;
   };
 }
 
-function malformed({ observer }: AdaptedMethod, { reason }: MalformedMessage): GrpcError {
+function malformedError({ observer }: AdaptedMethod, { reason }: MalformedMessage): GrpcError {
   observer.malformed();
   return new GrpcError(codes.INVALID_ARGUMENT, `the message can not be read: ${reason}`);
 }

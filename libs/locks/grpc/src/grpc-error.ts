@@ -104,17 +104,17 @@ function encodeDetails({ code, message, details }: GrpcError): Buffer {
 }
 
 /** Converts a received status into an error. Details that can't be decoded are left out. */
-export function errorOfStatus(
+export function fromGrpcStatus(
   status: { readonly code: number; readonly details: string; readonly metadata: Metadata },
   cause?: unknown,
 ): GrpcError {
   return new GrpcError(status.code, status.details, {
-    details: detailsIn(status.metadata),
+    details: decodeDetails(status.metadata),
     ...(cause === undefined ? {} : { cause }),
   });
 }
 
-function detailsIn(metadata: Metadata): readonly Any[] {
+function decodeDetails(metadata: Metadata): readonly Any[] {
   const [bytes] = metadata.get(detailsKey);
   if (!Buffer.isBuffer(bytes)) return [];
   try {
@@ -125,9 +125,13 @@ function detailsIn(metadata: Metadata): readonly Any[] {
   }
 }
 
-const faults: ReadonlySet<number> = new Set([codes.INTERNAL, codes.UNKNOWN, codes.DATA_LOSS]);
+const serverErrorCodes: ReadonlySet<number> = new Set([
+  codes.INTERNAL,
+  codes.UNKNOWN,
+  codes.DATA_LOSS,
+]);
 
 /** True for server errors, which are logged in full. */
-export function isOurFault(status: { readonly code: number }): boolean {
-  return faults.has(status.code);
+export function isServerError(status: { readonly code: number }): boolean {
+  return serverErrorCodes.has(status.code);
 }

@@ -9,7 +9,7 @@ import type {
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Log } from '@windlass/telemetry';
-import { type AnyHandler, adapted, createErrorHandler } from './adapted-handler.ts';
+import { type AnyHandler, adaptHandler, createErrorHandler } from './adapted-handler.ts';
 import { type CallObserver, unobserved } from './observe.ts';
 import {
   createResponseSerializer,
@@ -79,7 +79,7 @@ export function serve<
           const { localName, methodKind: kind } = method;
           const path = getMethodPath(method);
           const isRaw = raw.includes(localName);
-          const adaptedHandler = adapted({
+          const adaptedHandler = adaptHandler({
             kind,
             // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Handlers ensures it
             handler: Reflect.get(handlers, localName) as AnyHandler,

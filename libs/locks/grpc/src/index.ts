@@ -9,7 +9,7 @@ export {
 export { withGoaway } from './goaway.ts';
 export {
   DomainError,
-  errorOfStatus,
+  fromGrpcStatus,
   GrpcError,
   statusOf,
 } from './grpc-error.ts';

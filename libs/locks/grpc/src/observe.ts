@@ -4,7 +4,7 @@
  */
 import { status as codes, type Metadata } from '@grpc/grpc-js';
 import { type Log, type Metrics, type Span, startSpan } from '@windlass/telemetry';
-import { isOurFault } from './grpc-error.ts';
+import { isServerError } from './grpc-error.ts';
 
 /** Observes the calls of one server. */
 export type CallObserver = (path: string) => MethodObserver;
@@ -47,7 +47,7 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
       inFlight.dec();
       duration.observe({ method, code: codeName(code) }, durationMs / 1000);
       span.setAttribute('rpc.grpc.status_code', code);
-      span.end(isOurFault({ code }) ? new Error(codeName(code)) : undefined);
+      span.end(isServerError({ code }) ? new Error(codeName(code)) : undefined);
       log.debug('grpc_request', { method, code: codeName(code), duration_ms: durationMs });
     };
     return {

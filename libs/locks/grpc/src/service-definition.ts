@@ -54,7 +54,7 @@ function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition
     requestStream: methodKind === 'client_streaming' || methodKind === 'bidi_streaming',
     responseStream: isStreaming,
     requestSerialize: isRaw ? asBuffer : (value) => asBuffer(toBinary(input, create(input, value))),
-    requestDeserialize: isRaw ? asIs : (bytes) => readable(() => fromBinary(input, bytes)),
+    requestDeserialize: isRaw ? asIs : (bytes) => tryDecode(() => fromBinary(input, bytes)),
     responseSerialize: isStreaming ? createResponseSerializer(method, isRaw) : asBuffer,
     responseDeserialize: isRaw ? asIs : (bytes) => fromBinary(output, bytes),
   };
@@ -79,7 +79,7 @@ export function createResponseSerializer(
   };
 }
 
-export function readable(read: () => unknown): unknown {
+export function tryDecode(read: () => unknown): unknown {
   try {
     return read();
   } catch (error) {

@@ -16,10 +16,10 @@ import { ReflectionService } from '@grpc/reflection';
 import { required } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import { HealthImplementation, service as healthService } from 'grpc-health-check';
-import { type AnyHandler, adapted, createErrorHandler } from './adapted-handler.ts';
+import { type AnyHandler, adaptHandler, createErrorHandler } from './adapted-handler.ts';
 import { GrpcError, type GrpcStatus } from './grpc-error.ts';
 import type { CallObserver } from './observe.ts';
-import { asBuffer, readable } from './service-definition.ts';
+import { asBuffer, tryDecode } from './service-definition.ts';
 
 type Target = { readonly server: Server; readonly log: Log; readonly observe: CallObserver };
 type Watch = ServerWritableStream<{ service: string }, unknown>;
@@ -99,7 +99,7 @@ function adaptServer(
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it matches its method
       const handle = (handlers[name] ?? handlers[method.originalName ?? '']) as AnyHandler;
       const streamKind = requestStream ? 'bidi_streaming' : 'server_streaming';
-      const handler = adapted({
+      const handler = adaptHandler({
         kind: responseStream ? streamKind : 'unary',
         handler: (input) =>
           // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- one kind per package
@@ -110,7 +110,7 @@ function adaptServer(
       });
       const own = {
         ...method,
-        requestDeserialize: (bytes: Buffer) => readable(() => method.requestDeserialize(bytes)),
+        requestDeserialize: (bytes: Buffer) => tryDecode(() => method.requestDeserialize(bytes)),
         responseSerialize: responseStream ? serialize : asBuffer,
       };
       server.addService({ [name]: own }, { [name]: handler });

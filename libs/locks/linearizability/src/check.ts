@@ -241,6 +241,6 @@ function isLonger(left: Configuration<unknown>, right: Configuration<unknown>): 
 
 function listOperations(path: Path | null): readonly number[] {
   const numbers: number[] = [];
-  for (let place = path; place !== null; place = place.before) numbers.push(place.operation);
+  for (let step = path; step !== null; step = step.before) numbers.push(step.operation);
   return numbers.reverse();
 }

@@ -58,19 +58,19 @@ export class ConfigurationSet<State> {
 }
 
 export function withNumber(sorted: readonly number[], added: number): readonly number[] {
-  const place = sorted.findIndex((value) => value > added);
-  return place === -1
+  const position = sorted.findIndex((value) => value > added);
+  return position === -1
     ? [...sorted, added]
-    : [...sorted.slice(0, place), added, ...sorted.slice(place)];
+    : [...sorted.slice(0, position), added, ...sorted.slice(position)];
 }
 
 function isSubset(part: readonly number[], whole: readonly number[]): boolean {
   if (part.length > whole.length) return false;
-  let place = 0;
+  let position = 0;
   for (const value of part) {
-    while (place < whole.length && (whole[place] ?? 0) < value) place += 1;
-    if (whole[place] !== value) return false;
-    place += 1;
+    while (position < whole.length && (whole[position] ?? 0) < value) position += 1;
+    if (whole[position] !== value) return false;
+    position += 1;
   }
   return true;
 }

@@ -15,21 +15,23 @@ export function explainViolation<State, Input, Output>({
   const earlier = left > 0 ? [`  … ${left} earlier operations`] : [];
   const lines = [
     `no order explains the first ${prefixLength} completed operations. The last one is:`,
-    `  ${show(failed)}`,
+    `  ${formatOperation(failed)}`,
     'the best order for the operations before it:',
     ...earlier,
-    ...linearization.slice(-shownMax).map((operation) => `  ${show(operation)}`),
+    ...linearization.slice(-shownMax).map((operation) => `  ${formatOperation(operation)}`),
     `state after these operations: ${JSON.stringify(state)}`,
   ];
   if (concurrent.length > 0) {
     lines.push('operations still pending at that time:');
-    lines.push(...concurrent.slice(0, shownMax).map((operation) => `  ${show(operation)}`));
+    lines.push(
+      ...concurrent.slice(0, shownMax).map((operation) => `  ${formatOperation(operation)}`),
+    );
     if (concurrent.length > shownMax) lines.push(`  … ${concurrent.length - shownMax} more`);
   }
   return lines.join('\n');
 }
 
-function show<Input, Output>(operation: Operation<Input, Output>): string {
+function formatOperation<Input, Output>(operation: Operation<Input, Output>): string {
   const { caller, input, output, calledAt, returnedAt } = operation;
   const end = returnedAt === null ? 'open' : String(returnedAt);
   const shown = output === null ? 'unknown' : JSON.stringify(output);

@@ -1,6 +1,6 @@
 /** One call of acquire, from the local queue to the lock or an error. */
 import { LockCode, LockMode, OperationKind, type OperationResult } from '@windlass/lock-wire';
-import type { LocalEntrant } from './local-queue.ts';
+import type { LocalWaiter } from './local-queue.ts';
 import { LockError, toLockError } from './lock-error.ts';
 import { SessionOperation } from './session/session-operation.ts';
 
@@ -26,7 +26,7 @@ export type AcquireOutcome =
 /** How the task ends. Called exactly once. */
 export type OnAcquireComplete = (task: AcquireTask, outcome: AcquireOutcome) => void;
 
-export class AcquireTask extends SessionOperation implements LocalEntrant {
+export class AcquireTask extends SessionOperation implements LocalWaiter {
   readonly request: AcquireRequest;
   /** Submits the task to the session. */
   readonly admitted: () => void;

@@ -8,7 +8,7 @@ import {
   WatchResponseSchema,
 } from '@windlass/proto/lock/v1';
 import { describe, expect, it, vi } from 'vitest';
-import { messageBytes, type NodeCalls } from './call-node.ts';
+import { encodeMessage, type NodeCalls } from './call-node.ts';
 import { observeLeader, readLock, watchLocks } from './reads.ts';
 import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld, watched } from './testing/scripted.ts';
@@ -29,12 +29,12 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
   async function* events(address: string) {
     await Promise.resolve();
     ask(address);
-    yield messageBytes(WatchResponseSchema, { index: 7n, gap: true });
+    yield encodeMessage(WatchResponseSchema, { index: 7n, gap: true });
   }
   const calls: NodeCalls = {
     scope: LockScope.Regional,
     addresses,
-    surroundings: world.surroundings,
+    runtime: world.runtime,
     callDeadlineMs: 10_000,
     closing: new AbortController().signal,
     preferred: () => preferred,
@@ -45,7 +45,7 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
       call: async (address) => {
         await Promise.resolve();
         ask(address);
-        return messageBytes(GetResponseSchema, { index: 7n });
+        return encodeMessage(GetResponseSchema, { index: 7n });
       },
       stream: (address) => ({ messages: events(address), cancel: () => undefined }),
       close: () => undefined,
@@ -91,7 +91,7 @@ describe('an observed election', () => {
       const terms = connections[connected];
       connected += 1;
       if (terms === undefined) stop.abort();
-      for (const term of terms ?? []) yield messageBytes(ObserveResponseSchema, { term });
+      for (const term of terms ?? []) yield encodeMessage(ObserveResponseSchema, { term });
     }
     const { calls } = nodes(world, '', '', away);
     const stream = () => ({ messages: leaders(), cancel: () => undefined });

@@ -14,14 +14,14 @@ import { backoffDelayMs, pause } from '@windlass/base';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
 import { attemptTimeoutMs, failureBackoff } from './session/limits.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Runtime } from './surroundings.ts';
 import { type CallFailure, type Transport, toCallFailure } from './transport.ts';
 
 export type NodeCalls = {
   readonly addresses: readonly string[];
   readonly scope: LockScope;
   readonly transport: Transport;
-  readonly surroundings: Surroundings;
+  readonly runtime: Runtime;
   readonly callDeadlineMs: number;
   /** Aborts when the client is closed. */
   readonly closing: AbortSignal;
@@ -39,15 +39,15 @@ export async function callNode<Method extends DescMethodUnary>(
   request: MessageInitShape<Method['input']>,
   isRepeatable = true,
 ): Promise<MessageShape<Method['output']>> {
-  const { callDeadlineMs, closing, surroundings, transport } = calls;
-  const bytes = messageBytes(method.input, request);
-  const endMs = surroundings.nowMs() + callDeadlineMs;
+  const { callDeadlineMs, closing, runtime, transport } = calls;
+  const bytes = encodeMessage(method.input, request);
+  const endMs = runtime.nowMs() + callDeadlineMs;
   // A node's own reason says more than a timeout: the last try may have only a millisecond left.
   let explained: CallFailure | null = null;
   for (let attempt = 1; ; attempt += 1) {
     if (closing.aborted) throw new LockError('Closed', 'the client is closed');
     const address = pickAddress(calls, attempt);
-    const remainingMs = endMs - surroundings.nowMs();
+    const remainingMs = endMs - runtime.nowMs();
     const timeoutMs = isRepeatable ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
     try {
       const response = await transport.call(
@@ -61,15 +61,15 @@ export async function callNode<Method extends DescMethodUnary>(
     } catch (error) {
       const failure = toCallFailure(error);
       if (closing.aborted) throw new LockError('Closed', 'the client is closed', error);
-      const delayMs = backoffDelayMs(attempt, failureBackoff, surroundings.random);
-      const isLate = surroundings.nowMs() + delayMs >= endMs;
-      const isUnsent = mayFitElsewhere(calls, failure, attempt);
+      const delayMs = backoffDelayMs(attempt, failureBackoff, runtime.random);
+      const isLate = runtime.nowMs() + delayMs >= endMs;
+      const isUnsent = mayBeTrustedElsewhere(calls, failure, attempt);
       const mayRepeat = isRepeatable || isUnsent || failure.code === 'NotLeader';
-      const isOver = !isTransient(failure) && !isUnsent;
-      if (isOver || !mayRepeat) throw lockErrorOfFailure(failure);
+      const isPermanent = !isTransient(failure) && !isUnsent;
+      if (isPermanent || !mayRepeat) throw failureToLockError(failure);
       if (failure.code === 'Unavailable') explained = failure;
-      if (isLate) throw lockErrorOfFailure(explained ?? failure);
-      await pause(delayMs, closing, surroundings.after);
+      if (isLate) throw failureToLockError(explained ?? failure);
+      await pause(delayMs, closing, runtime.after);
     }
   }
 }
@@ -86,11 +86,15 @@ export function isTransient({ code, status: grpcStatus }: CallFailure): boolean 
 }
 
 /** If a certificate isn't accepted, nothing was sent. Another node may have a valid one. */
-export function mayFitElsewhere({ addresses }: NodeCalls, { code }: CallFailure, attempt: number) {
+export function mayBeTrustedElsewhere(
+  { addresses }: NodeCalls,
+  { code }: CallFailure,
+  attempt: number,
+) {
   return code === 'Untrusted' && attempt < addresses.length;
 }
 
-export function lockErrorOfFailure({ cause, code, message }: CallFailure): LockError {
+export function failureToLockError({ cause, code, message }: CallFailure): LockError {
   return new LockError(code ?? 'Unavailable', message, cause);
 }
 
@@ -101,7 +105,7 @@ export function getMethodPath(method: {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-export function messageBytes<Schema extends DescMessage>(
+export function encodeMessage<Schema extends DescMessage>(
   schema: Schema,
   request: MessageInitShape<Schema>,
 ): Uint8Array {
@@ -112,6 +116,6 @@ export function messageBytes<Schema extends DescMessage>(
 export function pickAddress({ addresses, preferred }: NodeCalls, attempt: number): string {
   const first = preferred();
   // -1: the leader isn't in `addresses`, and is tried before them.
-  const place = first === '' ? 0 : addresses.indexOf(first);
-  return addresses[(place + attempt - 1) % addresses.length] ?? first;
+  const index = first === '' ? 0 : addresses.indexOf(first);
+  return addresses[(index + attempt - 1) % addresses.length] ?? first;
 }

@@ -8,7 +8,7 @@ import { LockFunctions } from './lock-functions.ts';
 import { LockSession } from './lock-session.ts';
 import {
   type AcquireOptions,
-  acquireRequest,
+  createAcquireRequest,
   exclusiveSpec,
   type LockClientOptions,
   type LockSpec,
@@ -33,7 +33,7 @@ import {
   watchLocks,
 } from './reads.ts';
 import { callDeadlineMsDefault } from './session/limits.ts';
-import { type Surroundings, systemSurroundings } from './surroundings.ts';
+import { type Runtime, systemRuntime } from './surroundings.ts';
 import { createTransport, type Transport } from './transport.ts';
 
 /** A lock that is held. `await using` releases it. */
@@ -108,14 +108,14 @@ const durationMsMax = 2 ** 31 - 1;
  * client is closed, even if connections break or the leader changes.
  */
 export function createLockClient(options: LockClientOptions): LockClient {
-  return assembleClient(options, createTransport(options), systemSurroundings);
+  return assembleClient(options, createTransport(options), systemRuntime);
 }
 
 /** The same with another network and clock, for tests. */
 export function assembleClient(
   options: LockClientOptions,
   transport: Transport,
-  surroundings: Surroundings,
+  runtime: Runtime,
 ): LockClient {
   const { addresses, callDeadlineMs = callDeadlineMsDefault } = options;
   // Node.js runs TypeScript without checking types, so the values can be anything.
@@ -142,14 +142,14 @@ export function assembleClient(
     isAwaited: async (key: string) => (await readLock(calls, key)).lock.waiterCount > 0,
     closeSession: (sessionId: number) => closeSession(calls, sessionId),
   };
-  const session = new LockSession(settings, transport, surroundings);
-  const functions = new LockFunctions(surroundings.after);
+  const session = new LockSession(settings, transport, runtime);
+  const functions = new LockFunctions(runtime.after);
   const closing = new AbortController();
   const calls: NodeCalls = {
     addresses,
     scope,
     transport,
-    surroundings,
+    runtime,
     callDeadlineMs,
     closing: closing.signal,
     preferred: () => session.address,
@@ -157,8 +157,8 @@ export function assembleClient(
 
   async function acquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<HeldLock> {
     const nested = functions.nested(key, spec, wait.waitMs === 0);
-    const nowMs = surroundings.nowMs();
-    return session.acquire(acquireRequest(key, nested, wait, callDeadlineMs, nowMs));
+    const nowMs = runtime.nowMs();
+    return session.acquire(createAcquireRequest(key, nested, wait, callDeadlineMs, nowMs));
   }
 
   async function tryAcquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<Lock | null> {

@@ -12,18 +12,18 @@ import { ScriptedWorld } from './testing/scripted.ts';
  */
 async function asked(servedMs: number, first: readonly Uint8Array[]): Promise<readonly string[]> {
   const world = new ScriptedWorld();
-  const { surroundings } = world;
+  const { runtime } = world;
   const stop = new AbortController();
   const addresses: string[] = [];
   async function* messages() {
     yield* first;
-    await new Promise<void>((resolve) => void surroundings.after(servedMs, resolve));
+    await new Promise<void>((resolve) => void runtime.after(servedMs, resolve));
     throw noLeader();
   }
   const calls: NodeCalls = {
     scope: LockScope.Regional,
     addresses: ['a:1', 'b:1', 'c:1'],
-    surroundings,
+    runtime,
     callDeadlineMs: 10_000,
     closing: new AbortController().signal,
     preferred: () => '',

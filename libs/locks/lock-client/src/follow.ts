@@ -4,9 +4,9 @@
  */
 import { backoffDelayMs, pause } from '@windlass/base';
 import {
+  failureToLockError,
   isTransient,
-  lockErrorOfFailure,
-  mayFitElsewhere,
+  mayBeTrustedElsewhere,
   type NodeCalls,
   pickAddress,
 } from './call-node.ts';
@@ -19,7 +19,7 @@ export type Followed = {
   /** The current request. After a break, it continues where the stream broke. */
   readonly request: () => Uint8Array;
   /** After this time without a message, the connection is dead. Infinity: silence is normal. */
-  readonly silenceMs: number;
+  readonly idleTimeoutMs: number;
   readonly signal: AbortSignal | undefined;
 };
 
@@ -30,54 +30,58 @@ export type Followed = {
  */
 export async function* follow(
   calls: NodeCalls,
-  { path, request, signal, silenceMs }: Followed,
+  { path, request, signal, idleTimeoutMs }: Followed,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { closing, surroundings, transport } = calls;
+  const { closing, runtime, transport } = calls;
   const over = signal === undefined ? closing : AbortSignal.any([closing, signal]);
   let attempt = 0;
   /** In a row. The next message resets them. */
   let failures = 0;
-  let servedMs = surroundings.nowMs();
+  let servedMs = runtime.nowMs();
   while (!over.aborted) {
     attempt += 1;
     const stream = transport.stream(pickAddress(calls, attempt), path, request());
     over.addEventListener('abort', stream.cancel, { once: true });
-    const silence = silenceAlarm(surroundings, silenceMs, stream.cancel);
+    const idleTimer = createIdleTimer(runtime, idleTimeoutMs, stream.cancel);
     let cause: unknown = null;
     try {
       for await (const message of stream.messages) {
-        silence.stop();
+        idleTimer.stop();
         failures = 0;
         yield message;
-        silence.start();
+        idleTimer.start();
       }
     } catch (error) {
       cause = error;
     } finally {
       // Also if the caller leaves its loop.
-      silence.stop();
+      idleTimer.stop();
       over.removeEventListener('abort', stream.cancel);
       stream.cancel();
     }
     const failure = toCallFailure(cause);
     // A long silence is no failure. A node that reports a missing leader is available, too.
-    if (failures === 0 || failure.code === 'Unavailable') servedMs = surroundings.nowMs();
+    if (failures === 0 || failure.code === 'Unavailable') servedMs = runtime.nowMs();
     failures += 1;
     if (over.aborted) break;
-    const isOver = !isTransient(failure) && !mayFitElsewhere(calls, failure, failures);
-    const isRejected = failure.code !== null && isOver;
-    if (isRejected && failure.code !== 'ResourceExhausted') throw lockErrorOfFailure(failure);
-    if (surroundings.nowMs() - servedMs > watchGiveUpMs) throw lockErrorOfFailure(failure);
-    const delayMs = backoffDelayMs(failures, failureBackoff, surroundings.random);
-    await pause(delayMs, over, surroundings.after);
+    const isPermanent = !isTransient(failure) && !mayBeTrustedElsewhere(calls, failure, failures);
+    const isRejected = failure.code !== null && isPermanent;
+    if (isRejected && failure.code !== 'ResourceExhausted') throw failureToLockError(failure);
+    if (runtime.nowMs() - servedMs > watchGiveUpMs) throw failureToLockError(failure);
+    const delayMs = backoffDelayMs(failures, failureBackoff, runtime.random);
+    await pause(delayMs, over, runtime.after);
   }
   if (closing.aborted) throw new LockError('Closed', 'the client is closed');
 }
 
-function silenceAlarm({ after }: NodeCalls['surroundings'], silenceMs: number, alarm: () => void) {
+function createIdleTimer(
+  { after }: NodeCalls['runtime'],
+  idleTimeoutMs: number,
+  alarm: () => void,
+) {
   let stop: (() => void) | null = null;
   const start = () => {
-    if (silenceMs !== Number.POSITIVE_INFINITY) stop = after(silenceMs, alarm);
+    if (idleTimeoutMs !== Number.POSITIVE_INFINITY) stop = after(idleTimeoutMs, alarm);
   };
   start();
   return {

@@ -11,7 +11,7 @@
  * wait here until it was released once. See reader-turns.ts.
  */
 
-export type LocalEntrant = {
+export type LocalWaiter = {
   readonly key: string;
   readonly isShared: boolean;
   /** Can enter while the key is in use. The session then holds the lock once more. */
@@ -22,7 +22,7 @@ export type LocalEntrant = {
   readonly admitted: () => void;
 };
 
-type Lane = {
+type KeyQueue = {
   users: number;
   /** Users that hold the lock. */
   holders: number;
@@ -30,20 +30,20 @@ type Lane = {
   /** Another client waits for the lock: new readers don't join the current ones. */
   isTurnOver: boolean;
   /** They join the current users as soon as one of these holds the lock. */
-  readonly joining: Set<LocalEntrant>;
-  readonly waiting: Set<LocalEntrant>;
+  readonly joining: Set<LocalWaiter>;
+  readonly waiting: Set<LocalWaiter>;
 };
 
 export class LocalQueue {
-  readonly #lanes = new Map<string, Lane>();
+  readonly #queues = new Map<string, KeyQueue>();
 
   /** true: it can use the key now. false: it waits until admitted() is called, or it withdraws. */
-  enter(entrant: LocalEntrant): boolean {
-    const { isReentrant, isShared, isTry, key } = entrant;
-    const lane = this.#lanes.get(key);
-    if (lane === undefined) {
-      const [joining, waiting] = [new Set<LocalEntrant>(), new Set<LocalEntrant>()];
-      this.#lanes.set(key, {
+  enter(waiter: LocalWaiter): boolean {
+    const { isReentrant, isShared, isTry, key } = waiter;
+    const queue = this.#queues.get(key);
+    if (queue === undefined) {
+      const [joining, waiting] = [new Set<LocalWaiter>(), new Set<LocalWaiter>()];
+      this.#queues.set(key, {
         users: 1,
         holders: 0,
         isShared,
@@ -53,115 +53,115 @@ export class LocalQueue {
       });
       return true;
     }
-    const sharesIt = isShared && admitsReaders(lane);
+    const sharesIt = isShared && admitsReaders(queue);
     if (!isReentrant && !sharesIt) {
-      lane.waiting.add(entrant);
+      queue.waiting.add(waiter);
       return false;
     }
-    if (lane.holders === 0 && !isTry) {
-      lane.joining.add(entrant);
+    if (queue.holders === 0 && !isTry) {
+      queue.joining.add(waiter);
       return false;
     }
-    lane.users += 1;
+    queue.users += 1;
     return true;
   }
 
   /** An admitted task got the lock. */
   granted(key: string): void {
-    const lane = this.#lanes.get(key);
-    if (lane === undefined) return;
-    lane.holders += 1;
-    this.#join(lane);
+    const queue = this.#queues.get(key);
+    if (queue === undefined) return;
+    queue.holders += 1;
+    this.#join(queue);
   }
 
   /** An admitted task lost the lock, or is about to release it. leave() follows. */
   released(key: string): void {
-    const lane = this.#lanes.get(key);
-    if (lane !== undefined) lane.holders -= 1;
+    const queue = this.#queues.get(key);
+    if (queue !== undefined) queue.holders -= 1;
   }
 
   /** An admitted task is done. */
   leave(key: string): void {
-    const lane = this.#lanes.get(key);
-    if (lane === undefined) return;
-    lane.users -= 1;
-    if (lane.users > 0) return;
-    const joining = [...lane.joining];
+    const queue = this.#queues.get(key);
+    if (queue === undefined) return;
+    queue.users -= 1;
+    if (queue.users > 0) return;
+    const joining = [...queue.joining];
     // A reader comes before a re-entrant writer, because other readers can join it.
     const reader = joining.find(({ isReentrant }) => !isReentrant);
-    const next = reader ?? joining[0] ?? lane.waiting.values().next().value;
-    if (next === undefined) this.#lanes.delete(key);
-    else this.#admit(lane, next);
+    const next = reader ?? joining[0] ?? queue.waiting.values().next().value;
+    if (next === undefined) this.#queues.delete(key);
+    else this.#admit(queue, next);
   }
 
   /** Stops waiting. Returns false if the task was already admitted, or never entered. */
-  withdraw(entrant: LocalEntrant): boolean {
-    const lane = this.#lanes.get(entrant.key);
-    if (lane === undefined) return false;
-    if (!lane.joining.delete(entrant) && !lane.waiting.delete(entrant)) return false;
-    this.#join(lane);
+  withdraw(waiter: LocalWaiter): boolean {
+    const queue = this.#queues.get(waiter.key);
+    if (queue === undefined) return false;
+    if (!queue.joining.delete(waiter) && !queue.waiting.delete(waiter)) return false;
+    this.#join(queue);
     return true;
   }
 
   /** Whether the key is in use. */
   isBusy(key: string): boolean {
-    return this.#lanes.has(key);
+    return this.#queues.has(key);
   }
 
   /** Whether the lock is held, and not about to be released. */
   isHeld(key: string): boolean {
-    return (this.#lanes.get(key)?.holders ?? 0) > 0;
+    return (this.#queues.get(key)?.holders ?? 0) > 0;
   }
 
   /** Whether a shared task would be admitted at once. */
   admitsShared(key: string): boolean {
-    const lane = this.#lanes.get(key);
-    return lane === undefined || admitsReaders(lane);
+    const queue = this.#queues.get(key);
+    return queue === undefined || admitsReaders(queue);
   }
 
   /** Whether the key is in use, and readers can share it. */
   isShared(key: string): boolean {
-    return this.#lanes.get(key)?.isShared === true;
+    return this.#queues.get(key)?.isShared === true;
   }
 
   isTurnOver(key: string): boolean {
-    return this.#lanes.get(key)?.isTurnOver === true;
+    return this.#queues.get(key)?.isTurnOver === true;
   }
 
   /** true: new readers wait until the current users are done. false: they join them again. */
   setTurnOver(key: string, isTurnOver: boolean): void {
-    const lane = this.#lanes.get(key);
-    if (lane === undefined) return;
-    lane.isTurnOver = isTurnOver;
-    this.#join(lane);
+    const queue = this.#queues.get(key);
+    if (queue === undefined) return;
+    queue.isTurnOver = isTurnOver;
+    this.#join(queue);
   }
 
-  #admit(lane: Lane, next: LocalEntrant): void {
-    lane.joining.delete(next);
-    lane.waiting.delete(next);
-    lane.users = 1;
-    lane.isShared = next.isShared;
-    lane.isTurnOver = false;
+  #admit(queue: KeyQueue, next: LocalWaiter): void {
+    queue.joining.delete(next);
+    queue.waiting.delete(next);
+    queue.users = 1;
+    queue.isShared = next.isShared;
+    queue.isTurnOver = false;
     next.admitted();
-    this.#join(lane);
+    this.#join(queue);
   }
 
   /** Readers join if no writer is ahead of them. If the lock is held, they are admitted. */
-  #join(lane: Lane): void {
-    for (const entrant of lane.isShared && !lane.isTurnOver ? lane.waiting : []) {
-      if (!entrant.isShared) break;
-      lane.waiting.delete(entrant);
-      lane.joining.add(entrant);
+  #join(queue: KeyQueue): void {
+    for (const waiter of queue.isShared && !queue.isTurnOver ? queue.waiting : []) {
+      if (!waiter.isShared) break;
+      queue.waiting.delete(waiter);
+      queue.joining.add(waiter);
     }
-    if (lane.holders === 0) return;
-    for (const entrant of lane.joining) {
-      lane.joining.delete(entrant);
-      lane.users += 1;
-      entrant.admitted();
+    if (queue.holders === 0) return;
+    for (const waiter of queue.joining) {
+      queue.joining.delete(waiter);
+      queue.users += 1;
+      waiter.admitted();
     }
   }
 }
 
-function admitsReaders({ isShared, isTurnOver, waiting }: Lane): boolean {
+function admitsReaders({ isShared, isTurnOver, waiting }: KeyQueue): boolean {
   return isShared && !isTurnOver && waiting.size === 0;
 }

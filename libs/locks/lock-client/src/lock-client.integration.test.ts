@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { assembleClient, createLockClient, type LockClient } from './client.ts';
 import type { LockClientOptions } from './options.ts';
 import type { WatchItem } from './reads.ts';
-import { type SessionTransport, systemSurroundings } from './surroundings.ts';
+import { type SessionTransport, systemRuntime } from './surroundings.ts';
 import { nodeClients } from './testing/node-clients.ts';
 import { createTransport } from './transport.ts';
 
@@ -241,7 +241,7 @@ describe('three nodes', () => {
       return transport.open({ ...route, address }, listener);
     };
     const options = { addresses: [reached.address] };
-    const client = assembleClient(options, { ...transport, open }, systemSurroundings);
+    const client = assembleClient(options, { ...transport, open }, systemRuntime);
     clients.push(client);
     const held = await client.acquire('carried');
     const beforeMs = performance.now() + held.remainingMs;

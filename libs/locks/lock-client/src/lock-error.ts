@@ -51,7 +51,7 @@ export function toLockError(code: LockCode, message: string, about: string): Loc
 }
 
 /** The cluster was restored or created again. Its answers aren't about the old session. */
-export function otherCluster(before: number, now: number): LockError {
+export function clusterReplacedError(before: number, now: number): LockError {
   const message = `cluster ${now} has taken the place of ${before}: all locks of ${before} are lost`;
   return new LockError('SessionExpired', message);
 }

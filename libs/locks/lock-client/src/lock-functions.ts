@@ -10,15 +10,15 @@ import type { HeldLock } from './held-lock.ts';
 import { LockError } from './lock-error.ts';
 import type { LockSpec } from './options.ts';
 import { functionStopMs } from './session/limits.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Runtime } from './surroundings.ts';
 
 export class LockFunctions {
-  readonly #after: Surroundings['after'];
+  readonly #after: Runtime['after'];
   readonly #running = new Map<HeldLock, Promise<unknown>>();
   /** The locks of the functions that the current code is part of. */
-  readonly #around = new AsyncLocalStorage<readonly HeldLock[]>();
+  readonly #enclosing = new AsyncLocalStorage<readonly HeldLock[]>();
 
-  constructor(after: Surroundings['after']) {
+  constructor(after: Runtime['after']) {
     this.#after = after;
   }
 
@@ -26,9 +26,9 @@ export class LockFunctions {
     // The client may have been closed since the grant.
     lock.signal.throwIfAborted();
     // Without those that are done, which a timer or a listener may still have around it.
-    const around = this.#aroundHere().filter((each) => this.#running.has(each));
+    const enclosing = this.#getEnclosing().filter((each) => this.#running.has(each));
     lock.isForFunction = true;
-    const running = this.#around.run([...around, lock], async () => run(lock));
+    const running = this.#enclosing.run([...enclosing, lock], async () => run(lock));
     this.#running.set(lock, running);
     try {
       return await running;
@@ -42,7 +42,7 @@ export class LockFunctions {
    * @throws LockError if the function would wait for itself
    */
   nested(key: string, spec: LockSpec, isTry: boolean): LockSpec {
-    const outer = this.#aroundHere().find((lock) => lock.key === key && lock.isHeld);
+    const outer = this.#getEnclosing().find((lock) => lock.key === key && lock.isHeld);
     if (outer === undefined || spec.isReentrant || spec.mode === LockMode.Semaphore) {
       return spec;
     }
@@ -61,8 +61,10 @@ export class LockFunctions {
 
   /** The running functions, except those that the caller is part of: it can't wait for itself. */
   others(): readonly Promise<unknown>[] {
-    const around = new Set(this.#aroundHere());
-    return [...this.#running].filter(([lock]) => !around.has(lock)).map(([, running]) => running);
+    const enclosing = new Set(this.#getEnclosing());
+    return [...this.#running]
+      .filter(([lock]) => !enclosing.has(lock))
+      .map(([, running]) => running);
   }
 
   /** Resolves when they have stopped, or after the time limit. */
@@ -70,7 +72,7 @@ export class LockFunctions {
     await raceDeadline(Promise.allSettled(functions), functionStopMs, () => null, this.#after);
   }
 
-  #aroundHere(): readonly HeldLock[] {
-    return this.#around.getStore() ?? [];
+  #getEnclosing(): readonly HeldLock[] {
+    return this.#enclosing.getStore() ?? [];
   }
 }

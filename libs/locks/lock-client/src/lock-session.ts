@@ -13,7 +13,7 @@ import { AddressPlan, type Route } from './session/address-plan.ts';
 import { operationsMax, timerGrainMs } from './session/limits.ts';
 import { SessionEngine } from './session/session-engine.ts';
 import type { SessionPort, SessionSettings } from './session/session-port.ts';
-import type { SessionStream, SessionTransport, Surroundings } from './surroundings.ts';
+import type { Runtime, SessionStream, SessionTransport } from './surroundings.ts';
 
 export type LockSessionOptions = SessionSettings & {
   readonly addresses: readonly string[];
@@ -24,7 +24,7 @@ export type LockSessionOptions = SessionSettings & {
 };
 
 export class LockSession {
-  readonly #surroundings: Surroundings;
+  readonly #runtime: Runtime;
   readonly #transport: SessionTransport;
   readonly #plan: AddressPlan;
   readonly #engine: SessionEngine;
@@ -42,27 +42,23 @@ export class LockSession {
   /** No new acquires. */
   #isStopping = false;
 
-  constructor(
-    options: LockSessionOptions,
-    transport: SessionTransport,
-    surroundings: Surroundings,
-  ) {
-    this.#surroundings = surroundings;
+  constructor(options: LockSessionOptions, transport: SessionTransport, runtime: Runtime) {
+    this.#runtime = runtime;
     this.#transport = transport;
     const { addresses } = options;
-    const start = Math.floor(surroundings.random.next() * addresses.length);
-    this.#plan = new AddressPlan(addresses, start, surroundings.random);
+    const start = Math.floor(runtime.random.next() * addresses.length);
+    this.#plan = new AddressPlan(addresses, start, runtime.random);
     this.#engine = new SessionEngine(this.#port(options), options, this.#plan);
     this.#readerTurns = new ReaderTurns({
       queue: this.#localQueue,
       isAwaited: options.isAwaited,
       mayNest: (key) => [...this.#holds].some((hold) => hold.key === key && !hold.isForFunction),
-      after: surroundings.after,
+      after: runtime.after,
     });
     this.#holdOwner = {
       release: (hold) => this.#release(hold),
       setMetadata: (hold, metadata) => this.#setMetadata(hold, metadata),
-      remainingMs: () => this.#engine.reliableUntilMs - surroundings.nowMs(),
+      remainingMs: () => this.#engine.reliableUntilMs - runtime.nowMs(),
     };
   }
 
@@ -118,7 +114,7 @@ export class LockSession {
   close(): Promise<void> {
     if (!this.#engine.isClosing) {
       this.#isStopping = true;
-      this.#engine.close(this.#surroundings.nowMs());
+      this.#engine.close(this.#runtime.nowMs());
       this.#cancelWaits(new LockError('Closed', 'the client is closed'));
       this.#arm();
     }
@@ -145,7 +141,7 @@ export class LockSession {
       held: () => this.#holds,
       revoked: (key: string, token: number, code: LockCode) => this.#revoked(key, token, code),
       lost: (error: LockError) => this.#lost(error),
-      leftBehind: (sessionId: number) => void closeSession(sessionId),
+      closeAbandoned: (sessionId: number) => void closeSession(sessionId),
       closed: () => {
         this.#timer?.stop();
         this.#timer = null;
@@ -156,7 +152,7 @@ export class LockSession {
 
   #connect(route: Route): void {
     this.#stream?.cancel();
-    const { nowMs } = this.#surroundings;
+    const { nowMs } = this.#runtime;
     this.#stream = this.#transport.open(route, {
       frame: (frame) => {
         this.#engine.frame(frame, nowMs());
@@ -270,9 +266,9 @@ export class LockSession {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#surroundings.endOfTurn(() => {
+    this.#runtime.endOfTurn(() => {
       this.#isScheduled = false;
-      this.#engine.flush(this.#surroundings.nowMs());
+      this.#engine.flush(this.#runtime.nowMs());
       this.#arm();
     });
   }
@@ -285,15 +281,15 @@ export class LockSession {
     this.#timer?.stop();
     this.#timer = null;
     if (dueMs === Number.POSITIVE_INFINITY) return;
-    const delayMs = Math.min(Math.max(0, dueMs - this.#surroundings.nowMs()), timerMsMax);
+    const delayMs = Math.min(Math.max(0, dueMs - this.#runtime.nowMs()), timerMsMax);
     const roundedMs = Math.ceil(delayMs / timerGrainMs) * timerGrainMs;
-    const stop = this.#surroundings.after(roundedMs, () => this.#tick(dueMs));
+    const stop = this.#runtime.after(roundedMs, () => this.#tick(dueMs));
     this.#timer = { dueMs, stop };
   }
 
   #tick(dueMs: number): void {
     this.#timer = null;
-    const nowMs = this.#surroundings.nowMs();
+    const nowMs = this.#runtime.nowMs();
     this.#engine.tick(nowMs, dueMs);
     if (nowMs >= this.#tasksDueMs) this.#giveUpTasks(nowMs);
     this.#arm();

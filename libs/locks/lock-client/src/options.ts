@@ -79,7 +79,7 @@ export const exclusiveSpec: LockSpec = {
 };
 
 /** @throws LockError Invalid, with the name of the field */
-export function acquireRequest(
+export function createAcquireRequest(
   key: string,
   spec: LockSpec,
   options: WaitOptions,

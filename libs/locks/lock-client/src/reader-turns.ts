@@ -6,7 +6,7 @@
  */
 import type { LocalQueue } from './local-queue.ts';
 import { nestedReaderTurns, readersTurnMs } from './session/limits.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Runtime } from './surroundings.ts';
 
 export type ReaderTurnsDeps = {
   readonly queue: LocalQueue;
@@ -14,7 +14,7 @@ export type ReaderTurnsDeps = {
   readonly isAwaited: (key: string) => Promise<boolean>;
   /** Whether a new reader may be part of a task that already has the lock. */
   readonly mayNest: (key: string) => boolean;
-  readonly after: Surroundings['after'];
+  readonly after: Runtime['after'];
 };
 
 export class ReaderTurns {

@@ -6,10 +6,10 @@ import {
   ObserveResponseSchema,
   WatchResponseSchema,
 } from '@windlass/proto/lock/v1';
-import { callNode, getMethodPath, messageBytes, type NodeCalls } from './call-node.ts';
+import { callNode, encodeMessage, getMethodPath, type NodeCalls } from './call-node.ts';
 import { follow } from './follow.ts';
 import { LockError } from './lock-error.ts';
-import { watchSilenceMs } from './session/limits.ts';
+import { watchIdleTimeoutMs } from './session/limits.ts';
 import { type LockEvent, type LockView, toLockEvent, toLockView } from './views.ts';
 
 const {
@@ -113,8 +113,8 @@ export async function* watchLocks(
   let index = options.afterIndex ?? (await currentIndex(calls));
   const messages = follow(calls, {
     path: getMethodPath(watch),
-    request: () => messageBytes(watch.input, { prefix, afterIndex: BigInt(index), scope }),
-    silenceMs: watchSilenceMs,
+    request: () => encodeMessage(watch.input, { prefix, afterIndex: BigInt(index), scope }),
+    idleTimeoutMs: watchIdleTimeoutMs,
     signal,
   });
   for await (const bytes of messages) {
@@ -140,10 +140,10 @@ export async function* observeLeader(
     path: getMethodPath(observe),
     request: () => {
       shownTerm = 0n;
-      return messageBytes(observe.input, { election, scope: calls.scope });
+      return encodeMessage(observe.input, { election, scope: calls.scope });
     },
     // A leader may stay for a year without a message. Keepalive pings detect dead connections.
-    silenceMs: Number.POSITIVE_INFINITY,
+    idleTimeoutMs: Number.POSITIVE_INFINITY,
     signal,
   });
   let last: ObserveResponse | null = null;

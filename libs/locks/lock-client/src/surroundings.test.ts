@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { clockWithSleep } from './surroundings.ts';
+import { createSuspendAwareClock } from './surroundings.ts';
 
 it('counts the time while the machine was suspended, and never goes back', () => {
   let [monotonicMs, wallMs] = [100, 1_000_000];
-  const nowMs = clockWithSleep({ monotonicMs: () => monotonicMs, nowMs: () => wallMs });
+  const nowMs = createSuspendAwareClock({ monotonicMs: () => monotonicMs, nowMs: () => wallMs });
   const pass = (ms: number, wall: number) => {
     monotonicMs += ms;
     wallMs += wall;

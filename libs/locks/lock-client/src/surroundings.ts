@@ -23,7 +23,7 @@ export type SessionTransport = {
   readonly open: (route: Route, listener: StreamListener) => SessionStream;
 };
 
-export type Surroundings = {
+export type Runtime = {
   /** Milliseconds of a monotonic clock. */
   readonly nowMs: () => number;
   readonly random: Pick<Random, 'next'>;
@@ -41,7 +41,7 @@ const sleepMsMin = 1_000;
  * monotonic clock during that time, but not the wall clock. If somebody sets the wall clock forward,
  * sessions end too early here, which is safe.
  */
-export function clockWithSleep({ monotonicMs, nowMs }: Clock): () => number {
+export function createSuspendAwareClock({ monotonicMs, nowMs }: Clock): () => number {
   let offsetMs = nowMs() - monotonicMs();
   let asleepMs = 0;
   return () => {
@@ -53,8 +53,8 @@ export function clockWithSleep({ monotonicMs, nowMs }: Clock): () => number {
   };
 }
 
-export const systemSurroundings: Surroundings = {
-  nowMs: clockWithSleep(systemClock),
+export const systemRuntime: Runtime = {
+  nowMs: createSuspendAwareClock(systemClock),
   random: systemRandom,
   after: startTimer,
   endOfTurn: (run) => {

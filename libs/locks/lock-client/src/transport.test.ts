@@ -7,10 +7,10 @@ import { createTransport, type Transport } from './transport.ts';
 
 const listener = { frame: () => undefined, ended: () => undefined };
 const sockets = new Set<net.Socket>();
-const [node, proxy] = [silentServer(), silentServer()];
+const [node, proxy] = [createUnresponsiveServer(), createUnresponsiveServer()];
 let transport: Transport;
 
-function silentServer(): net.Server {
+function createUnresponsiveServer(): net.Server {
   return net.createServer((socket) => {
     socket.on('error', () => undefined);
     sockets.add(socket);
@@ -18,7 +18,7 @@ function silentServer(): net.Server {
 }
 
 function routeTo(server: net.Server): Route {
-  return { address: getAddress(server), isCarried: false };
+  return { address: getAddress(server), isForwarded: false };
 }
 
 function getAddress(server: net.Server): string {

@@ -22,7 +22,7 @@ import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
 import { type LockErrorCode, toErrorCode } from './lock-error.ts';
-import { addressesKeptMax } from './session/limits.ts';
+import { cachedConnectionsMax } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
 import type { SessionStream, SessionTransport, StreamListener } from './surroundings.ts';
 
@@ -100,7 +100,7 @@ const channelOptions = {
  * there: Node.js 22 and 24 print a warning, and 26 doesn't connect. So we send a name that no
  * server has, and check the certificate against the IP address.
  */
-const serverNameOfIps = 'ip-address.invalid';
+const serverNameForIps = 'ip-address.invalid';
 
 /** What grpc-js sets itself for a proxy in the environment. */
 function getTunnelOptions({ username, password }: URL, address: string) {
@@ -123,7 +123,7 @@ export function createTransport(options: TransportOptions): Transport {
     const known = clients.get(address);
     if (known !== undefined) return known;
     // Pods get new addresses when they are replaced, so old connections are useless.
-    if (clients.size >= addressesKeptMax) {
+    if (clients.size >= cachedConnectionsMax) {
       for (const client of clients.values()) client.close();
       clients.clear();
     }
@@ -136,7 +136,7 @@ export function createTransport(options: TransportOptions): Transport {
     const client = new Client(target, ip === null ? credentials : credentialsForIp(tls, ip), {
       ...channelOptions,
       ...(proxy === null ? {} : getTunnelOptions(proxy, address)),
-      ...(ip === null ? {} : { 'grpc.ssl_target_name_override': serverNameOfIps }),
+      ...(ip === null ? {} : { 'grpc.ssl_target_name_override': serverNameForIps }),
       'grpc.use_local_subchannel_pool': isOwn ? 1 : 0,
     });
     clients.set(address, client);
@@ -160,10 +160,10 @@ export function createTransport(options: TransportOptions): Transport {
   }
 
   return {
-    open: ({ address, isCarried }, listener) => {
+    open: ({ address, isForwarded }, listener) => {
       const client = getClient(address);
       const headers = metadata();
-      if (isCarried) headers.set('windlass-redirect', 'no');
+      if (isForwarded) headers.set('windlass-redirect', 'no');
       const stream = openSession(client, headers, listener);
       const giveUpConnection = () => {
         stream.cancel();

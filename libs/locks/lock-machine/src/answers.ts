@@ -11,7 +11,7 @@ import { ensureDetails, noResults, type Session, type StoredResult, Waiter } fro
 const countedMax = 100;
 
 /** True if an operation with this sequence can be retried. */
-export function isRepeatable(sequence: number): boolean {
+export function isRetryable(sequence: number): boolean {
   return sequence > 0 && sequence < anonymousSequenceMin;
 }
 
@@ -23,13 +23,13 @@ export function findStoredResult(session: Session, sequence: number): StoredResu
 /** Stores an answer. If a waiter has this sequence, the answer replaces it. */
 export function storeResult(session: Session, stored: StoredResult): void {
   const { sequence } = stored;
-  if (!isRepeatable(sequence) || sequence <= session.acknowledged) return;
+  if (!isRetryable(sequence) || sequence <= session.acknowledged) return;
   const { results } = session;
-  const place = findResultIndex(results, sequence);
+  const index = findResultIndex(results, sequence);
   if (results.length === 0) session.results = [stored];
-  else if (results[place]?.sequence === sequence) results[place] = stored;
-  else if (place === results.length) results.push(stored);
-  else results.splice(place, 0, stored);
+  else if (results[index]?.sequence === sequence) results[index] = stored;
+  else if (index === results.length) results.push(stored);
+  else results.splice(index, 0, stored);
   if (sequence > session.lastSequence) session.lastSequence = sequence;
 }
 
@@ -46,7 +46,7 @@ export function discardResults(session: Session, acknowledged: number): void {
 
 /** The waiting acquire with this sequence, even if it has been acknowledged. */
 export function findWaiter(session: Session, sequence: number): Waiter | null {
-  if (sequence > session.acknowledged && isRepeatable(sequence)) {
+  if (sequence > session.acknowledged && isRetryable(sequence)) {
     const stored = findStoredResult(session, sequence);
     return stored instanceof Waiter ? stored : null;
   }
@@ -77,7 +77,7 @@ export function plainResult(sequence: number, code: LockCode, message = ''): Ope
   };
 }
 
-export function exhausted(sequence: number, limit: string): OperationResult {
+export function exhaustedResult(sequence: number, limit: string): OperationResult {
   return plainResult(sequence, LockCode.ResourceExhausted, limit);
 }
 

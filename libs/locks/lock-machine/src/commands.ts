@@ -79,7 +79,7 @@ function expireSession(
   command: CommandOfKind<'expire-session'>,
   output: Output,
 ): void {
-  const session = judged(state, term, command);
+  const session = findSessionUnlessStale(state, term, command);
   if (session !== null) endSession(state, session, true, output);
   else output.outcomes.push({ kind: 'expiry-stale', sessionId: command.sessionId });
 }
@@ -89,7 +89,7 @@ function setSilent(
   term: number,
   command: CommandOfKind<'session-silent'>,
 ): CommandOutcome {
-  const session = judged(state, term, command);
+  const session = findSessionUnlessStale(state, term, command);
   if (session === null) return done;
   const { sessionId, remainingMs } = command;
   state.setRemaining(session, remainingMs);
@@ -114,7 +114,7 @@ function endWait(state: State, command: CommandOfKind<'end-wait'>, output: Outpu
  * Returns the session that the leader found silent. Returns null if the leader's decision is stale:
  * the session has been active since, or another leader has taken over. Only the log decides this.
  */
-function judged(
+function findSessionUnlessStale(
   state: State,
   term: number,
   command: CommandOfKind<'expire-session' | 'session-silent'>,

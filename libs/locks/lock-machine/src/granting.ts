@@ -4,7 +4,7 @@
  * token (State.addHold).
  */
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
-import { exhausted, findWaiter, isRepeatable, plainResult, queuedResult } from './answers.ts';
+import { exhaustedResult, findWaiter, isRetryable, plainResult, queuedResult } from './answers.ts';
 import { countUnits, holdCountMax } from './limits.ts';
 import { findHold } from './lists.ts';
 import type { Output } from './output.ts';
@@ -36,8 +36,8 @@ export function acquire(
   const hasRoom = state.hasRoomFor(countUnits(key, metadata));
   if (found === undefined) {
     const isFullOfLocks = !state.features.countsMemory && state.locks.size >= state.limits.locksMax;
-    if (!hasRoom || isFullOfLocks) return exhausted(sequence, 'locksMax');
-    if (isFull(state, session)) return exhausted(sequence, 'holdsPerSessionMax');
+    if (!hasRoom || isFullOfLocks) return exhaustedResult(sequence, 'locksMax');
+    if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
     return grant(state, state.createLock(key, mode), session, request, output);
   }
   const own = findHold(found, session);
@@ -48,8 +48,8 @@ export function acquire(
   if (admission === 'limit-mismatch') return plainResult(sequence, LockCode.LimitMismatch);
   const isNext = admission === 'grant' && findFirstWaiter(found) === null;
   if (!isNext && request.waitMs === 0) return plainResult(sequence, LockCode.Held);
-  if (isFull(state, session)) return exhausted(sequence, 'holdsPerSessionMax');
-  if (!hasRoom) return exhausted(sequence, 'locksMax');
+  if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
+  if (!hasRoom) return exhaustedResult(sequence, 'locksMax');
   if (isNext) return grant(state, found, session, request, output);
   return enqueue(state, found, session, request);
 }
@@ -117,7 +117,7 @@ function grant(
 }
 
 function reenter(state: State, hold: Hold, sequence: number): OperationResult {
-  if (hold.holdCount >= holdCountMax) return exhausted(sequence, 'holdCountMax');
+  if (hold.holdCount >= holdCountMax) return exhaustedResult(sequence, 'holdCountMax');
   state.setHoldCount(hold, hold.holdCount + 1);
   return grantResult(hold, sequence);
 }
@@ -137,14 +137,15 @@ function enqueue(
       'sequence: is required for an acquire that waits',
     );
   }
-  if (!isRepeatable(sequence) && findWaiter(session, sequence) !== null) {
+  if (!isRetryable(sequence) && findWaiter(session, sequence) !== null) {
     return plainResult(
       sequence,
       LockCode.Invalid,
       'sequence: another waiting acquire has the same one',
     );
   }
-  if (waiters >= state.limits.waitersPerLockMax) return exhausted(sequence, 'waitersPerLockMax');
+  if (waiters >= state.limits.waitersPerLockMax)
+    return exhaustedResult(sequence, 'waitersPerLockMax');
   state.addWaiter(lock, session, request);
   return queuedResult(sequence, waiters + 1);
 }

@@ -172,8 +172,8 @@ describe('invariant 8: the order of the queue is the order of the log', () => {
     // These leave while the snapshot is written, so the snapshot writes them early.
     const leaving = [...gone].reverse();
     const pieces = snapshotPieces(driver.machine, 30, () => leave(driver, leaving.pop()));
-    const restored = new MachineDriver(restoreFrom(pieces));
-    expect(grantOrder(restored, first.token)).toEqual(waiting);
+    const restoreMachine = new MachineDriver(restoreFrom(pieces));
+    expect(grantOrder(restoreMachine, first.token)).toEqual(waiting);
     while (leaving.length > 0) leave(driver, leaving.pop());
     const left = waiting.filter((session) => !gone.has(session));
     expect(grantOrder(driver, first.token)).toEqual(left);

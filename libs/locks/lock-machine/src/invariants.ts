@@ -1,6 +1,6 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
-import { findStoredResult, isRepeatable } from './answers.ts';
+import { findStoredResult, isRetryable } from './answers.ts';
 import { countUnits } from './limits.ts';
 import {
   countHolders,
@@ -14,7 +14,7 @@ import {
 import type { State } from './state.ts';
 
 /** Returns one sentence for each problem, sorted. */
-export function brokenInvariants(state: State): readonly string[] {
+export function findViolations(state: State): readonly string[] {
   const broken: string[] = [];
   const tokens = new Set<number>();
   let holds = 0;
@@ -28,10 +28,10 @@ export function brokenInvariants(state: State): readonly string[] {
   let sessionWaits = 0;
   let units = 0;
   for (const session of state.sessions.values()) {
-    sessionHolds += checkHoldsOfSession(session, broken);
-    sessionWaits += checkWaitsOfSession(session, broken);
+    sessionHolds += checkSessionHolds(session, broken);
+    sessionWaits += checkSessionWaits(session, broken);
     checkStoredResults(session, broken);
-    units += unitsOfSession(session);
+    units += countSessionUnits(session);
     if (state.sessions.get(session.id) !== session) {
       broken.push(`session ${session.id}: is not found by its id`);
     }
@@ -42,7 +42,7 @@ export function brokenInvariants(state: State): readonly string[] {
   return broken.sort();
 }
 
-function unitsOfSession({ newestHold, newestWaiter }: Session): number {
+function countSessionUnits({ newestHold, newestWaiter }: Session): number {
   let units = 0;
   for (let hold = newestHold; hold !== null; hold = hold.olderOfSession) {
     units += countUnits(hold.lock.key, hold.metadata);
@@ -107,7 +107,7 @@ function checkQueue(state: State, lock: Lock, broken: string[]): number {
   return count;
 }
 
-function checkHoldsOfSession(session: Session, broken: string[]): number {
+function checkSessionHolds(session: Session, broken: string[]): number {
   let count = 0;
   for (let hold = session.newestHold; hold !== null; hold = hold.olderOfSession) {
     if (hold.session !== session) broken.push(`session ${session.id}: has another's hold`);
@@ -117,13 +117,13 @@ function checkHoldsOfSession(session: Session, broken: string[]): number {
   return count;
 }
 
-function checkWaitsOfSession(session: Session, broken: string[]): number {
+function checkSessionWaits(session: Session, broken: string[]): number {
   let count = 0;
   let waiter = session.newestWaiter;
   for (; waiter !== null; waiter = waiter.olderOfSession) {
     const { sequence } = waiter;
     if (waiter.session !== session) broken.push(`session ${session.id}: has another's wait`);
-    const isKept = isRepeatable(sequence) && sequence > session.acknowledged;
+    const isKept = isRetryable(sequence) && sequence > session.acknowledged;
     if (isKept && findStoredResult(session, sequence) !== waiter) {
       broken.push(`session ${session.id}: the wait ${sequence} can't be repeated`);
     }

@@ -5,19 +5,19 @@
  */
 import type { Hold, Lock, Session, Waiter } from './records.ts';
 
-export function holdsOfLock(lock: Lock): Hold[] {
+export function listLockHolds(lock: Lock): Hold[] {
   const holds: Hold[] = [];
   for (let hold = lock.newestHold; hold !== null; hold = hold.olderOfLock) holds.push(hold);
   return byToken(holds.reverse());
 }
 
-export function holdsOfSession(session: Session): Hold[] {
+export function listSessionHolds(session: Session): Hold[] {
   const holds: Hold[] = [];
   for (let hold = session.newestHold; hold !== null; hold = hold.olderOfSession) holds.push(hold);
   return byToken(holds.reverse());
 }
 
-export function waitersOfSession(session: Session): Waiter[] {
+export function listSessionWaiters(session: Session): Waiter[] {
   const waiters: Waiter[] = [];
   let waiter = session.newestWaiter;
   for (; waiter !== null; waiter = waiter.olderOfSession) waiters.push(waiter);
@@ -41,9 +41,9 @@ export function findHold(lock: Lock, session: Session): Hold | null {
 }
 
 /** The session's hold on this lock with this token. */
-export function holdWithToken(lock: Lock, session: Session, token: number): Hold | null {
+export function findHoldByToken(lock: Lock, session: Session, token: number): Hold | null {
   if (lock.details !== null && lock.details.holderCount > session.holdCount) {
-    const hold = holdOfSession(session, token);
+    const hold = findSessionHold(session, token);
     return hold !== null && hold.lock === lock ? hold : null;
   }
   let hold = lock.newestHold;
@@ -51,7 +51,7 @@ export function holdWithToken(lock: Lock, session: Session, token: number): Hold
   return hold !== null && hold.session === session ? hold : null;
 }
 
-export function holdOfSession(session: Session, token: number): Hold | null {
+export function findSessionHold(session: Session, token: number): Hold | null {
   let hold = session.newestHold;
   while (hold !== null && hold.token !== token) hold = hold.olderOfSession;
   return hold;

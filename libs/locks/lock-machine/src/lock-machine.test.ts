@@ -53,9 +53,9 @@ describe('a snapshot', () => {
     });
     expect(pieces.length).toBeGreaterThan(50);
     expect(driver.machine.appliedIndex).toBeGreaterThan(twin.machine.appliedIndex + 500);
-    const restored = restoreFrom(pieces);
-    expect(stateText(restored)).toBe(stateText(twin.machine));
-    expect(restored.checkInvariants()).toEqual([]);
+    const restoreMachine = restoreFrom(pieces);
+    expect(stateText(restoreMachine)).toBe(stateText(twin.machine));
+    expect(restoreMachine.checkInvariants()).toEqual([]);
     expect(driver.machine.checkInvariants()).toEqual([]);
   });
 
@@ -220,8 +220,8 @@ describe('versions (invariant 11)', () => {
       for (const each of [required(piece, 'the piece'), ...pieces]) restore.push(each);
       return restore.finish();
     };
-    const restored = restoreBy(newer);
-    expect(restored.ok && restored.value.counts().version).toBe(4);
+    const restoreMachine = restoreBy(newer);
+    expect(restoreMachine.ok && restoreMachine.value.counts().version).toBe(4);
     expect(restoreBy(versionTable)).toEqual(fail(new UnknownVersionError(4, versionTable)));
   });
 });

@@ -8,8 +8,8 @@ import { assert, fail, ok, type Result } from '@windlass/base';
 import type { Command } from '@windlass/lock-wire';
 import { findWaiter } from './answers.ts';
 import { applyCommand } from './commands.ts';
-import { brokenInvariants } from './invariants.ts';
-import { holdWithToken, waitersOfSession } from './lists.ts';
+import { findViolations } from './invariants.ts';
+import { findHoldByToken, listSessionWaiters } from './lists.ts';
 import { Output } from './output.ts';
 import { noResults } from './records.ts';
 import { type RestoreError, SnapshotReader } from './restore.ts';
@@ -26,7 +26,7 @@ import type {
   SessionView,
 } from './types.ts';
 import { type VersionTable, versionTable } from './versions.ts';
-import { lockView, sessionView } from './views.ts';
+import { toLockView, toSessionView } from './views.ts';
 
 export class LockMachine {
   #state: State;
@@ -76,18 +76,18 @@ export class LockMachine {
 
   session(sessionId: number): SessionView | null {
     const session = this.#state.sessions.get(sessionId);
-    return session === undefined ? null : sessionView(session);
+    return session === undefined ? null : toSessionView(session);
   }
 
   /** In no defined order. Don't apply entries while you read them. */
   *sessions(): Generator<SessionView> {
-    for (const session of this.#state.sessions.values()) yield sessionView(session);
+    for (const session of this.#state.sessions.values()) yield toSessionView(session);
   }
 
   /** Null if the lock is free. Contains at most shownPerLockMax holders and as many waiters. */
   get(key: string): LockView | null {
     const lock = this.#state.locks.get(key);
-    return lock === undefined ? null : lockView(lock);
+    return lock === undefined ? null : toLockView(lock);
   }
 
   validate(
@@ -105,7 +105,7 @@ export class LockMachine {
     const session = this.#state.sessions.get(sessionId);
     const lock = this.#state.locks.get(key);
     if (session === undefined || lock === undefined) return false;
-    return holdWithToken(lock, session, token) !== null;
+    return findHoldByToken(lock, session, token) !== null;
   }
 
   /** True while the session's acquire is in a queue. */
@@ -117,11 +117,11 @@ export class LockMachine {
   /** Sequences of the session's acquires that are in queues. */
   listWaits(sessionId: number): readonly number[] {
     const session = this.#state.sessions.get(sessionId);
-    return session === undefined ? [] : waitersOfSession(session).map(({ sequence }) => sequence);
+    return session === undefined ? [] : listSessionWaiters(session).map(({ sequence }) => sequence);
   }
 
   /** Answers up to this sequence can be deleted if the newest `retainedCount` must stay; 0: none. */
-  forgettable(sessionId: number, retainedCount: number): number {
+  getDiscardableSequence(sessionId: number, retainedCount: number): number {
     const results = this.#state.sessions.get(sessionId)?.results ?? noResults;
     return results[results.length - retainedCount - 1]?.sequence ?? 0;
   }
@@ -155,7 +155,7 @@ export class LockMachine {
 
   /** Returns what is wrong with the state: must be empty. Only for tests: it reads everything. */
   checkInvariants(): readonly string[] {
-    return brokenInvariants(this.#state);
+    return findViolations(this.#state);
   }
 }
 

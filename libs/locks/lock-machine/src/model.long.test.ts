@@ -63,9 +63,9 @@ function run(seed: number, seen: Map<string, number>): void {
     if (copy === null && random.chance(0.1)) {
       copy = { snapshot: machine.snapshot(), pieces: [], entries: [] };
     } else if (copy !== null) {
-      const restored = stepCopy(copy, machine, random, seen);
-      if (restored !== null) copy = null;
-      machine = restored ?? machine;
+      const restoreMachine = stepCopy(copy, machine, random, seen);
+      if (restoreMachine !== null) copy = null;
+      machine = restoreMachine ?? machine;
     }
   }
 }
@@ -83,14 +83,14 @@ function stepCopy(
       copy.pieces.push(piece);
       continue;
     }
-    const restored = restoredFrom(copy.pieces, random);
-    expect(restored.appliedIndex).toBe(copy.snapshot.index);
-    expect(restored.checkInvariants()).toEqual([]);
-    for (const { position, commands } of copy.entries) restored.apply(position, commands);
-    expect(stateText(restored)).toBe(stateText(machine));
+    const restoreMachine = restoredFrom(copy.pieces, random);
+    expect(restoreMachine.appliedIndex).toBe(copy.snapshot.index);
+    expect(restoreMachine.checkInvariants()).toEqual([]);
+    for (const { position, commands } of copy.entries) restoreMachine.apply(position, commands);
+    expect(stateText(restoreMachine)).toBe(stateText(machine));
     if (copy.entries.length > 1) add(seen, 'restored with entries in between');
     copy.snapshot.close();
-    return restored;
+    return restoreMachine;
   }
   return null;
 }
@@ -104,9 +104,9 @@ function restoredFrom(pieces: readonly Uint8Array[], random: Random): LockMachin
     restore.push(Uint8Array.from(bytes.slice(start, end)));
     start = end;
   }
-  const restored = restore.finish();
-  if (!restored.ok) throw new Error(JSON.stringify(restored.error));
-  return restored.value;
+  const restoreMachine = restore.finish();
+  if (!restoreMachine.ok) throw new Error(JSON.stringify(restoreMachine.error));
+  return restoreMachine.value;
 }
 
 function mergedOutputs(outputs: readonly ApplyOutput[]): ApplyOutput {

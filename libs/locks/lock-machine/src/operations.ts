@@ -8,17 +8,17 @@ import {
   type OperationResult,
 } from '@windlass/lock-wire';
 import {
-  exhausted,
+  exhaustedResult,
   findStoredResult,
   findWaiter,
   getQueuePosition,
-  isRepeatable,
+  isRetryable,
   plainResult,
   queuedResult,
 } from './answers.ts';
 import { type AcquireRequest, acquire, grantResult, grantToWaiters } from './granting.ts';
 import { countUnits } from './limits.ts';
-import { holdOfSession, holdWithToken } from './lists.ts';
+import { findHoldByToken, findSessionHold } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { type Hold, type Session, Waiter } from './records.ts';
 import { endSession } from './session-end.ts';
@@ -51,17 +51,19 @@ function findRetryResult(
   operation: Operation,
 ): OperationResult | null {
   const { sequence } = operation;
-  if (!isRepeatable(sequence)) return null;
+  if (!isRetryable(sequence)) return null;
   if (sequence <= session.acknowledged) return getAcknowledgedResult(state, session, operation);
   const stored = sequence > session.lastSequence ? null : findStoredResult(session, sequence);
   if (stored instanceof Waiter) {
     const isSame = operation.kind === OperationKind.Acquire && stored.lock.key === operation.key;
-    return isSame ? queuedResult(sequence, getQueuePosition(stored)) : reused(sequence);
+    return isSame
+      ? queuedResult(sequence, getQueuePosition(stored))
+      : reusedSequenceResult(sequence);
   }
   if (stored !== null) return replayResult(session, operation, stored);
   const isFull = session.results.length >= state.limits.unacknowledgedPerSessionMax;
   if (!isFull || operation.kind === OperationKind.Close) return null;
-  return exhausted(sequence, 'unacknowledgedPerSessionMax');
+  return exhaustedResult(sequence, 'unacknowledgedPerSessionMax');
 }
 
 /**
@@ -74,14 +76,14 @@ function replayResult(
   stored: OperationResult,
 ): OperationResult {
   if (stored.code !== LockCode.Ok) return stored;
-  if ((kind === OperationKind.Acquire) !== stored.token > 0) return reused(sequence);
+  if ((kind === OperationKind.Acquire) !== stored.token > 0) return reusedSequenceResult(sequence);
   if (stored.token === 0) return stored;
-  const hold = holdOfSession(session, stored.token);
+  const hold = findSessionHold(session, stored.token);
   if (hold === null) return plainResult(sequence, LockCode.NotHeld);
-  return hold.lock.key === key ? stored : reused(sequence);
+  return hold.lock.key === key ? stored : reusedSequenceResult(sequence);
 }
 
-function reused(sequence: number): OperationResult {
+function reusedSequenceResult(sequence: number): OperationResult {
   return plainResult(sequence, LockCode.Invalid, 'sequence: was used for another operation');
 }
 
@@ -99,7 +101,7 @@ function getAcknowledgedResult(
   if (operation.kind === OperationKind.Acquire) {
     const waiter = findWaiter(session, sequence);
     if (waiter !== null) return queuedResult(sequence, getQueuePosition(waiter));
-    const hold = holdOfSequence(session, sequence);
+    const hold = findHoldBySequence(session, sequence);
     if (hold !== null && hold.lock.key === operation.key) return grantResult(hold, sequence);
   }
   return plainResult(sequence, LockCode.SequenceForgotten);
@@ -159,7 +161,7 @@ function performRelease(
   output: Output,
 ): void {
   const lock = state.locks.get(operation.key);
-  const hold = lock === undefined ? null : holdWithToken(lock, session, operation.token);
+  const hold = lock === undefined ? null : findHoldByToken(lock, session, operation.token);
   if (hold === null) {
     stored(state, session, plainResult(operation.sequence, LockCode.NotHeld), output);
   } else releaseOnce(state, hold, operation.sequence, output);
@@ -203,12 +205,12 @@ function performCancel(
 function grantedHold(session: Session, acquireSequence: number): Hold | null {
   if (acquireSequence === 0) return null;
   const first = findStoredResult(session, acquireSequence);
-  if (first === null) return holdOfSequence(session, acquireSequence);
+  if (first === null) return findHoldBySequence(session, acquireSequence);
   if (first instanceof Waiter || first.token === 0) return null;
-  return holdOfSession(session, first.token);
+  return findSessionHold(session, first.token);
 }
 
-function holdOfSequence(session: Session, sequence: number): Hold | null {
+function findHoldBySequence(session: Session, sequence: number): Hold | null {
   let hold = session.newestHold;
   while (hold !== null && hold.sequence !== sequence) hold = hold.olderOfSession;
   return hold;
@@ -221,14 +223,14 @@ function performSetMetadata(
   output: Output,
 ): void {
   const lock = state.locks.get(key);
-  const hold = lock === undefined ? null : holdWithToken(lock, session, token);
+  const hold = lock === undefined ? null : findHoldByToken(lock, session, token);
   if (hold === null) {
     stored(state, session, plainResult(sequence, LockCode.NotHeld), output);
     return;
   }
   const grown = countUnits(key, metadata) - countUnits(key, hold.metadata);
   if (grown > 0 && !state.hasRoomFor(grown)) {
-    stored(state, session, exhausted(sequence, 'locksMax'), output);
+    stored(state, session, exhaustedResult(sequence, 'locksMax'), output);
     return;
   }
   state.setMetadata(hold, metadata);

@@ -12,7 +12,7 @@ import { assert, required } from '@windlass/base';
 import { findFirstWaiter, type Lock } from './records.ts';
 import type { State } from './state.ts';
 import type { LockView } from './types.ts';
-import { lockView } from './views.ts';
+import { toLockView } from './views.ts';
 
 export class LockScan {
   readonly #state: State;
@@ -56,7 +56,7 @@ export class LockScan {
     while (left > 0 && this.#next < keys.length) {
       const lock = this.#state.locks.get(required(keys[this.#next], 'the key'));
       this.#next += 1;
-      left -= lock !== undefined && this.#matches(lock) ? this.#show(lock) : 1;
+      left -= lock !== undefined && this.#matches(lock) ? this.#addToPage(lock) : 1;
     }
     return this.#next === keys.length ? this.#views : null;
   }
@@ -93,8 +93,8 @@ export class LockScan {
     return !this.#isWaitedOnly || findFirstWaiter(lock) !== null;
   }
 
-  #show(lock: Lock): number {
-    const view = lockView(lock);
+  #addToPage(lock: Lock): number {
+    const view = toLockView(lock);
     this.#views.push(view);
     return 1 + view.holderCount + view.waiters.length;
   }

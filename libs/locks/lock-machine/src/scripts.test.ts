@@ -25,7 +25,7 @@ await runScripts(new URL('./testdata/', import.meta.url), () => {
     const commands = directive.input.split('\n').map(readCommand);
     const output = machine.apply(position, commands);
     const broken = machine.checkInvariants();
-    machine = restored(machine);
+    machine = restoreMachine(machine);
     return [...printOutput(output), ...broken].join('\n');
   };
 });
@@ -46,7 +46,7 @@ function show(machine: LockMachine, names: readonly string[]): string {
   return lines.join('\n');
 }
 
-function restored(machine: LockMachine): LockMachine {
+function restoreMachine(machine: LockMachine): LockMachine {
   const snapshot = machine.snapshot();
   const restore = LockMachine.restore();
   for (let piece = snapshot.next(64); piece !== null; piece = snapshot.next(64)) {

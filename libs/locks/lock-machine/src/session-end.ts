@@ -2,7 +2,7 @@
 import { LockCode } from '@windlass/lock-wire';
 import { findWaiter, plainResult } from './answers.ts';
 import { grantToWaiters } from './granting.ts';
-import { holdsOfLock, holdsOfSession, waitersOfSession } from './lists.ts';
+import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import type { State } from './state.ts';
@@ -11,14 +11,14 @@ import { LockEventKind } from './types.ts';
 /** Ends a session, with all its holds and waits. */
 export function endSession(state: State, session: Session, expired: boolean, output: Output): void {
   const locks: Lock[] = [];
-  for (const hold of holdsOfSession(session)) {
+  for (const hold of listSessionHolds(session)) {
     state.removeHold(hold);
     output.addEvent(LockEventKind.Expired, hold, noMetadata);
     locks.push(hold.lock);
   }
   // A deliberate bug for the simulation: the ended session stays in queues, and can get locks.
   if (state.bugs.grantToExpired !== true) {
-    for (const waiter of waitersOfSession(session)) {
+    for (const waiter of listSessionWaiters(session)) {
       state.removeWaiter(waiter);
       locks.push(waiter.lock);
     }
@@ -36,7 +36,8 @@ export function endWaits(
   code: LockCode,
   output: Output,
 ): void {
-  const waiters = sequence === 0 ? waitersOfSession(session) : oneWaiter(session, sequence);
+  const waiters =
+    sequence === 0 ? listSessionWaiters(session) : listMatchingWaiter(session, sequence);
   for (const waiter of waiters) {
     const message = code === LockCode.WaitTimeout ? timeoutReason(state, waiter) : '';
     const result = plainResult(waiter.sequence, code, message);
@@ -52,7 +53,7 @@ export function endWaits(
 export function forceRelease(state: State, key: string, token: number, output: Output): number {
   const lock = state.locks.get(key);
   if (lock === undefined) return 0;
-  const holds = holdsOfLock(lock).filter((hold) => token === 0 || hold.token === token);
+  const holds = listLockHolds(lock).filter((hold) => token === 0 || hold.token === token);
   for (const hold of holds) revokeHold(state, hold, output);
   if (holds.length > 0) grantToWaiters(state, lock, output);
   return holds.length;
@@ -77,7 +78,7 @@ function timeoutReason(state: State, { limit, lock }: Waiter): string {
   return `not granted in time: others use the semaphore with limit ${other}, not ${limit}`;
 }
 
-function oneWaiter(session: Session, sequence: number): readonly Waiter[] {
+function listMatchingWaiter(session: Session, sequence: number): readonly Waiter[] {
   const waiter = findWaiter(session, sequence);
   return waiter === null ? [] : [waiter];
 }

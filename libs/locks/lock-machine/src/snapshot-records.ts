@@ -31,7 +31,7 @@ export class SnapshotRecords {
 
   /** @throws BytesError, or what the callback throws */
   push(chunk: Uint8Array): void {
-    const bytes = this.#rest.length === 0 ? chunk : joined(this.#rest, chunk);
+    const bytes = this.#rest.length === 0 ? chunk : concat(this.#rest, chunk);
     let start = 0;
     for (let end = recordEnd(bytes, start); end !== null; end = recordEnd(bytes, start)) {
       const record = bytes.subarray(start, end);
@@ -91,7 +91,7 @@ function recordEnd(bytes: Uint8Array, start: number): number | null {
   return null;
 }
 
-function joined(first: Uint8Array, second: Uint8Array): Uint8Array<ArrayBuffer> {
+function concat(first: Uint8Array, second: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(first.length + second.length);
   bytes.set(first);
   bytes.set(second, first.length);

@@ -34,8 +34,8 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
   readonly #epoch: number;
   readonly #totals: Totals;
   readonly #output = new ByteWriter();
-  readonly #sessionsAside = new Aside();
-  readonly #locksAside = new Aside();
+  readonly #sessionsAside = new EarlyRecords();
+  readonly #locksAside = new EarlyRecords();
   #phase: Phase = 'sessions';
   #part = 0;
   /** Records of the current part. Those that have changed since are marked by their epoch. */
@@ -190,7 +190,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
 }
 
 /** Collects the records that are written early. */
-class Aside {
+class EarlyRecords {
   readonly writer = new ByteWriter();
   readonly #pieces: Uint8Array[] = [];
 

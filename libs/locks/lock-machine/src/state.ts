@@ -9,7 +9,7 @@ import {
   LockMode as Mode,
   type OperationResult,
 } from '@windlass/lock-wire';
-import { discardResults, isRepeatable, storeResult } from './answers.ts';
+import { discardResults, isRetryable, storeResult } from './answers.ts';
 import { countUnits, defaultLimits } from './limits.ts';
 import { noMetadata } from './output.ts';
 import {
@@ -99,7 +99,7 @@ export class State {
 
   /** Stores the answer of an operation. If the operation waited, the answer replaces its waiter. */
   storeResult(session: Session, result: OperationResult): void {
-    if (!isRepeatable(result.sequence)) return;
+    if (!isRetryable(result.sequence)) return;
     this.#beforeSession(session);
     storeResult(session, result);
   }
@@ -162,7 +162,7 @@ export class State {
     this.lastTicket += 1;
     const metadata = ownBytes(request.metadata);
     const waiter = new Waiter(lock, session, this.lastTicket, { ...request, metadata }, this.epoch);
-    if (isRepeatable(waiter.sequence)) this.#beforeSession(session);
+    if (isRetryable(waiter.sequence)) this.#beforeSession(session);
     this.attachWaiter(waiter);
     return waiter;
   }

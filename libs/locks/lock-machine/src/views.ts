@@ -1,6 +1,6 @@
 /** Views of the state for callers. They are copies, never the records themselves. */
 import { shownPerLockMax } from './limits.ts';
-import { holdsOfLock } from './lists.ts';
+import { listLockHolds } from './lists.ts';
 import {
   countHolders,
   findFirstWaiter,
@@ -10,7 +10,7 @@ import {
 } from './records.ts';
 import type { HolderView, LockView, SessionView, WaiterView } from './types.ts';
 
-export function sessionView(session: Session): SessionView {
+export function toSessionView(session: Session): SessionView {
   return {
     sessionId: session.id,
     ttlMs: session.ttlMs,
@@ -23,22 +23,22 @@ export function sessionView(session: Session): SessionView {
   };
 }
 
-export function lockView(lock: Lock): LockView {
+export function toLockView(lock: Lock): LockView {
   const { key, mode, details } = lock;
   return {
     key,
     mode,
     limit: details === null ? 0 : details.limit,
     lastExclusiveToken: getLastExclusiveToken(lock),
-    holders: holderViews(lock),
-    waiters: waiterViews(lock),
+    holders: toHolderViews(lock),
+    waiters: toWaiterViews(lock),
     holderCount: countHolders(lock),
     waiterCount: details === null ? 0 : details.waiterCount,
   };
 }
 
-function holderViews(lock: Lock): readonly HolderView[] {
-  return holdsOfLock(lock)
+function toHolderViews(lock: Lock): readonly HolderView[] {
+  return listLockHolds(lock)
     .slice(0, shownPerLockMax)
     .map(({ session, token, holdCount, permits, metadata }) => ({
       sessionId: session.id,
@@ -50,7 +50,7 @@ function holderViews(lock: Lock): readonly HolderView[] {
     }));
 }
 
-function waiterViews(lock: Lock): readonly WaiterView[] {
+function toWaiterViews(lock: Lock): readonly WaiterView[] {
   const views: WaiterView[] = [];
   let waiter = findFirstWaiter(lock);
   while (waiter !== null && views.length < shownPerLockMax) {

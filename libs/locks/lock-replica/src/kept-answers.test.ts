@@ -36,10 +36,10 @@ describe('the answers of a session', () => {
       callIdle(cluster, leader, sessionId, sequence);
     }
     const { machine } = leader.replica;
-    expect(machine.forgettable(sessionId, 149)).toBe(1);
+    expect(machine.getDiscardableSequence(sessionId, 149)).toBe(1);
     openMany(cluster, leader, 4_000);
     callIdle(cluster, leader, sessionId, 151);
-    expect(machine.forgettable(sessionId, 100)).toBe(0);
+    expect(machine.getDiscardableSequence(sessionId, 100)).toBe(0);
     expect(callIdle(cluster, leader, sessionId, 1)).toMatchObject({
       result: { code: LockCode.SequenceForgotten },
     });
@@ -52,7 +52,7 @@ describe('the answers of a session', () => {
     streamIdle(cluster, leader, stream, 300);
     openMany(cluster, leader, 4_000);
     cluster.call(leader, { kind: 'renew', sessionId });
-    expect(leader.replica.machine.forgettable(sessionId, 100)).toBe(0);
+    expect(leader.replica.machine.getDiscardableSequence(sessionId, 100)).toBe(0);
   });
 
   it('are also deleted if it only renews, by frames that acknowledge them', () => {
@@ -61,7 +61,9 @@ describe('the answers of a session', () => {
     const { sessionId, stream } = cluster.open(leader, 60_000);
     streamIdle(cluster, leader, stream, 2_100);
     const kept = () =>
-      [...cluster.nodes.values()].map(({ replica }) => replica.machine.forgettable(sessionId, 0));
+      [...cluster.nodes.values()].map(({ replica }) =>
+        replica.machine.getDiscardableSequence(sessionId, 0),
+      );
     const renew = (frame: number, acknowledgedSequence: number) => {
       leader.replica.frame(stream, { ...requestFrame(frame, []), acknowledgedSequence });
       cluster.pass(100);

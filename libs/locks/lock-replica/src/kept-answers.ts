@@ -15,7 +15,7 @@ const perSessionMin = 32;
 
 /** Without acknowledgements, answers up to this sequence are deleted; 0: none. */
 export function getAutoAcknowledged(machine: LockMachine, sessionId: number): number {
-  return machine.forgettable(sessionId, computeShare(machine.counts()));
+  return machine.getDiscardableSequence(sessionId, computeShare(machine.counts()));
 }
 
 /** True if so many answers are stored that an acknowledgement is worth a separate command. */
@@ -24,7 +24,7 @@ export function isWorthLogging(
   sessionId: number,
   acknowledgedSequence: number,
 ): boolean {
-  const excess = machine.forgettable(sessionId, 2 * computeShare(machine.counts()));
+  const excess = machine.getDiscardableSequence(sessionId, 2 * computeShare(machine.counts()));
   return excess > 0 && excess <= acknowledgedSequence;
 }
 

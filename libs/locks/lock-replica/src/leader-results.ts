@@ -8,7 +8,7 @@ import {
 } from '@windlass/lock-wire';
 import type { Batch, OpenWaiter, ReadWaiter } from './batch.ts';
 import type { Leader, LeaderDeps } from './leader.ts';
-import { explained } from './limit-texts.ts';
+import { explainLimit } from './limit-texts.ts';
 import type { StreamState } from './routes.ts';
 
 /** Input and output for the answers of one turn. */
@@ -57,7 +57,7 @@ function routeResults(context: ResultContext, batch: Batch | null, output: Apply
       }
     }
     const isRejected = result.code === LockCode.ResourceExhausted;
-    const told = isRejected ? { ...result, message: explained(result.message) } : result;
+    const told = isRejected ? { ...result, message: explainLimit(result.message) } : result;
     deliverResult(context, sessionId, told);
   }
 }
@@ -156,7 +156,7 @@ function reject(
   message: string,
 ): void {
   if (waiter === null) return;
-  const told = explained(message);
+  const told = explainLimit(message);
   if (waiter.kind === 'call') context.outbox.reject(waiter.call, code, told);
   else context.outbox.end(waiter.stream, code, told);
 }

@@ -111,7 +111,7 @@ export class Leader {
       return;
     }
     if (hello === null || hello.sessionId !== 0) {
-      const renewal = this.clock.heard(sessionId);
+      const renewal = this.clock.renew(sessionId);
       if (renewal === Renewal.Log) this.command({ kind: 'session-heard', sessionId });
     }
     this.#collected.batch.reads.push({
@@ -148,7 +148,7 @@ export class Leader {
       }
       case 'renew': {
         const { sessionId } = request;
-        if (this.clock.heard(sessionId) === Renewal.Log) {
+        if (this.clock.renew(sessionId) === Renewal.Log) {
           this.command({ kind: 'session-heard', sessionId });
         }
         this.#acknowledgeResults(sessionId, getAutoAcknowledged(this.#machine, sessionId));
@@ -382,7 +382,7 @@ export class Leader {
       outbox.reject(call, LockCode.ResourceExhausted, inflightMessage);
       return;
     }
-    if (this.clock.heard(sessionId) === Renewal.Log) {
+    if (this.clock.renew(sessionId) === Renewal.Log) {
       this.command({ kind: 'session-heard', sessionId });
     }
     const numbered =

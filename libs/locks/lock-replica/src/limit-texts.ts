@@ -15,7 +15,7 @@ const texts: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** @returns the message with an explanation, if it is the name of a limit */
-export function explained(message: string): string {
+export function explainLimit(message: string): string {
   const text = texts.get(message);
   return text === undefined ? message : `${message}: ${text}`;
 }

@@ -312,14 +312,14 @@ describe('a leader', () => {
     cluster.settle();
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 11, locks: 90 });
     for (const { stream } of sessions) leader.replica.disconnect(stream);
-    const sessionsSeen = new Set<number>();
+    const findObservedSessions = new Set<number>();
     for (let sequence = 1; leader.replica.machine.counts().sessions > 1; sequence += 1) {
       leader.replica.frame(user.stream, requestFrame(sequence + 1, [lock(sequence, 0, 'other')]));
       cluster.pass(10);
       expect(results(leader, user.stream).at(-1)).toMatchObject({ sequence });
-      sessionsSeen.add(leader.replica.machine.counts().sessions);
+      findObservedSessions.add(leader.replica.machine.counts().sessions);
     }
-    expect([...sessionsSeen]).toEqual([11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1]);
+    expect([...findObservedSessions]).toEqual([11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1]);
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 1, locks: 1 });
   });
 

@@ -100,7 +100,7 @@ export class LockReplica {
     this.#machine = machine;
     this.#appliedTerm = start.snapshot?.term ?? 0;
     this.#configuration = start.snapshot?.configuration ?? noMembers;
-    this.#reports.canRun(settings.raft.id, settings.machineVersionMax);
+    this.#reports.setVersion(settings.raft.id, settings.machineVersionMax);
     const pauseMsMin = settings.raft.electionTicks * settings.tickMs;
     this.#time = new AwakeClock(settings.tickMs, pauseMsMin, nowMs);
   }
@@ -121,7 +121,7 @@ export class LockReplica {
 
   /** The members to connect to. Also uncommitted ones, as a commit can need their answers. */
   get members(): readonly Member[] {
-    return this.#reports.reached(this.#raft.status().configuration, this.#configuration);
+    return this.#reports.listPeers(this.#raft.status().configuration, this.#configuration);
   }
 
   /** True while this node is the leader and serves clients. */
@@ -174,12 +174,12 @@ export class LockReplica {
 
   /** Passes in the newest version of the lock machine that a peer supports. */
   peerVersion(peer: NodeId, machineVersionMax: number): void {
-    this.#reports.canRun(peer, machineVersionMax);
+    this.#reports.setVersion(peer, machineVersionMax);
   }
 
   /** Passes in the address that a member reports. A leader writes it to the log. */
   memberAddress(id: NodeId, address: string): void {
-    this.#reports.isAt(id, address);
+    this.#reports.setAddress(id, address);
   }
 
   connect(stream: StreamId): void {
@@ -310,13 +310,13 @@ export class LockReplica {
   #upkeep(leader: Leader): void {
     this.#upkeepAtMs = this.#time.awakeMs + upkeepIntervalMs;
     const status = this.#raft.status();
-    const moves = this.#reports.moves(status.configuration);
+    const moves = this.#reports.listAddressChanges(status.configuration);
     const changes = moves.length > 0 ? moves : planMembership(status);
     if (changes.length > 0) this.#raft.proposeConfiguration(changes);
     const supported =
       this.#bugs.switchEarly === true
         ? this.#settings.machineVersionMax
-        : this.#reports.versionOfAll(status.configuration.members);
+        : this.#reports.getCommonVersion(status.configuration.members);
     if (supported > leader.machineVersion) leader.switchTo(supported);
   }
 

@@ -9,44 +9,44 @@ export class MemberReports {
   /** Each one is valid until the log has a new address for the member. */
   readonly #addresses = new Map<NodeId, string>();
 
-  canRun(id: NodeId, machineVersionMax: number): void {
+  setVersion(id: NodeId, machineVersionMax: number): void {
     this.#versions.set(id, machineVersionMax);
   }
 
-  isAt(id: NodeId, address: string): void {
+  setAddress(id: NodeId, address: string): void {
     this.#addresses.set(id, address);
   }
 
   /** Newest version that all members support; 0 until all of them have reported. */
-  versionOfAll(members: readonly Member[]): number {
+  getCommonVersion(members: readonly Member[]): number {
     return Math.min(...members.map(({ id }) => this.#versions.get(id) ?? 0));
   }
 
   /** The members of both configurations, with their current addresses. `newest` comes first. */
-  reached(newest: Configuration, applied: Configuration): readonly Member[] {
-    const leaving = applied.members.filter(({ id }) => addressIn(newest, id) === undefined);
-    return [...newest.members, ...leaving].map((member) => this.#located(member));
+  listPeers(newest: Configuration, applied: Configuration): readonly Member[] {
+    const leaving = applied.members.filter(({ id }) => findAddress(newest, id) === undefined);
+    return [...newest.members, ...leaving].map((member) => this.#withCurrentAddress(member));
   }
 
   /** Address changes that must be written to the log. */
-  moves({ members }: Configuration): readonly ConfigurationChange[] {
+  listAddressChanges({ members }: Configuration): readonly ConfigurationChange[] {
     return members
-      .filter((member) => this.#located(member).address !== member.address)
-      .map((member) => ({ kind: 'update', member: this.#located(member) }));
+      .filter((member) => this.#withCurrentAddress(member).address !== member.address)
+      .map((member) => ({ kind: 'update', member: this.#withCurrentAddress(member) }));
   }
 
   /** A configuration was applied. Its new addresses replace the reported ones. */
   applied(before: Configuration, after: Configuration): void {
     for (const id of this.#addresses.keys()) {
-      if (addressIn(before, id) !== addressIn(after, id)) this.#addresses.delete(id);
+      if (findAddress(before, id) !== findAddress(after, id)) this.#addresses.delete(id);
     }
   }
 
-  #located(member: Member): Member {
+  #withCurrentAddress(member: Member): Member {
     return { ...member, address: this.#addresses.get(member.id) ?? member.address };
   }
 }
 
-function addressIn({ members }: Configuration, id: NodeId): string | undefined {
+function findAddress({ members }: Configuration, id: NodeId): string | undefined {
   return members.find((member) => member.id === id)?.address;
 }

@@ -29,7 +29,7 @@ export function planMembership(
     if (view.match + caughtUpEntriesMax < lastIndex || view.match === 0) continue;
     return [
       { kind: 'promote', id: learner },
-      ...replaced(configuration, learner).map((id) => ({ kind: 'remove', id }) as const),
+      ...findReplacedMembers(configuration, learner).map((id) => ({ kind: 'remove', id }) as const),
     ];
   }
   return [];
@@ -83,7 +83,7 @@ export function toRejection(request: MemberRequest, rejection: ProposalRejection
   if (rejection !== ProposalRejection.InvalidConfiguration) {
     return { kind: 'not-now', message: obstacles[rejection] };
   }
-  const message = whyInvalid(request);
+  const message = explainInvalid(request);
   return { kind: 'refused', code: LockCode.Invalid, message, leaderAddress: '' };
 }
 
@@ -95,7 +95,7 @@ const obstacles = {
   [ProposalRejection.Transferring]: 'the leadership is being transferred; retry later',
 } as const;
 
-function whyInvalid(request: MemberRequest): string {
+function explainInvalid(request: MemberRequest): string {
   switch (request.kind) {
     case 'add-member':
       return `id: ${request.member.id} is already a member`;
@@ -108,7 +108,7 @@ function whyInvalid(request: MemberRequest): string {
   }
 }
 
-function replaced(configuration: Configuration, learner: number): readonly number[] {
+function findReplacedMembers(configuration: Configuration, learner: number): readonly number[] {
   const name = configuration.members.find(({ id }) => id === learner)?.name;
   return configuration.members
     .filter((member) => member.name === name && member.id !== learner)

@@ -48,22 +48,22 @@ describe('a silent session', () => {
     const clock = clockWith(null);
     findings(clock, 0, 300);
     expect(clock.mayAcknowledge(1)).toBe(false);
-    expect(clock.heard(1)).toBe(Renewal.Log);
+    expect(clock.renew(1)).toBe(Renewal.Log);
     expect(clock.mayAcknowledge(1)).toBe(false);
     clock.cleared(1);
     expect(clock.mayAcknowledge(1)).toBe(true);
-    expect(clock.heard(1)).toBe(Renewal.Confirm);
+    expect(clock.renew(1)).toBe(Renewal.Confirm);
     expect(findings(clock, 310, 1_300).at(-1)).not.toContain('expire');
   });
 
   it("can't be renewed after its expiry was proposed (invariant 5)", () => {
     const clock = clockWith(null);
     findings(clock, 0, 1_010);
-    expect(clock.heard(1)).toBe(Renewal.Refused);
+    expect(clock.renew(1)).toBe(Renewal.Refused);
     expect(clock.mayAcknowledge(1)).toBe(false);
     clock.expiryOvertaken(1, 1_030);
     clock.cleared(1);
-    expect(clock.heard(1)).toBe(Renewal.Confirm);
+    expect(clock.renew(1)).toBe(Renewal.Confirm);
     expect(clock.mayAcknowledge(1)).toBe(true);
   });
 

@@ -17,9 +17,9 @@ type ClockedSession = {
   readonly sessionId: number;
   readonly ttlMs: number;
   /** Start of the silence that isn't logged yet, or of this leadership. */
-  heardMs: number;
-  /** Remaining TTL at heardMs. Invariant: 0 <= leftMs <= ttlMs. */
-  leftMs: number;
+  renewedMs: number;
+  /** Remaining TTL at renewedMs. Invariant: 0 <= leftMs <= ttlMs. */
+  remainingMs: number;
   /** Silent according to the log, now or soon. So the next renewal must go through the log. */
   silent: boolean;
   /** Its expiry was proposed, so no renewal may be acknowledged. */
@@ -28,7 +28,7 @@ type ClockedSession = {
 };
 
 /** What must be written to the log. */
-export type SilenceFinding =
+export type SessionTimeout =
   | { readonly kind: 'expire'; readonly sessionId: number }
   | { readonly kind: 'silent'; readonly sessionId: number; readonly remainingMs: number };
 
@@ -46,7 +46,7 @@ export class SessionClock {
   readonly #sessions = new Map<number, ClockedSession>();
   readonly #deadlines = new Deadlines<ClockedSession>();
   /** Sessions that were heard since the last due(). */
-  #heard: ClockedSession[] = [];
+  #renewed: ClockedSession[] = [];
 
   /** Starts with the data from the log, when this node becomes the leader. */
   begin(sessions: Iterable<SessionView>, nowMs: number): void {
@@ -71,11 +71,11 @@ export class SessionClock {
    * Call this for each message of the session's client. The TTL restarts at the next due(). So
    * messages that arrive while the process is blocked still count in full.
    */
-  heard(sessionId: number): Renewal {
+  renew(sessionId: number): Renewal {
     const session = this.#sessions.get(sessionId);
     if (session === undefined || session.expiring) return Renewal.Refused;
-    session.leftMs = session.ttlMs;
-    this.#heard.push(session);
+    session.remainingMs = session.ttlMs;
+    this.#renewed.push(session);
     return session.silent ? Renewal.Log : Renewal.Confirm;
   }
 
@@ -90,8 +90,8 @@ export class SessionClock {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return;
     session.expiring = false;
-    session.heardMs = nowMs;
-    session.leftMs = session.ttlMs;
+    session.renewedMs = nowMs;
+    session.remainingMs = session.ttlMs;
     this.#watch(session);
   }
 
@@ -107,14 +107,14 @@ export class SessionClock {
   }
 
   /** Returns what is due. As long as the caller is the leader, it must propose all of it. */
-  due(nowMs: number): readonly SilenceFinding[] {
-    for (const session of this.#heard) session.heardMs = nowMs;
-    this.#heard = [];
-    const findings: SilenceFinding[] = [];
+  due(nowMs: number): readonly SessionTimeout[] {
+    for (const session of this.#renewed) session.renewedMs = nowMs;
+    this.#renewed = [];
+    const findings: SessionTimeout[] = [];
     for (const session of this.#deadlines.due(nowMs)) {
       if (session.closed || session.expiring) continue;
-      const silentMs = nowMs - session.heardMs;
-      const remainingMs = session.leftMs - silentMs;
+      const silentMs = nowMs - session.renewedMs;
+      const remainingMs = session.remainingMs - silentMs;
       if (remainingMs <= 0) {
         session.expiring = true;
         findings.push({ kind: 'expire', sessionId: session.sessionId });
@@ -122,8 +122,8 @@ export class SessionClock {
       }
       if (silentMs >= session.ttlMs / checkpointsPerTtl) {
         session.silent = true;
-        session.leftMs = remainingMs;
-        session.heardMs = nowMs;
+        session.remainingMs = remainingMs;
+        session.renewedMs = nowMs;
         findings.push({
           kind: 'silent',
           sessionId: session.sessionId,
@@ -140,8 +140,8 @@ export class SessionClock {
     const session: ClockedSession = {
       sessionId,
       ttlMs,
-      heardMs: nowMs,
-      leftMs: Math.min(leftMs, ttlMs),
+      renewedMs: nowMs,
+      remainingMs: Math.min(leftMs, ttlMs),
       silent,
       expiring: false,
       closed: false,
@@ -152,7 +152,7 @@ export class SessionClock {
 
   /** Schedules the next check: after a quarter of the TTL, or at its end if that is sooner. */
   #watch(session: ClockedSession): void {
-    const aheadMs = Math.min(session.leftMs, session.ttlMs / checkpointsPerTtl);
-    this.#deadlines.add(session.heardMs + aheadMs, session);
+    const aheadMs = Math.min(session.remainingMs, session.ttlMs / checkpointsPerTtl);
+    this.#deadlines.add(session.renewedMs + aheadMs, session);
   }
 }

@@ -88,7 +88,7 @@ function suite<Frame, Schema extends DescMessage>(name: string, codec: Codec<Fra
     const read: Result<Frame, BytesError>[] = [];
     const readAgain: Result<Frame, BytesError>[] = [];
     for (let round = 0; round < 2000; round += 1) {
-      const bytes = damaged(encode(any(random)), random);
+      const bytes = corrupt(encode(any(random)), random);
       const decoded = decode(bytes);
       if (!decoded.ok) {
         rejected.push(bytes.length - decoded.error.offset);
@@ -136,16 +136,16 @@ function suite<Frame, Schema extends DescMessage>(name: string, codec: Codec<Fra
   });
 }
 
-function damaged(bytes: Uint8Array, random: ReturnType<typeof seededRandom>): Uint8Array {
+function corrupt(bytes: Uint8Array, random: ReturnType<typeof seededRandom>): Uint8Array {
   const copy = Uint8Array.from(bytes);
   if (random.chance(0.1)) return anyBytes(random, [1, 2, 5, 20, 100]);
   if (random.chance(0.3)) return copy.subarray(0, random.integer(0, copy.length));
   const flips = random.integer(1, 3);
   for (let flip = 0; flip < flips && copy.length > 0; flip += 1) {
-    const place = random.integer(0, copy.length - 1);
-    copy[place] = random.chance(0.5)
+    const position = random.integer(0, copy.length - 1);
+    copy[position] = random.chance(0.5)
       ? random.integer(0, 255)
-      : (copy[place] ?? 0) ^ (1 << random.integer(0, 7));
+      : (copy[position] ?? 0) ^ (1 << random.integer(0, 7));
   }
   return copy;
 }

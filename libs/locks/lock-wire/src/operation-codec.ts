@@ -93,23 +93,23 @@ export function readOperation(reader: ByteReader, draft: OperationDraft): void {
         draft.sequence = reader.integer();
         break;
       case 0x12:
-        become(draft, OperationKind.Acquire);
+        setKind(draft, OperationKind.Acquire);
         readAcquire(reader, draft);
         break;
       case 0x1a:
-        become(draft, OperationKind.Release);
+        setKind(draft, OperationKind.Release);
         readRelease(reader, draft);
         break;
       case 0x22:
-        become(draft, OperationKind.Cancel);
+        setKind(draft, OperationKind.Cancel);
         readCancel(reader, draft);
         break;
       case 0x2a:
-        become(draft, OperationKind.SetMetadata);
+        setKind(draft, OperationKind.SetMetadata);
         readSetMetadata(reader, draft);
         break;
       case 0x32:
-        become(draft, OperationKind.Close);
+        setKind(draft, OperationKind.Close);
         readClose(reader);
         break;
       default:
@@ -121,7 +121,7 @@ export function readOperation(reader: ByteReader, draft: OperationDraft): void {
   if (draft.mode === LockMode.Semaphore && draft.permits === 0) draft.permits = 1;
 }
 
-function become(draft: OperationDraft, kind: OperationKind): void {
+function setKind(draft: OperationDraft, kind: OperationKind): void {
   if (draft.kind === kind) return;
   const { sequence } = draft;
   if (draft.kind !== 0) Object.assign(draft, newOperationDraft(), { sequence });

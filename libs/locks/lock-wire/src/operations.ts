@@ -37,7 +37,7 @@ export function release(fields: {
   readonly scope?: LockScope;
 }): Operation {
   const { sequence, key, token, scope = LockScope.Regional } = fields;
-  return plain(OperationKind.Release, sequence, key, token, noMetadata, scope);
+  return createOperation(OperationKind.Release, sequence, key, token, noMetadata, scope);
 }
 
 export function cancel(fields: {
@@ -46,7 +46,7 @@ export function cancel(fields: {
 }): Operation {
   const { sequence, acquireSequence } = fields;
   const { Regional } = LockScope;
-  return plain(OperationKind.Cancel, sequence, '', acquireSequence, noMetadata, Regional);
+  return createOperation(OperationKind.Cancel, sequence, '', acquireSequence, noMetadata, Regional);
 }
 
 export function setMetadata(fields: {
@@ -57,14 +57,21 @@ export function setMetadata(fields: {
 }): Operation {
   const { sequence, key, token, metadata } = fields;
   const { Regional } = LockScope;
-  return plain(OperationKind.SetMetadata, sequence, key, token, metadata, Regional);
+  return createOperation(OperationKind.SetMetadata, sequence, key, token, metadata, Regional);
 }
 
 export function close(fields: { readonly sequence: number }): Operation {
-  return plain(OperationKind.Close, fields.sequence, '', 0, noMetadata, LockScope.Regional);
+  return createOperation(
+    OperationKind.Close,
+    fields.sequence,
+    '',
+    0,
+    noMetadata,
+    LockScope.Regional,
+  );
 }
 
-function plain(
+function createOperation(
   kind: OperationKind,
   sequence: number,
   key: string,

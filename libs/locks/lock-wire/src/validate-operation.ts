@@ -21,14 +21,14 @@ export function validateOperation(operation: Operation, bounds: OperationBounds)
   }
   if (kind === OperationKind.Cancel || kind === OperationKind.Close) return null;
   return (
-    keyProblem(operation.key, bounds) ??
-    metadataProblem(operation.metadata, bounds) ??
+    validateKey(operation.key, bounds) ??
+    validateMetadata(operation.metadata, bounds) ??
     (isLockScope(operation.scope) ? null : `scope: ${String(operation.scope)} is not known`) ??
-    (kind === OperationKind.Acquire ? acquireProblem(operation, bounds) : null)
+    (kind === OperationKind.Acquire ? validateAcquire(operation, bounds) : null)
   );
 }
 
-function keyProblem(key: string, { keyBytesMax }: OperationBounds): string | null {
+function validateKey(key: string, { keyBytesMax }: OperationBounds): string | null {
   if (key.length === 0) return `key: must have 1 to ${keyBytesMax} bytes, has none`;
   if (!key.isWellFormed()) return 'key: must be UTF-8, has a lone surrogate';
   // Each UTF-16 code unit needs 1 to 3 bytes.
@@ -37,13 +37,13 @@ function keyProblem(key: string, { keyBytesMax }: OperationBounds): string | nul
   return bytes <= keyBytesMax ? null : `key: must have at most ${keyBytesMax} bytes of UTF-8`;
 }
 
-function metadataProblem(metadata: Uint8Array, bounds: OperationBounds): string | null {
+function validateMetadata(metadata: Uint8Array, bounds: OperationBounds): string | null {
   const { metadataBytesMax } = bounds;
   if (metadata.length <= metadataBytesMax) return null;
   return `metadata: must have at most ${metadataBytesMax} bytes, has ${metadata.length}`;
 }
 
-function acquireProblem(operation: Operation, { permitsMax }: OperationBounds): string | null {
+function validateAcquire(operation: Operation, { permitsMax }: OperationBounds): string | null {
   const { mode, permits, limit, waitMs } = operation;
   if (!isLockMode(mode)) return `mode: ${String(mode)} is not known`;
   if (!isCount(waitMs, uint32Max)) return `wait_ms: must be a whole number up to ${uint32Max}`;

@@ -125,11 +125,11 @@ function byId(left: Member, right: Member): number {
   return left.id - right.id;
 }
 
-type Placed = { readonly index: number; readonly configuration: Configuration };
+type IndexedConfiguration = { readonly index: number; readonly configuration: Configuration };
 
 /** The configurations in the log, oldest first. The last one applies. */
 export class ConfigurationHistory {
-  #placed: Placed[];
+  #placed: IndexedConfiguration[];
 
   /** @param index position of the first configuration: the index of the snapshot, or 0 */
   constructor(index: number, configuration: Configuration) {
@@ -170,7 +170,7 @@ export class ConfigurationHistory {
     if (keep > 0) this.#placed.splice(0, keep);
   }
 
-  #newest(): Placed {
+  #newest(): IndexedConfiguration {
     const newest = this.#placed.at(-1);
     assert(newest !== undefined, 'there is always a configuration');
     return newest;

@@ -17,7 +17,7 @@ import { EntryKind, type NodeId, RaftRole } from './types.ts';
 const noData = new Uint8Array(0);
 
 /** Factor per tick for `lateness`. It halves within 500 ticks. */
-const latenessKept = 0.9986;
+const latenessDecay = 0.9986;
 
 /**
  * Extra time for a late leader: ticks per tick of lateness; and the maximum, in election timeouts.
@@ -53,8 +53,8 @@ export function countOwnVote(node: NodeState): void {
 
 export function tickElection(node: NodeState): void {
   node.electionElapsed += 1;
-  node.lateness *= latenessKept;
-  if (node.electionElapsed < electionWait(node)) return;
+  node.lateness *= latenessDecay;
+  if (node.electionElapsed < getElectionTimeout(node)) return;
   if (node.isPromotable) campaign(node);
   // A node that can't be elected must also notice that its leader is gone.
   else if (node.leader !== 0) becomeFollower(node, node.term, 0);
@@ -65,7 +65,7 @@ export function tickElection(node: NodeState): void {
  * (or its quorum) that was late may be late again by three times as much. The limit is two election
  * timeouts: a dead leader must be replaced, and clients must not wait for a leader that is cut off.
  */
-export function noteLateness(node: NodeState): void {
+export function recordLateness(node: NodeState): void {
   const { electionElapsed, lateness: latenessBefore, settings } = node;
   const lateness = Math.min(
     electionElapsed - settings.heartbeatTicks,
@@ -79,7 +79,7 @@ export function noteLateness(node: NodeState): void {
  * leader, disk writes may take longer than elections. So the timeout doubles with each term. A
  * pre-vote needs no disk.
  */
-function electionWait(node: NodeState): number {
+function getElectionTimeout(node: NodeState): number {
   const { electionTimeout, lateness, leader, leaderlessTerms, role } = node;
   if (leader !== 0) return electionTimeout + patiencePerLateness * lateness;
   if (role === RaftRole.PreCandidate) return electionTimeout;
@@ -90,29 +90,29 @@ function electionWait(node: NodeState): number {
 /** A leader steps down if no quorum answers for as long as followers wait for a leader. */
 export function tickQuorum(node: NodeState): void {
   node.leaderTicks += 1;
-  node.lateness *= latenessKept;
+  node.lateness *= latenessDecay;
   for (const peer of node.peers) {
-    peer.recentlyActive = node.leaderTicks - peer.heardAt < node.settings.electionTicks;
+    peer.recentlyActive = node.leaderTicks - peer.lastContact < node.settings.electionTicks;
   }
-  node.electionElapsed = quorumSilence(node);
-  if (node.electionElapsed < electionWait(node)) return;
+  node.electionElapsed = getTicksSinceQuorum(node);
+  if (node.electionElapsed < getElectionTimeout(node)) return;
   // If this node wins again, no other node could lead. Then it waits longer.
-  noteLateness(node);
+  recordLateness(node);
   becomeFollower(node, node.term, 0);
 }
 
 /** Call it for each response to the leader. */
 export function recordResponse(node: NodeState, peer: Progress): void {
-  peer.heardAt = node.leaderTicks;
+  peer.lastContact = node.leaderTicks;
   peer.recentlyActive = true;
   if (node.electionElapsed <= node.settings.heartbeatTicks) return;
-  const silence = quorumSilence(node);
+  const silence = getTicksSinceQuorum(node);
   if (silence === node.electionElapsed) return;
-  noteLateness(node);
+  recordLateness(node);
   node.electionElapsed = silence;
 }
 
-function quorumSilence({
+function getTicksSinceQuorum({
   configuration,
   getLastContact,
   leaderTicks,
@@ -126,14 +126,14 @@ function quorumSilence({
  * its quorum) within the shortest election timeout. The leader itself may be a candidate, for
  * example after a restart.
  */
-export function isLoyal(node: NodeState, candidate: NodeId): boolean {
+export function isInLease(node: NodeState, candidate: NodeId): boolean {
   const { leader, electionElapsed, settings } = node;
   return leader !== 0 && leader !== candidate && electionElapsed < settings.electionTicks;
 }
 
 /** The message's term is that of the coming election. It doesn't change this node's term. */
 export function handlePreVote(node: NodeState, message: Message): void {
-  if (isLoyal(node, message.from)) return;
+  if (isInLease(node, message.from)) return;
   const granted = message.term > node.term && isUpToDate(node, message);
   const response = node.draft(MessageKind.PreVoteResponse, message.from);
   response.reject = !granted;
@@ -194,7 +194,7 @@ function countVotes(node: NodeState): void {
         requestVotes(node);
       } else {
         // Voters that answer late now will probably also answer late later.
-        noteLateness(node);
+        recordLateness(node);
         becomeLeader(node);
         appendOwn(node, EntryKind.Empty, noData);
       }

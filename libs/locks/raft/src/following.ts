@@ -6,7 +6,7 @@
  */
 import { assert } from '@windlass/base';
 import { adoptEntries } from './adopt-entries.ts';
-import { noteLateness } from './election.ts';
+import { recordLateness } from './election.ts';
 import { type Message, MessageKind } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { becomeFollower } from './roles.ts';
@@ -19,7 +19,7 @@ export function followLeader(node: NodeState, message: Message): void {
     becomeFollower(node, message.term, message.from);
     return;
   }
-  noteLateness(node);
+  recordLateness(node);
   node.electionElapsed = 0;
 }
 

@@ -3,7 +3,7 @@
 export { entryBytes } from './log.ts';
 export { type Message, MessageKind } from './messages.ts';
 export type { RaftBugs } from './node-state.ts';
-export { isQuorum, regionOfMember } from './quorum.ts';
+export { getMemberRegion, isQuorum } from './quorum.ts';
 export { Raft } from './raft.ts';
 export type { Ready } from './ready.ts';
 export * from './types.ts';

@@ -58,7 +58,7 @@ export class NodeState {
   electionElapsed = 0;
   /** Random in [electionTicks, 2 × electionTicks). Drawn again at each change of role. */
   electionTimeout: number;
-  /** How late the leader (for a leader: its quorum) was recently, in ticks. See noteLateness(). */
+  /** How late the leader (for a leader: its quorum) was recently, in ticks. See recordLateness(). */
   lateness = 0;
   /** Only for candidates and pre-candidates. */
   readonly votes = new Map<NodeId, boolean>();
@@ -204,7 +204,7 @@ export class NodeState {
     id === this.id ? this.reads.sequence : (this.peer(id)?.readSequence ?? 0);
 
   readonly getLastContact: ValueGetter = (id) =>
-    id === this.id ? this.leaderTicks : (this.peer(id)?.heardAt ?? 0);
+    id === this.id ? this.leaderTicks : (this.peer(id)?.lastContact ?? 0);
 
   readonly getVote: ValueGetter = (id) => {
     const vote = this.votes.get(id);

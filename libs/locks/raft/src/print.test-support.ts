@@ -16,15 +16,15 @@ const kindNames = new Map<number, string>(
 
 /** index/term and the content. */
 export function printEntry(entry: Entry): string {
-  const place = `${entry.index}/${entry.term}`;
+  const position = `${entry.index}/${entry.term}`;
   switch (entry.kind) {
     case EntryKind.Empty:
-      return `${place} empty`;
+      return `${position} empty`;
     case EntryKind.Command:
-      return `${place} ${new TextDecoder().decode(entry.data)}`;
+      return `${position} ${new TextDecoder().decode(entry.data)}`;
     case EntryKind.Configuration: {
       const decoded = decodeConfiguration(entry.data);
-      return `${place} ${decoded.ok ? printConfiguration(decoded.value) : decoded.error}`;
+      return `${position} ${decoded.ok ? printConfiguration(decoded.value) : decoded.error}`;
     }
     default:
       return unreachable(entry.kind);

@@ -19,7 +19,7 @@ export class Progress {
   next: number;
   state: ProgressView['state'] = 'probe';
   /** Time of the last response, or of joining, in ticks since the leader was elected. */
-  heardAt: number;
+  lastContact: number;
   /** True if it has answered within the shortest election timeout. */
   recentlyActive = true;
   /** Only for probe: an append was sent, and the next one waits for the response. */
@@ -38,10 +38,10 @@ export class Progress {
   appendSent = false;
   readonly inflight: InflightWindow;
 
-  constructor(id: NodeId, next: number, heardAt: number, settings: RaftSettings) {
+  constructor(id: NodeId, next: number, lastContact: number, settings: RaftSettings) {
     this.id = id;
     this.next = next;
-    this.heardAt = heardAt;
+    this.lastContact = lastContact;
     this.inflight = new InflightWindow(settings.inflightMessagesMax, settings.inflightBytesMax);
   }
 

@@ -46,8 +46,8 @@ describe('a joint configuration', () => {
   });
 
   it('without voters has the value 0 and elects no leader', () => {
-    const nobody = { voters: [], outgoing: [], learners: [], members: [] };
-    expect(quorumValue(nobody, () => 9)).toBe(0);
-    expect(voteOutcome(nobody, () => 0)).not.toBe('won');
+    const empty = { voters: [], outgoing: [], learners: [], members: [] };
+    expect(quorumValue(empty, () => 9)).toBe(0);
+    expect(voteOutcome(empty, () => 0)).not.toBe('won');
   });
 });

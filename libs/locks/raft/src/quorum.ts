@@ -18,7 +18,7 @@ export type VoteOutcome = 'won' | 'lost' | 'pending';
 type Regions = readonly (readonly NodeId[])[];
 
 /** With several regions, members have the name `<region>/<node>`. */
-export function regionOfMember({ name }: Pick<Member, 'name'>): string {
+export function getMemberRegion({ name }: Pick<Member, 'name'>): string {
   return name.slice(0, Math.max(name.indexOf('/'), 0));
 }
 
@@ -43,7 +43,7 @@ export function majorityValue(
   let largest = 0;
   for (const candidate of ids) {
     const value = getValue(candidate);
-    if (value > largest && reachedBy(ids, getValue, value) >= majority) largest = value;
+    if (value > largest && countAtLeast(ids, getValue, value) >= majority) largest = value;
   }
   return largest;
 }
@@ -82,14 +82,14 @@ export function voteOutcome(
   return incoming === 'won' && leaving === 'won' ? 'won' : 'pending';
 }
 
-type Halves = { readonly voters: Regions; readonly outgoing: Regions };
+type JointRegions = { readonly voters: Regions; readonly outgoing: Regions };
 
-const halves = new WeakMap<Configuration, Halves>();
+const halves = new WeakMap<Configuration, JointRegions>();
 
-function getJointRegions(configuration: Configuration): Halves {
+function getJointRegions(configuration: Configuration): JointRegions {
   const known = halves.get(configuration);
   if (known !== undefined) return known;
-  const regions = new Map(configuration.members.map((each) => [each.id, regionOfMember(each)]));
+  const regions = new Map(configuration.members.map((each) => [each.id, getMemberRegion(each)]));
   const byRegion = (ids: readonly NodeId[]) => [
     ...Map.groupBy(ids, (id) => regions.get(id) ?? '').values(),
   ];
@@ -145,7 +145,7 @@ function regionOutcome(
   return ids.length - rejected < majority ? 'lost' : 'pending';
 }
 
-function reachedBy(ids: readonly NodeId[], getValue: ValueGetter, value: number): number {
+function countAtLeast(ids: readonly NodeId[], getValue: ValueGetter, value: number): number {
   let count = 0;
   for (const id of ids) if (getValue(id) >= value) count += 1;
   return count;

@@ -35,7 +35,7 @@ export function hasMessagesDue(node: NodeState): boolean {
   if (!node.isLeader) return false;
   if (node.reads.waitsForRound && node.hasCommittedInTerm) return true;
   for (const peer of node.peers) {
-    if (peer.heartbeatDue || appendIsDue(node, peer)) return true;
+    if (peer.heartbeatDue || isAppendDue(node, peer)) return true;
   }
   return false;
 }
@@ -46,7 +46,7 @@ export function tickHeartbeat(node: NodeState): void {
   if (beat) node.heartbeatElapsed = 0;
   for (const peer of node.peers) {
     // Appends include the commit index. If none follows within a tick, a heartbeat sends it.
-    const lacksCommit = !peer.appendSent && peer.commitSent < commitFor(node, peer);
+    const lacksCommit = !peer.appendSent && peer.commitSent < getCommitForPeer(node, peer);
     if (beat || lacksCommit) peer.heartbeatDue = true;
     peer.appendSent = false;
   }
@@ -55,7 +55,7 @@ export function tickHeartbeat(node: NodeState): void {
 export function handleAppendResponse(node: NodeState, message: Message): void {
   const peer = node.peer(message.from);
   if (peer === undefined) return;
-  noteActivity(node, peer, message);
+  recordActivity(node, peer, message);
   if (message.reject) handleRejection(node, peer, message);
   else handleMatch(node, peer, message.index);
 }
@@ -63,7 +63,7 @@ export function handleAppendResponse(node: NodeState, message: Message): void {
 export function handleHeartbeatResponse(node: NodeState, message: Message): void {
   const peer = node.peer(message.from);
   if (peer === undefined) return;
-  noteActivity(node, peer, message);
+  recordActivity(node, peer, message);
   peer.probeSent = false;
   if (peer.state === 'replicate' && peer.inflight.full()) peer.inflight.freeOldest();
   // The member lacks entries. The response to an append, even an empty one, shows what was lost.
@@ -96,7 +96,7 @@ export function reportSnapshot(node: NodeState, id: number, arrived: boolean): v
   peer.probeSent = true;
 }
 
-function noteActivity(node: NodeState, peer: Progress, message: Message): void {
+function recordActivity(node: NodeState, peer: Progress, message: Message): void {
   recordResponse(node, peer);
   if (message.readSequence <= peer.readSequence) return;
   peer.readSequence = message.readSequence;
@@ -130,7 +130,7 @@ function handleRejection(node: NodeState, peer: Progress, message: Message): voi
   peer.becomeProbe(Math.min(message.index, agreed + 1));
 }
 
-function appendIsDue(node: NodeState, peer: Progress): boolean {
+function isAppendDue(node: NodeState, peer: Progress): boolean {
   if (!peer.mayAppend()) return false;
   if (node.log.termAt(peer.next - 1) === unknownTerm) return maySendSnapshot(node, peer);
   return peer.appendDue || peer.state === 'probe' || peer.next <= node.log.lastIndex;
@@ -139,7 +139,7 @@ function appendIsDue(node: NodeState, peer: Progress): boolean {
 /** True if at least one append was sent. */
 function sendAppends(node: NodeState, peer: Progress): boolean {
   let sent = false;
-  while (appendIsDue(node, peer)) {
+  while (isAppendDue(node, peer)) {
     if (node.log.termAt(peer.next - 1) === unknownTerm) {
       sendSnapshot(node, peer);
       return sent;
@@ -170,7 +170,7 @@ function sendAppend(node: NodeState, peer: Progress): void {
 
 function sendHeartbeat(node: NodeState, peer: Progress): void {
   const message = node.draft(MessageKind.Heartbeat, peer.id);
-  message.commit = commitFor(node, peer);
+  message.commit = getCommitForPeer(node, peer);
   message.readSequence = node.reads.sequence;
   peer.commitSent = Math.max(peer.commitSent, message.commit);
   node.send(message);
@@ -191,7 +191,7 @@ function sendSnapshot(node: NodeState, peer: Progress): void {
 }
 
 /** Never higher than what the member is known to have. */
-function commitFor(node: NodeState, peer: Progress): number {
+function getCommitForPeer(node: NodeState, peer: Progress): number {
   return Math.min(node.log.commit, peer.match);
 }
 

@@ -9,7 +9,7 @@ const electionTicks = 10;
 /** Ticks until there is a leader. If there is none, ticksMax + 1. */
 function ticksToLeader(writeTicks: readonly number[], seed: number, ticksMax: number): number {
   const random = seededRandom(seed);
-  const ids = writeTicks.map((_, place) => place + 1);
+  const ids = writeTicks.map((_, position) => position + 1);
   const nodes = ids.map((id) => {
     const node = new TestNode(
       {
@@ -31,7 +31,7 @@ function ticksToLeader(writeTicks: readonly number[], seed: number, ticksMax: nu
   for (let tick = 1; tick <= ticksMax; tick += 1) {
     const arrived = network;
     network = [];
-    for (const [place, each] of nodes.entries()) {
+    for (const [position, each] of nodes.entries()) {
       const { node } = each;
       node.running.tick();
       for (const message of arrived) node.step(message);
@@ -42,7 +42,7 @@ function ticksToLeader(writeTicks: readonly number[], seed: number, ticksMax: nu
       while (node.running.hasReady()) {
         const ready = node.work();
         network = [...network, ...ready.messages];
-        if (ready.persist !== null) each.writtenAt = tick + (writeTicks[place] ?? 0);
+        if (ready.persist !== null) each.writtenAt = tick + (writeTicks[position] ?? 0);
       }
       if (node.running.role === RaftRole.Leader) return tick;
     }

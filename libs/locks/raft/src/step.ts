@@ -9,7 +9,7 @@ import {
   handlePreVote,
   handleVote,
   handleVoteResponse,
-  isLoyal,
+  isInLease,
 } from './election.ts';
 import { followLeader, handleAppend, handleHeartbeat, handleSnapshot } from './following.ts';
 import { type Message, MessageKind } from './messages.ts';
@@ -30,7 +30,7 @@ export function step(node: NodeState, message: Message): void {
       return;
     case MessageKind.Vote:
       // Nodes that were removed or cut off must not disturb the cluster (dissertation, 4.2.3).
-      if (message.term > node.term && !message.transfer && isLoyal(node, message.from)) return;
+      if (message.term > node.term && !message.transfer && isInLease(node, message.from)) return;
       break;
     default:
   }

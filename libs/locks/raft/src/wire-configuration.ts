@@ -99,7 +99,7 @@ export function readConfiguration(reader: ByteReader): Configuration {
     else reader.skip(tag, configurationFieldMax);
   }
   const configuration = { voters, outgoing, learners, members };
-  if (!isSound(configuration)) reader.reject('a configuration is inconsistent');
+  if (!isValid(configuration)) reader.reject('a configuration is inconsistent');
   return configuration;
 }
 
@@ -125,7 +125,7 @@ function readMember(reader: ByteReader): Member {
 }
 
 /** There is a voter, all lists are sorted, no learner votes, and each ID has its member. */
-function isSound(configuration: Configuration): boolean {
+function isValid(configuration: Configuration): boolean {
   const { voters, outgoing, learners, members } = configuration;
   const ids = memberIds(configuration);
   return (

@@ -114,7 +114,7 @@ function readMessage(reader: ByteReader): Message {
   const known = messageKinds.find((each) => each === kind);
   if (known === undefined) return reader.reject(`unknown message kind ${kind}`);
   message.kind = known;
-  checkForm(reader, message);
+  checkWellFormed(reader, message);
   return message;
 }
 
@@ -159,7 +159,7 @@ function readPlainField(reader: ByteReader, tag: number, message: MessageDraft):
 }
 
 /** The engine asserts these properties of its log, so invalid bytes must not get there. */
-function checkForm(reader: ByteReader, message: Message): void {
+function checkWellFormed(reader: ByteReader, message: Message): void {
   if (message.from === 0 || message.to === 0)
     reader.reject('a message has no sender or no receiver');
   let { index, logTerm: term } = message;

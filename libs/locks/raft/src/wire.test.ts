@@ -75,16 +75,16 @@ describe('malformed bytes', () => {
 
   it('entries with gaps, decreasing terms, or terms newer than the leader’s', () => {
     const data = new Uint8Array(0);
-    const place = (index: number, term: number) => ({ index, term, kind: EntryKind.Empty, data });
+    const entryAt = (index: number, term: number) => ({ index, term, kind: EntryKind.Empty, data });
     const base = { ...newMessage(MessageKind.Append, 1, 2, 5), index: 3, logTerm: 4 };
-    const getDecodeError = (entries: readonly ReturnType<typeof place>[]) => {
+    const getDecodeError = (entries: readonly ReturnType<typeof entryAt>[]) => {
       const decoded = decodeMessage(encodeMessage({ ...base, entries }));
       return decoded.ok ? null : decoded.error.message;
     };
-    expect(getDecodeError([place(4, 4), place(5, 5)])).toBeNull();
-    expect(getDecodeError([place(5, 4)])).toBe('the indexes of the entries are not consecutive');
-    expect(getDecodeError([place(4, 3)])).toBe('an entry has an invalid term');
-    expect(getDecodeError([place(4, 6)])).toBe('an entry has an invalid term');
+    expect(getDecodeError([entryAt(4, 4), entryAt(5, 5)])).toBeNull();
+    expect(getDecodeError([entryAt(5, 4)])).toBe('the indexes of the entries are not consecutive');
+    expect(getDecodeError([entryAt(4, 3)])).toBe('an entry has an invalid term');
+    expect(getDecodeError([entryAt(4, 6)])).toBe('an entry has an invalid term');
   });
 
   it('inconsistent configurations', () => {

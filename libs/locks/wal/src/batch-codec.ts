@@ -14,16 +14,16 @@ import type { Entry, EntryKind, HardState } from '@windlass/raft';
 import { firstSlabBytes, slabBytes } from './limits.ts';
 import { readUint64, writeUint64 } from './numbers.ts';
 import { RecordKind } from './record.ts';
-import type { LogPlace } from './segment-header.ts';
+import type { LogPosition } from './segment-header.ts';
 
 const fixedBytes = 16;
-const placeBytes = 16;
+const positionBytes = 16;
 const hardStateBytes = 24;
 const entryHeaderBytes = 16;
 
 export type RecordContent = {
   /** For an Install record: the log starts again after this position. */
-  readonly install: LogPlace | null;
+  readonly install: LogPosition | null;
   readonly hardState: HardState | null;
   readonly entries: readonly Entry[];
 };
@@ -32,7 +32,7 @@ export type RecordContent = {
 export function payloadBaseBytes(content: Pick<RecordContent, 'install' | 'hardState'>): number {
   return (
     fixedBytes +
-    (content.install === null ? 0 : placeBytes) +
+    (content.install === null ? 0 : positionBytes) +
     (content.hardState === null ? 0 : hardStateBytes)
   );
 }
@@ -57,7 +57,7 @@ export function encodePayload(
   if (install !== null) {
     writeUint64(bytes, install.index, at);
     writeUint64(bytes, install.term, at + 8);
-    at += placeBytes;
+    at += positionBytes;
   }
   if (hardState !== null) {
     writeUint64(bytes, hardState.term, at);
@@ -65,8 +65,8 @@ export function encodePayload(
     writeUint64(bytes, hardState.commit, at + 16);
     at += hardStateBytes;
   }
-  for (let place = from; place < to; place += 1) {
-    const entry = entries[place];
+  for (let position = from; position < to; position += 1) {
+    const entry = entries[position];
     assert(entry !== undefined, 'the batch has no gaps');
     writeUint64(bytes, entry.term, at);
     bytes.writeUInt32LE(entry.data.length, at + 8);
@@ -108,10 +108,10 @@ export function decodePayload(payload: Buffer, kind: RecordKind): RecordContent 
   const count = payload.readUInt32LE(4);
   const firstIndex = readUint64(payload, 8);
   let at = fixedBytes;
-  let install: LogPlace | null = null;
+  let install: LogPosition | null = null;
   if (kind === RecordKind.Install) {
     install = { index: readUint64(payload, at), term: readUint64(payload, at + 8) };
-    at += placeBytes;
+    at += positionBytes;
   }
   let hardState: HardState | null = null;
   if (flags === 1) {
@@ -135,14 +135,14 @@ function decodeEntries(
 ): Entry[] | null {
   const entries: Entry[] = [];
   let at = start;
-  for (let place = 0; place < count; place += 1) {
+  for (let position = 0; position < count; position += 1) {
     if (at + entryHeaderBytes > payload.length) return null;
     const dataAt = at + entryHeaderBytes;
     const dataBytes = payload.readUInt32LE(at + 8);
     const kind = payload.readUInt32LE(at + 12);
     if (!isEntryKind(kind) || dataAt + dataBytes > payload.length) return null;
     entries.push({
-      index: firstIndex + place,
+      index: firstIndex + position,
       term: readUint64(payload, at),
       kind,
       data: new Uint8Array(payload.buffer, payload.byteOffset + dataAt, dataBytes),

@@ -1,7 +1,7 @@
 /** Chooses the snapshot to start from: the newest undamaged one that the log continues. */
 import { assert } from '@windlass/base';
-import { damaged, type WalDamage, WalDamagedError, WalDamageKind } from './damage.ts';
-import { receivedSuffix, snapshotName, snapshotPlace } from './names.ts';
+import { createDamageError, type WalDamage, WalDamagedError, WalDamageKind } from './damage.ts';
+import { parseSnapshotName, receivedSuffix, snapshotName } from './names.ts';
 import type { Replay } from './replay.ts';
 import { readSnapshotFrames, readSnapshotHeader } from './snapshot-file.ts';
 import type { StoredSnapshot, StoreSettings } from './snapshot-store.ts';
@@ -25,16 +25,16 @@ export async function chooseSnapshot(
   const saved = await settleReceived(settings, names, replay);
   const warnings: WalDamage[] = [];
   const newestFirst = saved.toReversed();
-  for (const [place, name] of newestFirst.entries()) {
-    if ((snapshotPlace(name)?.index ?? 0) < replay.base.index) break;
+  for (const [position, name] of newestFirst.entries()) {
+    if ((parseSnapshotName(name)?.index ?? 0) < replay.base.index) break;
     try {
       const snapshot = await verify(settings, name, replay);
-      await removeAll(settings, newestFirst.slice(0, place));
-      const older = newestFirst[place + 1];
-      await removeAll(settings, newestFirst.slice(place + 2));
+      await removeAll(settings, newestFirst.slice(0, position));
+      const older = newestFirst[position + 1];
+      await removeAll(settings, newestFirst.slice(position + 2));
       return {
         snapshot,
-        older: older === undefined ? null : await unread(settings, older),
+        older: older === undefined ? null : await readHeaderOnly(settings, older),
         warnings,
       };
     } catch (error) {
@@ -42,7 +42,7 @@ export async function chooseSnapshot(
       warnings.push(error.damage);
     }
   }
-  if (replay.base.index > 0) throw noneFits(warnings, replay);
+  if (replay.base.index > 0) throw createNoSnapshotError(warnings, replay);
   await removeAll(settings, newestFirst);
   return { snapshot: null, older: null, warnings };
 }
@@ -52,12 +52,12 @@ function isDamage(damage: WalDamage): boolean {
   return damage.kind === WalDamageKind.DamagedSnapshot;
 }
 
-function noneFits(warnings: readonly WalDamage[], replay: Replay): WalDamagedError {
+function createNoSnapshotError(warnings: readonly WalDamage[], replay: Replay): WalDamagedError {
   const [newest] = warnings;
   if (newest !== undefined) return new WalDamagedError(newest);
   const { index, term } = replay.base;
   const message = `is missing: the log begins after index ${index}`;
-  return damaged(WalDamageKind.MissingSnapshot, snapshotName(index, term), 0, message);
+  return createDamageError(WalDamageKind.MissingSnapshot, snapshotName(index, term), 0, message);
 }
 
 /** Renames the received snapshot if it was installed, or removes it. Returns all names, sorted. */
@@ -67,7 +67,7 @@ async function settleReceived(
   replay: Replay,
 ): Promise<readonly string[]> {
   const { files, folder } = settings;
-  const saved = names.filter((name) => snapshotPlace(name) !== null);
+  const saved = names.filter((name) => parseSnapshotName(name) !== null);
   for (const name of names.filter((each) => each.endsWith(receivedSuffix))) {
     const finalName = name.slice(0, -receivedSuffix.length);
     const { installed } = replay;
@@ -94,7 +94,7 @@ async function verify(settings: Settings, name: string, replay: Replay): Promise
     const { index, term } = description;
     if (snapshotName(index, term) !== name) {
       const message = `has the header of another snapshot, with index ${index} and term ${term}`;
-      throw damaged(WalDamageKind.Inconsistent, name, 0, message);
+      throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
     }
     let stateBytes = 0;
     for await (const piece of readSnapshotFrames(file, name, framesAt, checksum)) {
@@ -103,7 +103,7 @@ async function verify(settings: Settings, name: string, replay: Replay): Promise
     const logTerm = replay.termAt(index);
     if (logTerm !== null && logTerm !== term) {
       const message = `has term ${term} at index ${index}, but the log has term ${logTerm} there`;
-      throw damaged(WalDamageKind.Inconsistent, name, 0, message);
+      throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
     }
     return { name, description, stateBytes };
   } finally {
@@ -112,9 +112,9 @@ async function verify(settings: Settings, name: string, replay: Replay): Promise
 }
 
 /** Reads only the header. The rest is read if a later start needs this snapshot. */
-async function unread(settings: Settings, name: string): Promise<StoredSnapshot | null> {
-  const place = snapshotPlace(name);
-  assert(place !== null, 'the file name is that of a snapshot');
+async function readHeaderOnly(settings: Settings, name: string): Promise<StoredSnapshot | null> {
+  const position = parseSnapshotName(name);
+  assert(position !== null, 'the file name is that of a snapshot');
   const { files, folder, logId } = settings;
   const file = await files.open(`${folder}/${name}`, 'read');
   try {

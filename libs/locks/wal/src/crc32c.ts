@@ -49,9 +49,9 @@ function makeTables(): Int32Array {
     }
     all[byte] = crc;
   }
-  for (let place = 256; place < all.length; place += 1) {
-    const shorter = all[place - 256] ?? 0;
-    all[place] = (shorter >>> 8) ^ (all[shorter & 0xff] ?? 0);
+  for (let position = 256; position < all.length; position += 1) {
+    const shorter = all[position - 256] ?? 0;
+    all[position] = (shorter >>> 8) ^ (all[shorter & 0xff] ?? 0);
   }
   return all;
 }

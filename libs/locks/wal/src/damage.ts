@@ -56,7 +56,7 @@ export function createDamage(
   offset: number,
   message: string,
 ): WalDamage {
-  return { kind, file, offset, message, advice: adviceFor(kind) };
+  return { kind, file, offset, message, advice: getAdvice(kind) };
 }
 
 /** Thrown inside this library, and by the chunks of a snapshot that was damaged after the start. */
@@ -70,7 +70,7 @@ export class WalDamagedError extends Error {
   }
 }
 
-export function damaged(
+export function createDamageError(
   kind: WalDamageKind,
   file: string,
   offset: number,
@@ -127,7 +127,7 @@ export class FailureLatch {
   }
 }
 
-function adviceFor(kind: WalDamageKind): string {
+function getAdvice(kind: WalDamageKind): string {
   switch (kind) {
     case WalDamageKind.InUse:
       return 'Stop the other process. Each node needs its own folder.';

@@ -15,7 +15,7 @@ const settings = { segmentBytes: 4_096, lockWaitMs: 0, markSyncDelayMs: 600_000 
 afterEach(() => void vi.useRealTimers());
 
 /** Appends, saves and compacts until something fails. Returns the number of confirmed batches. */
-async function live(disk: MemoryDisk, failures: WalFailedError[]) {
+async function runUntilFailure(disk: MemoryDisk, failures: WalFailedError[]) {
   const observer = { failed: (error: WalFailedError) => failures.push(error) };
   const { wal } = await opened(folder, { ...settings, files: disk.files(), observer });
   let acknowledged = 0;
@@ -43,13 +43,13 @@ function batchAt(index: number): WalBatch {
 
 function buildModel(count: number) {
   if (count === 0) return emptyModel;
-  const entries = Array.from({ length: count }, (_, place) => command(place + 1, 1, 600));
+  const entries = Array.from({ length: count }, (_, position) => command(position + 1, 1, 600));
   return { ...emptyModel, hardState, entries };
 }
 
 it('stops at the first failed write or sync', async () => {
   const healthy = new MemoryDisk();
-  const { wal } = await live(healthy, []);
+  const { wal } = await runUntilFailure(healthy, []);
   await wal.close();
   const total = healthy.journal.length;
   let failed = 0;
@@ -65,7 +65,7 @@ it('stops at the first failed write or sync', async () => {
       failedPath = path;
       throw systemError('EIO', path);
     };
-    const run = await live(disk, failures).catch(() => null);
+    const run = await runUntilFailure(disk, failures).catch(() => null);
     // Opening the log failed, or the failed operation wasn't a write or sync.
     if (run === null || run.error === null) {
       await run?.wal.close();

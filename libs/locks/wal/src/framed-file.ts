@@ -9,7 +9,7 @@
  * | 16     | 8     | random ID of the log, the same in all files of a folder  |
  */
 import { crc32c } from './crc32c.ts';
-import { damaged, WalDamageKind } from './damage.ts';
+import { createDamageError, WalDamageKind } from './damage.ts';
 
 const formatVersion = 1;
 /** The rest of the header starts here. */
@@ -52,7 +52,7 @@ export function sealedLogId(bytes: Buffer): Buffer {
 export function checkOrigin(bytes: Buffer, logId: Buffer | null, file: string): void {
   const version = bytes.readUInt32LE(8);
   if (version !== formatVersion) {
-    throw damaged(
+    throw createDamageError(
       WalDamageKind.NewerVersion,
       file,
       8,
@@ -60,6 +60,11 @@ export function checkOrigin(bytes: Buffer, logId: Buffer | null, file: string): 
     );
   }
   if (logId !== null && !sealedLogId(bytes).equals(logId)) {
-    throw damaged(WalDamageKind.ForeignFile, file, logIdAt, "belongs to another node's folder");
+    throw createDamageError(
+      WalDamageKind.ForeignFile,
+      file,
+      logIdAt,
+      "belongs to another node's folder",
+    );
   }
 }

@@ -2,7 +2,7 @@
  * The identity of this node. After the common header (framed-file.ts): length of the text (4), 0
  * (4), and the text as JSON. The header's checksum covers everything.
  */
-import { damaged, WalDamageKind } from './damage.ts';
+import { createDamageError, WalDamageKind } from './damage.ts';
 import { readWhole, replaceFile, type WalFiles } from './files.ts';
 import { checkOrigin, isSealed, preambleBytes, sealHeader } from './framed-file.ts';
 import { isRecord } from './json.ts';
@@ -34,12 +34,22 @@ export async function readIdentity(
 ): Promise<Identity> {
   const bytes = await readWhole(files, `${folder}/${identityName}`);
   if (bytes.length < textAt || !isSealed(bytes, magic, bytes.length)) {
-    throw damaged(WalDamageKind.DamagedIdentity, identityName, 0, 'its checksum is wrong');
+    throw createDamageError(
+      WalDamageKind.DamagedIdentity,
+      identityName,
+      0,
+      'its checksum is wrong',
+    );
   }
   checkOrigin(bytes, logId, identityName);
   const identity: unknown = JSON.parse(bytes.toString('utf8', textAt));
   if (!isIdentity(identity)) {
-    throw damaged(WalDamageKind.Inconsistent, identityName, textAt, 'has no valid identity');
+    throw createDamageError(
+      WalDamageKind.Inconsistent,
+      identityName,
+      textAt,
+      'has no valid identity',
+    );
   }
   return identity;
 }

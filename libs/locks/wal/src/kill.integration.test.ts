@@ -48,8 +48,8 @@ it('has all confirmed batches after each SIGKILL under load', {
     const last = start.entries.at(-1)?.index ?? base;
     expect(last).toBeGreaterThanOrEqual(acknowledged);
     expect(start.hardState.commit).toBeGreaterThanOrEqual(acknowledged);
-    for (const [place, { index, data }] of start.entries.entries()) {
-      expect(index).toBe(base + 1 + place);
+    for (const [position, { index, data }] of start.entries.entries()) {
+      expect(index).toBe(base + 1 + position);
       expect(Buffer.compare(data, command(index, 1, data.length).data)).toBe(0);
     }
     const saved = wal.openSnapshot();

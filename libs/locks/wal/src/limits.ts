@@ -40,4 +40,4 @@ export const slabBytes = 1024 * 1024;
 export const firstSlabBytes = 16 * 1024;
 
 /** The newest snapshot, and one that can replace it if its file is damaged. */
-export const snapshotsKept = 2;
+export const snapshotsRetained = 2;

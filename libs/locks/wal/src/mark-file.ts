@@ -14,7 +14,7 @@
  * record (8), number of its segment (8), offset of its end (4), its checksum (4).
  */
 import { crc32c } from './crc32c.ts';
-import { damaged, WalDamageKind } from './damage.ts';
+import { createDamageError, WalDamageKind } from './damage.ts';
 import { readWhole, replaceFile, type WalFiles } from './files.ts';
 import { checkOrigin, isSealed, sealedLogId, sealHeader } from './framed-file.ts';
 import { markName } from './names.ts';
@@ -56,10 +56,10 @@ export async function readMarkFile(
   const bytes = await readWhole(files, `${folder}/${markName}`);
   if (bytes.length !== markFileBytes) {
     const message = `has ${bytes.length} bytes instead of ${markFileBytes}`;
-    throw damaged(WalDamageKind.WrongSize, markName, bytes.length, message);
+    throw createDamageError(WalDamageKind.WrongSize, markName, bytes.length, message);
   }
   if (!isSealed(bytes, magic, headerBytes)) {
-    throw damaged(WalDamageKind.DamagedMark, markName, 0, 'its header is damaged');
+    throw createDamageError(WalDamageKind.DamagedMark, markName, 0, 'its header is damaged');
   }
   checkOrigin(bytes, null, markName);
   const logId = sealedLogId(bytes);
@@ -67,7 +67,12 @@ export async function readMarkFile(
   const odd = decodeSlot(bytes, slotAt(1), recordSeed(logId));
   const mark = odd !== null && (even === null || odd.sequence > even.sequence) ? odd : even;
   if (mark === null) {
-    throw damaged(WalDamageKind.DamagedMark, markName, blockBytes, 'both of its slots are damaged');
+    throw createDamageError(
+      WalDamageKind.DamagedMark,
+      markName,
+      blockBytes,
+      'both of its slots are damaged',
+    );
   }
   return { logId, mark };
 }

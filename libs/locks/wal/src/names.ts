@@ -9,25 +9,25 @@ export const identityName = 'identity';
 export const receivedSuffix = '.received';
 
 export function segmentName(number: number): string {
-  return `segment-${padded(number)}`;
+  return `segment-${pad(number)}`;
 }
 
 export function snapshotName(index: number, term: number): string {
-  return `snapshot-${padded(index)}-${padded(term)}`;
+  return `snapshot-${pad(index)}-${pad(term)}`;
 }
 
 /** The number of a segment, or null if this isn't a segment. */
-export function segmentNumber(name: string): number | null {
+export function parseSegmentName(name: string): number | null {
   const match = /^segment-(\d{16})$/.exec(name);
   return match === null ? null : Number(match[1]);
 }
 
 /** The index and term of a snapshot, or null if this isn't a snapshot. */
-export function snapshotPlace(name: string): { index: number; term: number } | null {
+export function parseSnapshotName(name: string): { index: number; term: number } | null {
   const match = /^snapshot-(\d{16})-(\d{16})$/.exec(name);
   return match === null ? null : { index: Number(match[1]), term: Number(match[2]) };
 }
 
-function padded(number: number): string {
+function pad(number: number): string {
   return String(number).padStart(digits, '0');
 }

@@ -12,7 +12,7 @@ import type { HardState, SnapshotDescription } from '@windlass/raft';
 import { chooseSnapshot } from './choose-snapshot.ts';
 import {
   createDamage,
-  damaged,
+  createDamageError,
   FailureLatch,
   type WalDamage,
   WalDamagedError,
@@ -36,9 +36,9 @@ import {
   identityName,
   lockName,
   markName,
+  parseSegmentName,
+  parseSnapshotName,
   segmentName,
-  segmentNumber,
-  snapshotPlace,
 } from './names.ts';
 import { type ReadLog, readLog } from './read-log.ts';
 import { recordSeed } from './record.ts';
@@ -58,7 +58,7 @@ export async function openWal(
   folder: string,
   options: WalOptions = {},
 ): Promise<Result<OpenedWal, WalDamage>> {
-  const settings = completed(options);
+  const settings = withDefaults(options);
   const { files } = settings;
   await files.makeFolder(folder);
   const release = await takeLock(files, `${folder}/${lockName}`, settings.lockWaitMs);
@@ -74,7 +74,7 @@ export async function openWal(
   }
 }
 
-function completed(options: WalOptions): Settings {
+function withDefaults(options: WalOptions): Settings {
   const settings = {
     segmentBytes: options.segmentBytes ?? segmentBytesDefault,
     spareSegmentsMax: options.spareSegmentsMax ?? spareSegmentsMaxDefault,
@@ -123,7 +123,7 @@ async function openLocked(
   const log = await readLog(readable, folder, names, logId, mark);
   if (identity === null && log.sequence > 0) {
     const message = 'is missing, but the folder has a log';
-    throw damaged(WalDamageKind.MissingIdentity, identityName, 0, message);
+    throw createDamageError(WalDamageKind.MissingIdentity, identityName, 0, message);
   }
   // Do this before renaming or removing any file because of the log.
   await makeEndDurable(files, folder, log);
@@ -156,10 +156,16 @@ async function removeTemporary(files: WalFiles, folder: string): Promise<readonl
 /** The mark is created first. Without it, there must be no other files of a log. */
 async function makeLog(files: WalFiles, folder: string, names: readonly string[]): Promise<void> {
   const other = names.find(
-    (name) => name === identityName || segmentNumber(name) !== null || snapshotPlace(name) !== null,
+    (name) =>
+      name === identityName || parseSegmentName(name) !== null || parseSnapshotName(name) !== null,
   );
   if (other !== undefined) {
-    throw damaged(WalDamageKind.MissingMark, markName, 0, `is missing, but ${other} exists`);
+    throw createDamageError(
+      WalDamageKind.MissingMark,
+      markName,
+      0,
+      `is missing, but ${other} exists`,
+    );
   }
   await createMarkFile(files, folder, randomBytes(logIdBytes));
 }
@@ -253,8 +259,10 @@ async function usableSpares(
   const { files, segmentBytes, spareSegmentsMax } = settings;
   const lastInUse = log.segments.at(-1)?.number ?? (log.spares[0]?.number ?? 1) - 1;
   const wrong = log.spares.findIndex(
-    ({ number, fileBytes }, place) =>
-      number !== lastInUse + 1 + place || fileBytes !== segmentBytes || place >= spareSegmentsMax,
+    ({ number, fileBytes }, position) =>
+      number !== lastInUse + 1 + position ||
+      fileBytes !== segmentBytes ||
+      position >= spareSegmentsMax,
   );
   const usable = wrong === -1 ? log.spares : log.spares.slice(0, wrong);
   for (const { number } of log.spares.slice(usable.length).toReversed()) {
@@ -270,9 +278,12 @@ function startState(
   snapshot: SnapshotDescription | null,
   lastIndex: number,
 ): HardState {
-  const place = snapshot ?? { index: 0, term: 0 };
-  const commit = Math.min(Math.max(found.commit, place.index), Math.max(lastIndex, place.index));
+  const position = snapshot ?? { index: 0, term: 0 };
+  const commit = Math.min(
+    Math.max(found.commit, position.index),
+    Math.max(lastIndex, position.index),
+  );
   // A node knows the term of its newest entry. If the term is new to it, it hasn't voted in it.
-  if (place.term > found.term) return { term: place.term, votedFor: 0, commit };
+  if (position.term > found.term) return { term: position.term, votedFor: 0, commit };
   return { ...found, commit };
 }

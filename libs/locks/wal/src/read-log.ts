@@ -11,14 +11,14 @@
  */
 import { assert } from '@windlass/base';
 import { decodePayload, Slabs } from './batch-codec.ts';
-import { damaged, WalDamageKind } from './damage.ts';
+import { createDamageError, WalDamageKind } from './damage.ts';
 import type { WalFiles } from './files.ts';
 import { segmentBytesMax } from './limits.ts';
 import type { Mark } from './mark-file.ts';
-import { segmentName, segmentNumber } from './names.ts';
+import { parseSegmentName, segmentName } from './names.ts';
 import {
   findLaterRecord,
-  payloadHolds,
+  isPayloadValid,
   type RecordHeader,
   RecordKind,
   readRecordHeader,
@@ -80,7 +80,7 @@ async function readHeaders(
 ): Promise<readonly SegmentFile[]> {
   const all: SegmentFile[] = [];
   for (const name of names) {
-    const number = segmentNumber(name);
+    const number = parseSegmentName(name);
     if (number === null) continue;
     const file = await files.open(`${folder}/${name}`, 'read');
     try {
@@ -113,11 +113,11 @@ function usedHeader(
   if (header === null || header.number < number) return null;
   if (header.number > number) {
     const message = `has the header of segment ${header.number}`;
-    throw damaged(WalDamageKind.MisplacedSegment, name, 24, message);
+    throw createDamageError(WalDamageKind.MisplacedSegment, name, 24, message);
   }
   if (header.fileBytes !== fileBytes) {
     const message = `has ${fileBytes} bytes instead of ${header.fileBytes}`;
-    throw damaged(WalDamageKind.WrongSize, name, fileBytes, message);
+    throw createDamageError(WalDamageKind.WrongSize, name, fileBytes, message);
   }
   return header;
 }
@@ -128,12 +128,12 @@ function checkOrder(inUse: readonly SegmentFile[]): void {
   for (const file of inUse) {
     if (file.number !== expected) {
       const message = `is missing between ${segmentName(expected - 1)} and ${file.name}`;
-      throw damaged(WalDamageKind.MissingSegment, segmentName(expected), 0, message);
+      throw createDamageError(WalDamageKind.MissingSegment, segmentName(expected), 0, message);
     }
     if (file.header === null) {
       const message =
         'has a damaged header or that of another segment, although later segments are in use';
-      throw damaged(WalDamageKind.DamagedSegment, file.name, 0, message);
+      throw createDamageError(WalDamageKind.DamagedSegment, file.name, 0, message);
     }
     expected += 1;
   }
@@ -196,7 +196,7 @@ class LogReader {
     if (mark.sequence > this.#sequence) throw this.#missingRecord(mark);
     if (mark.sequence === this.#sequence && mark.checksum !== this.#checksum) {
       const message = 'the record and the mark have the same sequence, but different checksums';
-      throw damaged(WalDamageKind.Inconsistent, this.#name, this.#offset, message);
+      throw createDamageError(WalDamageKind.Inconsistent, this.#name, this.#offset, message);
     }
     // This record may be incomplete. A later one proves that it was durable.
     const torn = this.#sequence + 1;
@@ -206,10 +206,10 @@ class LogReader {
     this.#lastWrite = Buffer.from(this.#bytes.subarray(this.#lastWriteAt, this.#offset));
     if (spare === undefined) return;
     await this.#load(spare);
-    const place = findLaterRecord(this.#bytes, 0, torn, this.#seed);
-    if (place === -1) return;
-    const message = `its header is damaged, but it has a record of this log at ${place}`;
-    throw damaged(WalDamageKind.DamagedSegment, spare.name, 0, message);
+    const position = findLaterRecord(this.#bytes, 0, torn, this.#seed);
+    if (position === -1) return;
+    const message = `its header is damaged, but it has a record of this log at ${position}`;
+    throw createDamageError(WalDamageKind.DamagedSegment, spare.name, 0, message);
   }
 
   result(): Omit<ReadLog, 'spares'> {
@@ -241,7 +241,7 @@ class LogReader {
     return header !== null &&
       header.sequence === this.#sequence + 1 &&
       header.previousChecksum === this.#checksum &&
-      payloadHolds(this.#bytes, this.#offset, header)
+      isPayloadValid(this.#bytes, this.#offset, header)
       ? header
       : null;
   }
@@ -249,7 +249,7 @@ class LogReader {
   #take(header: RecordHeader, segment: Segment): void {
     if (header.kind !== RecordKind.Batch && header.kind !== RecordKind.Install) {
       const message = `a record has the unknown kind ${header.kind}`;
-      throw damaged(WalDamageKind.NewerVersion, this.#name, this.#offset, message);
+      throw createDamageError(WalDamageKind.NewerVersion, this.#name, this.#offset, message);
     }
     const payloadAt = this.#offset + recordHeaderBytes;
     const payload = this.#slabs.keep(this.#bytes, payloadAt, payloadAt + header.payloadBytes);
@@ -258,7 +258,7 @@ class LogReader {
       content === null ? 'a record has an invalid payload' : this.#replay.apply(content);
     if (content === null || problem !== null) {
       const message = problem ?? '';
-      throw damaged(WalDamageKind.Inconsistent, this.#name, this.#offset, message);
+      throw createDamageError(WalDamageKind.Inconsistent, this.#name, this.#offset, message);
     }
     if (content.install !== null) forgetEntries(this.#segments);
     segment.maxIndex = Math.max(segment.maxIndex, content.entries.at(-1)?.index ?? 0);
@@ -283,7 +283,7 @@ class LogReader {
       header.hardState.commit === hardState.commit;
     if (isSame) return;
     const message = `doesn't continue where ${this.#name} ends`;
-    throw damaged(WalDamageKind.Inconsistent, name, segmentHeaderBytes, message);
+    throw createDamageError(WalDamageKind.Inconsistent, name, segmentHeaderBytes, message);
   }
 
   #missingRecord(mark: Mark): Error {
@@ -300,12 +300,12 @@ class LogReader {
       `had record ${mark.sequence}, which was confirmed` +
       (isThere ? ', but its header is damaged or that of another segment' : ', but is missing');
     const kind = isThere ? WalDamageKind.DamagedSegment : WalDamageKind.MissingSegment;
-    return damaged(kind, name, 0, message);
+    return createDamageError(kind, name, 0, message);
   }
 
   #damagedRecord(proof: string): Error {
     const message = `record ${this.#sequence + 1} is damaged or missing, but was durable: ${proof}`;
-    return damaged(WalDamageKind.DamagedRecord, this.#name, this.#offset, message);
+    return createDamageError(WalDamageKind.DamagedRecord, this.#name, this.#offset, message);
   }
 
   #tornRecordBytes(): number {

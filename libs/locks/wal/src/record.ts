@@ -94,7 +94,7 @@ export function readRecordHeader(bytes: Buffer, at: number, seed: number): Recor
 }
 
 /** True if the payload is complete and has the correct checksum. */
-export function payloadHolds(bytes: Buffer, at: number, header: RecordHeader): boolean {
+export function isPayloadValid(bytes: Buffer, at: number, header: RecordHeader): boolean {
   const payloadAt = at + recordHeaderBytes;
   const payloadEnd = payloadAt + header.payloadBytes;
   return (

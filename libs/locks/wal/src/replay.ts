@@ -1,7 +1,7 @@
 /** Applies the records of a log, one after another. */
 import type { Entry, HardState } from '@windlass/raft';
 import type { RecordContent } from './batch-codec.ts';
-import type { LogPlace } from './segment-header.ts';
+import type { LogPosition } from './segment-header.ts';
 
 /** Term of the base if its entry was in a deleted segment. No entry has the term 0. */
 const unknownTerm = 0;
@@ -9,11 +9,11 @@ const unknownTerm = 0;
 export class Replay {
   #hardState: HardState;
   /** Position before the first entry of the log. */
-  #base: LogPlace;
+  #base: LogPosition;
   #entries: Entry[] = [];
-  #installed: LogPlace | null = null;
+  #installed: LogPosition | null = null;
 
-  constructor(base: LogPlace, hardState: HardState) {
+  constructor(base: LogPosition, hardState: HardState) {
     this.#base = base;
     this.#hardState = hardState;
   }
@@ -22,16 +22,16 @@ export class Replay {
     return this.#hardState;
   }
 
-  get base(): LogPlace {
+  get base(): LogPosition {
     return this.#base;
   }
 
   /** The newest snapshot that has replaced the log. */
-  get installed(): LogPlace | null {
+  get installed(): LogPosition | null {
     return this.#installed;
   }
 
-  get last(): LogPlace {
+  get last(): LogPosition {
     const newest = this.#entries.at(-1);
     return newest === undefined ? this.#base : { index: newest.index, term: newest.term };
   }

@@ -19,14 +19,14 @@ export const segmentHeaderBytes = 512;
 const magic = 'WLSEGMNT';
 
 /** A position in the log: of an entry, or of the snapshot before the log. */
-export type LogPlace = { readonly index: number; readonly term: number };
+export type LogPosition = { readonly index: number; readonly term: number };
 
 export type SegmentHeader = {
   readonly number: number;
   readonly fileBytes: number;
   readonly firstSequence: number;
   readonly previousChecksum: number;
-  readonly last: LogPlace;
+  readonly last: LogPosition;
   readonly hardState: HardState;
 };
 

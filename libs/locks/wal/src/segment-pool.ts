@@ -77,7 +77,7 @@ export class SegmentPool {
   /** Reuses old segments. Removes them if there are enough, or if their size differs. */
   recycle(segments: readonly { number: number; fileBytes: number }[]): Promise<void> {
     return this.#enqueue(async () => {
-      for (const { number, fileBytes } of segments) await this.#giveBack(number, fileBytes);
+      for (const { number, fileBytes } of segments) await this.#returnToPool(number, fileBytes);
     });
   }
 
@@ -92,7 +92,7 @@ export class SegmentPool {
     return done;
   }
 
-  async #giveBack(number: number, fileBytes: number): Promise<void> {
+  async #returnToPool(number: number, fileBytes: number): Promise<void> {
     const { files, folder, segmentBytes, spareSegmentsMax } = this.#settings;
     const path = `${folder}/${segmentName(number)}`;
     if (fileBytes !== segmentBytes || this.#spares.length >= spareSegmentsMax) {

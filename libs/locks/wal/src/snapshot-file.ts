@@ -11,7 +11,7 @@
  */
 import type { SnapshotDescription } from '@windlass/raft';
 import { crc32c } from './crc32c.ts';
-import { damaged, type WalDamagedError, WalDamageKind } from './damage.ts';
+import { createDamageError, type WalDamagedError, WalDamageKind } from './damage.ts';
 import { syncData, type WalFile, writeAt } from './files.ts';
 import { checkOrigin, isSealed, preambleBytes, sealedChecksum, sealHeader } from './framed-file.ts';
 import { isSnapshotDescription } from './json.ts';
@@ -44,7 +44,7 @@ export async function readSnapshotHeader(
   logId: Buffer,
   name: string,
 ): Promise<{ description: SnapshotDescription; framesAt: number; checksum: number }> {
-  const wrong = () => damagedSnapshot(name, 0, 'its header is damaged');
+  const wrong = () => createSnapshotError(name, 0, 'its header is damaged');
   const start = Buffer.alloc(textAt);
   if ((await file.read(start, 0)) < textAt) throw wrong();
   const textBytes = start.readUInt32LE(preambleBytes);
@@ -55,7 +55,7 @@ export async function readSnapshotHeader(
   checkOrigin(header, logId, name);
   const description: unknown = JSON.parse(header.toString('utf8', textAt));
   if (!isSnapshotDescription(description)) {
-    throw damaged(WalDamageKind.Inconsistent, name, textAt, 'has no description');
+    throw createDamageError(WalDamageKind.Inconsistent, name, textAt, 'has no description');
   }
   return { description, framesAt: header.length, checksum: sealedChecksum(header) };
 }
@@ -73,21 +73,21 @@ export async function* readSnapshotFrames(
   const frameHeader = Buffer.alloc(frameHeaderBytes);
   for (;;) {
     if ((await file.read(frameHeader, at)) < frameHeaderBytes) {
-      throw damagedSnapshot(name, at, 'is incomplete');
+      throw createSnapshotError(name, at, 'is incomplete');
     }
     const length = frameHeader.readUInt32LE(0);
-    if (length > snapshotFrameBytesMax) throw damagedSnapshot(name, at, 'a frame is damaged');
+    if (length > snapshotFrameBytesMax) throw createSnapshotError(name, at, 'a frame is damaged');
     const isLast = length === 0;
     const piece = Buffer.allocUnsafeSlow(isLast ? 8 : length);
     const count = await file.read(piece, at + frameHeaderBytes);
     checksum = crc32c(piece, 0, count, crc32c(frameHeader, 0, 4, checksum));
     if (count < piece.length || checksum !== frameHeader.readUInt32LE(4)) {
-      throw damagedSnapshot(name, at, 'a frame has the wrong checksum');
+      throw createSnapshotError(name, at, 'a frame has the wrong checksum');
     }
     at += frameHeaderBytes + piece.length;
     if (isLast) {
       if (readUint64(piece, 0) !== stateBytes || (await file.sizeBytes()) !== at) {
-        throw damagedSnapshot(name, at, 'its length is wrong');
+        throw createSnapshotError(name, at, 'its length is wrong');
       }
       return;
     }
@@ -96,8 +96,8 @@ export async function* readSnapshotFrames(
   }
 }
 
-function damagedSnapshot(name: string, offset: number, message: string): WalDamagedError {
-  return damaged(WalDamageKind.DamagedSnapshot, name, offset, message);
+function createSnapshotError(name: string, offset: number, message: string): WalDamagedError {
+  return createDamageError(WalDamageKind.DamagedSnapshot, name, offset, message);
 }
 
 function encodeHeader(description: SnapshotDescription, logId: Buffer): Buffer {

@@ -8,7 +8,7 @@ import { assert } from '@windlass/base';
 import type { SnapshotDescription } from '@windlass/raft';
 import type { FailureLatch } from './damage.ts';
 import { temporarySuffix, type WalFiles } from './files.ts';
-import { snapshotsKept } from './limits.ts';
+import { snapshotsRetained } from './limits.ts';
 import { receivedSuffix, snapshotName } from './names.ts';
 import { readSnapshotFrames, readSnapshotHeader, writeSnapshotFile } from './snapshot-file.ts';
 import type { SavedSnapshot } from './types.ts';
@@ -163,7 +163,10 @@ export class SnapshotStore {
         return;
       }
       this.#saved.push(snapshot);
-      const superfluous = this.#saved.splice(0, Math.max(0, this.#saved.length - snapshotsKept));
+      const superfluous = this.#saved.splice(
+        0,
+        Math.max(0, this.#saved.length - snapshotsRetained),
+      );
       for (const each of superfluous) await files.remove(`${folder}/${each.name}`);
     });
   }

@@ -1,6 +1,6 @@
 /** Reports a read error of the disk (EIO) as damage, with the file and the position. */
 import { basename } from 'node:path';
-import { damaged, WalDamageKind } from './damage.ts';
+import { createDamageError, WalDamageKind } from './damage.ts';
 import type { WalFile, WalFiles } from './files.ts';
 import { hasCode } from './system-error.ts';
 
@@ -21,7 +21,7 @@ function withNamedReads(file: WalFile, name: string): WalFile {
       } catch (error) {
         if (!hasCode(error, 'EIO')) throw error;
         const message = "can't be read (EIO)";
-        throw damaged(WalDamageKind.Unreadable, name, position, message);
+        throw createDamageError(WalDamageKind.Unreadable, name, position, message);
       }
     },
   };

@@ -36,7 +36,7 @@ async function reopen(): Promise<OpenedWal> {
 }
 
 const entries = (from: number, to: number, term = 1, bytes = 500) =>
-  Array.from({ length: to - from + 1 }, (_, place) => command(from + place, term, bytes));
+  Array.from({ length: to - from + 1 }, (_, position) => command(from + position, term, bytes));
 
 async function appendEach(wal: Wal, from: number, to: number, term = 1): Promise<void> {
   for (const entry of entries(from, to, term)) {
@@ -182,7 +182,9 @@ describe('segments', () => {
     open = [await opened(folder, { ...options, segmentBytes: 8_192 })];
     const [grown] = open;
     await appendEach(grown?.wal ?? wal, 9, 30);
-    expect(indexes(await reopen())).toEqual(Array.from({ length: 30 }, (_, place) => place + 1));
+    expect(indexes(await reopen())).toEqual(
+      Array.from({ length: 30 }, (_, position) => position + 1),
+    );
   });
 });
 

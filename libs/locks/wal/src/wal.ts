@@ -14,7 +14,7 @@ import { keptBufferBytesMax } from './limits.ts';
 import type { MarkKeeper } from './mark-keeper.ts';
 import { segmentName } from './names.ts';
 import { RecordKind, recordBytes, recordHeaderBytes, recordSeed, sealRecord } from './record.ts';
-import { encodeSegmentHeader, type LogPlace, segmentHeaderBytes } from './segment-header.ts';
+import { encodeSegmentHeader, type LogPosition, segmentHeaderBytes } from './segment-header.ts';
 import type { SegmentPool } from './segment-pool.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import type {
@@ -50,7 +50,7 @@ export type LogEnd = {
   readonly sequence: number;
   readonly checksum: number;
   /** The last entry, or the snapshot before the log. */
-  readonly last: LogPlace;
+  readonly last: LogPosition;
   readonly hardState: HardState;
 };
 
@@ -143,9 +143,9 @@ export class WriteAheadLog implements Wal {
   }
 
   /** Starts the log again after this position, with this batch. */
-  rebase(place: LogPlace, batch: WalBatch): Promise<void> {
+  rebase(position: LogPosition, batch: WalBatch): Promise<void> {
     return this.#write({
-      install: { index: place.index, term: place.term },
+      install: { index: position.index, term: position.term },
       hardState: batch.hardState ?? this.#end.hardState,
       entries: batch.entries,
     });
@@ -378,7 +378,7 @@ function assertFollows(entries: readonly Entry[], floorIndex: number, lastIndex:
     first.index > floorIndex && first.index <= lastIndex + 1,
     `entry ${first.index} fits the log, which has entries after ${floorIndex} up to ${lastIndex}`,
   );
-  for (let place = 1; place < entries.length; place += 1) {
-    assert(entries[place]?.index === first.index + place, 'the entries have no gaps');
+  for (let position = 1; position < entries.length; position += 1) {
+    assert(entries[position]?.index === first.index + position, 'the entries have no gaps');
   }
 }

@@ -28,7 +28,7 @@ export async function readOutcome<Body extends object>(
 ): Promise<{ readonly body: Exclude<Body, DryRun>; readonly accepted: boolean }> {
   const body = await bodyOf(call);
   const { response } = await call;
-  if (isCarriedOut(body)) return { body, accepted: response.status === ACCEPTED };
+  if (isApplied(body)) return { body, accepted: response.status === ACCEPTED };
   throw new ApiProblem({
     status: response.status,
     code: UNEXPECTED_ANSWER,
@@ -39,6 +39,6 @@ export async function readOutcome<Body extends object>(
   });
 }
 
-function isCarriedOut<Body extends object>(body: Body | DryRun): body is Exclude<Body, DryRun> {
+function isApplied<Body extends object>(body: Body | DryRun): body is Exclude<Body, DryRun> {
   return !('valid' in body);
 }

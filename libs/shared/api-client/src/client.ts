@@ -15,7 +15,7 @@ import { type FollowLogsOptions, followLogs, type LogEvent, type LogOwner } from
 import { type ListArguments, type ListItem, type ListPath, listItems } from './list.ts';
 import type { WaitOptions } from './long-poll.ts';
 import { createSend } from './send.ts';
-import { systemSurroundings } from './surroundings.ts';
+import { systemDeps } from './surroundings.ts';
 import {
   type WaitedRequest,
   type WaitForRequestOptions,
@@ -111,16 +111,16 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   if (!/^https?:\/\//i.test(baseUrl)) {
     throw new TypeError(`baseUrl must start with http:// or https://, but is "${baseUrl}"`);
   }
-  const surroundings = {
-    ...systemSurroundings,
+  const deps = {
+    ...systemDeps,
     ...(options.fetch === undefined ? {} : { fetch: options.fetch }),
   };
   const credentials = () => getCredentialHeaders(options);
-  const send = createSend({ surroundings, deadlineMs, credentials });
-  const calls = createCalls({ baseUrl, headers, send, nowMs: surroundings.clock.nowMs });
+  const send = createSend({ deps, deadlineMs, credentials });
+  const calls = createCalls({ baseUrl, headers, send, nowMs: deps.clock.nowMs });
   const source = {
     baseUrl,
-    surroundings,
+    deps,
     deadlineMs,
     headers: async () => ({ ...headers, ...(await credentials()) }),
   };
@@ -132,9 +132,9 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
     adoptDeployment: (identifier, body, settings) =>
       adoptDeployment(calls, identifier, body, settings),
     unadoptDeployment: (identifier, settings) => unadoptDeployment(calls, identifier, settings),
-    waitForRequest: (id, settings) => waitForRequest(calls, surroundings, id, settings),
+    waitForRequest: (id, settings) => waitForRequest(calls, deps, id, settings),
     putDatabase: (name, body, settings) => putDatabase(calls, name, body, settings),
-    waitForOperation: (id, settings) => waitForOperation(calls, surroundings, id, settings),
+    waitForOperation: (id, settings) => waitForOperation(calls, deps, id, settings),
     list: (path, ...settings) => listItems(calls, path, ...settings),
     events: (settings) => streamEvents(source, settings),
     followLogs: (owner, settings) => followLogs(source, owner, settings),

@@ -2,7 +2,7 @@
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import { type ChangeOptions, readOutcome, toRequestInit } from './change.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Deps } from './surroundings.ts';
 
 export type ChangedDatabase = Schemas['DatabaseWithOperations'] & {
   /** False if there was nothing to change, maybe because of a try without a response. */
@@ -27,11 +27,11 @@ export async function putDatabase(
  */
 export function waitForOperation(
   calls: Calls,
-  surroundings: Surroundings,
+  deps: Deps,
   id: string,
   options: WaitOptions = {},
 ): Promise<Schemas['DatabaseOperation']> {
-  return longPoll(surroundings, options, {
+  return longPoll(deps, options, {
     read: (timeoutSeconds, signal) =>
       bodyOf(
         calls.GET('/api/v1/operations/{id}', {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { streamEvents } from './events.ts';
 import { type ApiEvent, createApiClient, type EventsOptions } from './index.ts';
-import { systemSurroundings } from './surroundings.ts';
+import { systemDeps } from './surroundings.ts';
 import { activityFrame, eventStream, problem, startLocalApi } from './testing/local-api.ts';
 
 const ready = (id: string) => `retry: 1\nid: ${id}\nevent: ready\ndata: {}\n\n`;
@@ -9,14 +9,13 @@ const gap = 'event: gap\ndata: {"lastEventId":"1"}\n\n';
 
 /** Shortens the delays between connections to a hundredth. */
 const hasty = {
-  ...systemSurroundings,
-  pause: (durationMs: number, signal: AbortSignal) =>
-    systemSurroundings.pause(durationMs / 100, signal),
+  ...systemDeps,
+  pause: (durationMs: number, signal: AbortSignal) => systemDeps.pause(durationMs / 100, signal),
 };
 
 async function follow(baseUrl: string, count: number, options: EventsOptions = {}) {
   const headers = async () => ({ 'x-user-id': 'ada' });
-  const source = { baseUrl, surroundings: hasty, deadlineMs: 10_000, headers };
+  const source = { baseUrl, deps: hasty, deadlineMs: 10_000, headers };
   const seen: ApiEvent[] = [];
   for await (const event of streamEvents(source, options)) {
     seen.push(event);
@@ -82,11 +81,11 @@ describe('events', () => {
   it('end even if fetch no longer follows the signal, as after a garbage collection', async () => {
     await using api = await startLocalApi(eventStream([ready('1')]));
     const deaf = { signal: new AbortController().signal };
-    const fetch = (request: Request) => systemSurroundings.fetch(new Request(request, deaf));
-    const surroundings = { ...hasty, fetch };
+    const fetch = (request: Request) => systemDeps.fetch(new Request(request, deaf));
+    const deps = { ...hasty, fetch };
     const source = {
       baseUrl: api.baseUrl,
-      surroundings,
+      deps,
       deadlineMs: 10_000,
       headers: async () => ({}),
     };
@@ -103,7 +102,7 @@ describe('events', () => {
       if (calls === 1) throw new Error('no token');
       return {};
     };
-    const source = { baseUrl: api.baseUrl, surroundings: hasty, deadlineMs: 10_000, headers };
+    const source = { baseUrl: api.baseUrl, deps: hasty, deadlineMs: 10_000, headers };
     const first = await streamEvents(source).next();
     expect(first.value).toMatchObject({ kind: 'ready' });
   });

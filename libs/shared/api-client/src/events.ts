@@ -13,7 +13,7 @@ import {
   SILENCE_MS_DEFAULT,
   type SseEvent,
 } from './read-events.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Deps } from './surroundings.ts';
 
 /** Longer than a rollout of the API takes. */
 const GIVE_UP_AFTER_MS_DEFAULT = 300_000;
@@ -56,7 +56,7 @@ export type EventsOptions = {
 
 export type EventSource = {
   readonly baseUrl: string;
-  readonly surroundings: Surroundings;
+  readonly deps: Deps;
   /** Time limit for opening a stream. */
   readonly deadlineMs: number;
   /** All headers except those of the stream. Called before each connection. */
@@ -68,7 +68,7 @@ export async function* streamEvents(
   source: EventSource,
   options: EventsOptions = {},
 ): AsyncGenerator<ApiEvent, void, undefined> {
-  const { clock, random, pause } = source.surroundings;
+  const { clock, random, pause } = source.deps;
   const giveUpAfterMs = options.giveUpAfterMs ?? GIVE_UP_AFTER_MS_DEFAULT;
   const signal = options.signal ?? new AbortController().signal;
   let lastEventId = options.lastEventId ?? null;
@@ -113,7 +113,7 @@ async function connect(
   lastEventId: string | null,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const { fetch, clock } = source.surroundings;
+  const { fetch, clock } = source.deps;
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), source.deadlineMs);
   try {

@@ -40,7 +40,7 @@ export async function* followLogs(
   if (response === null) return;
   const { headers, body } = response;
   if (!response.ok || body === null || !headers.get('content-type')?.startsWith(EVENT_STREAM)) {
-    throw await readProblem(response, source.surroundings.clock.nowMs());
+    throw await readProblem(response, source.deps.clock.nowMs());
   }
   const stream = readEvents(body, signal, silenceMs);
   try {
@@ -64,7 +64,7 @@ async function open(source: EventSource, url: URL, signal: AbortSignal): Promise
   const timer = setTimeout(() => late.abort(), source.deadlineMs);
   try {
     const either = AbortSignal.any([late.signal, signal]);
-    return await source.surroundings.fetch(
+    return await source.deps.fetch(
       new Request(url, { headers, redirect: 'manual', signal: either }),
     );
   } catch (error) {

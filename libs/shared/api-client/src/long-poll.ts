@@ -3,7 +3,7 @@
  * If there is none, or a temporary error such as a restart, the client asks again until the deadline.
  */
 import { ApiProblem, ApiUnreachable, UnreachableReason } from './problem.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Deps } from './surroundings.ts';
 
 /** Proxies often cut off responses that take 30 or 60 seconds. */
 const ROUND_SECONDS_MAX = 20;
@@ -30,7 +30,7 @@ type Target<State> = {
  * @throws the last temporary error if nothing was seen before the deadline; any other error at once
  */
 export async function longPoll<State>(
-  surroundings: Surroundings,
+  deps: Deps,
   options: WaitOptions,
   target: Target<State>,
 ): Promise<State> {
@@ -38,15 +38,15 @@ export async function longPoll<State>(
   const { deadlineMs = WAIT_DEADLINE_MS_DEFAULT } = options;
   const timer = setTimeout(() => over.abort(), deadlineMs + LAST_POLL_GRACE_MS);
   try {
-    const endMs = surroundings.clock.monotonicMs() + deadlineMs;
-    return await pollUntil(surroundings, target, { ...options, endMs, over: over.signal });
+    const endMs = deps.clock.monotonicMs() + deadlineMs;
+    return await pollUntil(deps, target, { ...options, endMs, over: over.signal });
   } finally {
     clearTimeout(timer);
   }
 }
 
 async function pollUntil<State>(
-  { clock, pause }: Surroundings,
+  { clock, pause }: Deps,
   { read, isOpen }: Target<State>,
   wait: WaitOptions & { readonly endMs: number; readonly over: AbortSignal },
 ): Promise<State> {

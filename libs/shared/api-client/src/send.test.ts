@@ -20,7 +20,7 @@ function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
   const send = createSend({
     deadlineMs,
     credentials: async () => ({}),
-    surroundings: {
+    deps: {
       fetch: async (request) => {
         attempts += 1;
         const reply = replies[Math.min(attempts, replies.length) - 1] ?? done;

@@ -6,7 +6,7 @@
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import { ApiUnreachable, parseRetryAfterMs, UnreachableReason } from './problem.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Deps } from './surroundings.ts';
 
 /** With the delays, this takes 5 to 11 seconds: enough for a restart of the API. */
 export const ATTEMPTS_MAX = 8;
@@ -14,13 +14,13 @@ export const ATTEMPTS_MAX = 8;
 const backoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
 /** How long the API delays a response for `?wait` if the call doesn't say. */
-const HELD_BACK_SECONDS_DEFAULT = 30;
+const WAIT_SECONDS_DEFAULT = 30;
 
 /** Headers that identify a retried request. */
 export const keyHeaders = ['x-request-id', 'idempotency-key'] as const;
 
 export type SendOptions = {
-  readonly surroundings: Surroundings;
+  readonly deps: Deps;
   /** For the whole call: all tries, the delays and the body. The time of `?wait` is added. */
   readonly deadlineMs: number;
   /** Called before each try, because the token may have changed. */
@@ -35,9 +35,9 @@ type Outcome =
 
 /** Waits for the complete body, so a call is also retried if the body breaks off. */
 export function createSend(options: SendOptions): Send {
-  const { clock } = options.surroundings;
+  const { clock } = options.deps;
   return async (request) => {
-    const deadlineMs = options.deadlineMs + heldBackMs(request);
+    const deadlineMs = options.deadlineMs + getServerWaitMs(request);
     const deadline = new AbortController();
     const timer = setTimeout(() => deadline.abort(), deadlineMs);
     try {
@@ -56,8 +56,8 @@ async function sendUntil(
   request: Request,
   deadline: { readonly endMs: number; readonly over: AbortSignal },
 ): Promise<Response> {
-  const { surroundings } = options;
-  const { clock, random } = surroundings;
+  const { deps } = options;
+  const { clock, random } = deps;
   const signal = AbortSignal.any([request.signal, deadline.over]);
   const body = request.body === null ? null : await request.text();
   let lastResponse: Response | null = null;
@@ -73,8 +73,8 @@ async function sendUntil(
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
     const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
-    if (attempts < ATTEMPTS_MAX && inTime && mayRepeat(request, outcome)) {
-      await surroundings.pause(delayMs, signal);
+    if (attempts < ATTEMPTS_MAX && inTime && mayRetry(request, outcome)) {
+      await deps.pause(delayMs, signal);
       request.signal.throwIfAborted();
       continue;
     }
@@ -96,7 +96,7 @@ async function sendOnce(
   const { url, method } = request;
   const once = new Request(url, { method, headers, body, signal, redirect: 'manual' });
   try {
-    const received = await options.surroundings.fetch(once);
+    const received = await options.deps.fetch(once);
     const bytes = await received.arrayBuffer();
     const { status, statusText } = received;
     const response = new Response(bytes.byteLength === 0 ? null : bytes, {
@@ -114,7 +114,7 @@ function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
   return outcome.kind === 'answer' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
 }
 
-function mayRepeat(request: Request, outcome: Outcome): boolean {
+function mayRetry(request: Request, outcome: Outcome): boolean {
   const safe = request.method === 'GET' || keyHeaders.some((name) => request.headers.has(name));
   if (outcome.kind === 'no-answer') return safe;
   switch (outcome.response.status) {
@@ -129,8 +129,8 @@ function mayRepeat(request: Request, outcome: Outcome): boolean {
   }
 }
 
-function heldBackMs(request: Request): number {
+function getServerWaitMs(request: Request): number {
   const { searchParams } = new URL(request.url);
   if (!searchParams.has('wait')) return 0;
-  return Number(searchParams.get('timeoutSeconds') ?? HELD_BACK_SECONDS_DEFAULT) * 1_000;
+  return Number(searchParams.get('timeoutSeconds') ?? WAIT_SECONDS_DEFAULT) * 1_000;
 }

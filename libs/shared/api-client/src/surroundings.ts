@@ -1,7 +1,7 @@
 /** The time, random numbers and network that calls use. Tests replace them. */
 import { type Clock, pause, type Random, systemClock, systemRandom } from '@windlass/base';
 
-export type Surroundings = {
+export type Deps = {
   readonly fetch: (request: Request) => Promise<Response>;
   readonly clock: Clock;
   readonly random: Pick<Random, 'next'>;
@@ -9,7 +9,7 @@ export type Surroundings = {
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
 };
 
-export const systemSurroundings: Surroundings = {
+export const systemDeps: Deps = {
   fetch: (request) => globalThis.fetch(request),
   clock: systemClock,
   random: systemRandom,

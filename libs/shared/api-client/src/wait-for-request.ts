@@ -2,7 +2,7 @@
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
 import { ApiProblem } from './problem.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Deps } from './surroundings.ts';
 
 export type WaitForRequestOptions = WaitOptions & {
   /**
@@ -30,11 +30,11 @@ export type WaitedRequest = Schemas['DeploymentRequest'] & {
  */
 export function waitForRequest(
   calls: Calls,
-  surroundings: Surroundings,
+  deps: Deps,
   id: string,
   { until = 'applied', revision, ...options }: WaitForRequestOptions = {},
 ): Promise<WaitedRequest> {
-  return longPoll<WaitedRequest>(surroundings, options, {
+  return longPoll<WaitedRequest>(deps, options, {
     read: async (timeoutSeconds, signal) => {
       const get = (more: { readonly revision?: number }) => {
         const params = { path: { id }, query: { wait: until, timeoutSeconds, ...more } };

@@ -100,7 +100,7 @@ export class ByteReader {
     const start = this.#offset;
     const end = start + length;
     if (length <= shortStringBytesMax) {
-      const value = asciiText(this.#bytes, start, end);
+      const value = decodeAscii(this.#bytes, start, end);
       if (value !== null) {
         this.#offset = end;
         return value;
@@ -207,13 +207,13 @@ export class ByteReader {
 }
 
 /** Null if a byte isn't ASCII. Eight at a time: each call of fromCharCode creates a string. */
-function asciiText(bytes: Uint8Array, start: number, end: number): string | null {
+function decodeAscii(bytes: Uint8Array, start: number, end: number): string | null {
   for (let index = start; index < end; index += 1) {
     if ((bytes[index] ?? 0x80) >= 0x80) return null;
   }
   let text = '';
   let index = start;
-  const code = (place: number): number => bytes[place] ?? 0;
+  const code = (position: number): number => bytes[position] ?? 0;
   for (; index + 8 <= end; index += 8) {
     text += fromCharCode(
       code(index),

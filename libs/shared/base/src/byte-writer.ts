@@ -6,10 +6,10 @@
  */
 import { assert } from './assert.ts';
 
-const firstBytes = 4 * 1024;
+const initialBytes = 4 * 1024;
 
 /** Size of the buffer that is kept between messages. Larger ones are released after the message. */
-const keptBytes = 1024 * 1024;
+const retainedBytesMax = 1024 * 1024;
 
 /** Shorter strings and arrays are copied byte by byte. This is faster than a native call. */
 const shortStringCharsMax = 64;
@@ -21,7 +21,7 @@ const uint32Max = 0xffff_ffff;
 const textEncoder = new TextEncoder();
 
 export class ByteWriter {
-  #bytes = new Uint8Array(firstBytes);
+  #bytes = new Uint8Array(initialBytes);
   #length = 0;
 
   get length(): number {
@@ -31,7 +31,7 @@ export class ByteWriter {
   /** Empties the writer. Call this first if an earlier message may have thrown. */
   reset(): void {
     this.#length = 0;
-    if (this.#bytes.length > keptBytes) this.#bytes = new Uint8Array(firstBytes);
+    if (this.#bytes.length > retainedBytesMax) this.#bytes = new Uint8Array(initialBytes);
   }
 
   /** Returns a copy of everything, and empties the writer. */
@@ -73,10 +73,10 @@ export class ByteWriter {
   /**
    * Starts a nested message. Pass the result to end().
    *
-   * @param about approximate length; without it, end() moves messages of 128 bytes or more
+   * @param lengthHint approximate length; without it, end() moves messages of 128 bytes or more
    */
-  begin(tag: number, about = 0): number {
-    const lengthBytes = about < 0x80 ? 1 : varintSize(about);
+  begin(tag: number, lengthHint = 0): number {
+    const lengthBytes = lengthHint < 0x80 ? 1 : varintSize(lengthHint);
     this.#reserve(1 + lengthBytes);
     this.#bytes[this.#length] = tag;
     this.#length += 1 + lengthBytes;
@@ -90,14 +90,14 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** @param about the same as for begin() */
-  end(start: number, about = 0): void {
+  /** @param lengthHint the same as for begin() */
+  end(start: number, lengthHint = 0): void {
     const length = this.#length - start;
-    if (length < 0x80 && about < 0x80) {
+    if (length < 0x80 && lengthHint < 0x80) {
       this.#bytes[start - 1] = length;
       return;
     }
-    const head = start - varintSize(about);
+    const head = start - varintSize(lengthHint);
     const moved = head + varintSize(length);
     if (moved !== start) {
       this.#reserve(varintBytesMax);
@@ -147,22 +147,22 @@ export class ByteWriter {
 
   #varint(value: number): void {
     const bytes = this.#bytes;
-    let place = this.#length;
+    let position = this.#length;
     // A variable of its own, because it is always a uint32, which is faster.
     let rest = value >>> 0;
     if (rest !== value) {
       const isSafe = Number.isInteger(value) && value >= 0 && value <= integerMax;
       assert(isSafe, 'an integer is between 0 and 2^53 - 1');
       // Write the lowest 28 bits as four bytes. The rest of the 53 bits then fits into 32 bits.
-      for (let shift = 0; shift < 28; shift += 7) bytes[place++] = (rest >>> shift) | 0x80;
+      for (let shift = 0; shift < 28; shift += 7) bytes[position++] = (rest >>> shift) | 0x80;
       rest = Math.floor(value / 0x1000_0000);
     }
     while (rest >= 0x80) {
-      bytes[place++] = rest | 0x80;
+      bytes[position++] = rest | 0x80;
       rest >>>= 7;
     }
-    bytes[place++] = rest;
-    this.#length = place;
+    bytes[position++] = rest;
+    this.#length = position;
   }
 
   /** Returns false, and writes nothing, if a character isn't ASCII. The space must be reserved. */

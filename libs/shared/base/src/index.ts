@@ -18,9 +18,9 @@ export {
 export { MinHeap } from './min-heap.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
-export { quantityNanos } from './quantity.ts';
+export { parseQuantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';
 export type { SpecProblem } from './spec-problem.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
-export { formatAge, formatCount, formatDuration, formatNumber, table } from './text.ts';
+export { formatAge, formatCount, formatDuration, formatNumber, formatTable } from './text.ts';

@@ -16,15 +16,15 @@ export class MinHeap<Item> {
   push(item: Item): void {
     const items = this.#items;
     items.push(item);
-    let place = items.length - 1;
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    let index = items.length - 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       const above = items[parent];
       if (above === undefined || this.#isBefore(above, item)) break;
-      items[place] = above;
-      place = parent;
+      items[index] = above;
+      index = parent;
     }
-    items[place] = item;
+    items[index] = item;
   }
 
   /** Removes and returns the first item. */
@@ -33,18 +33,18 @@ export class MinHeap<Item> {
     const [first] = items;
     const last = items.pop();
     if (last === undefined || items.length === 0) return first;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      const left = 2 * place + 1;
+      const left = 2 * index + 1;
       const [one, other] = [items[left], items[left + 1]];
       if (one === undefined) break;
       const isOther = other !== undefined && this.#isBefore(other, one);
       const least = isOther ? other : one;
       if (this.#isBefore(last, least)) break;
-      items[place] = least;
-      place = isOther ? left + 1 : left;
+      items[index] = least;
+      index = isOther ? left + 1 : left;
     }
-    items[place] = last;
+    items[index] = last;
     return first;
   }
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { quantityNanos } from './quantity.ts';
+import { parseQuantityNanos } from './quantity.ts';
 
 const unit = 1_000_000_000n;
 
-describe('quantityNanos', () => {
+describe('parseQuantityNanos', () => {
   it.each([
     ['0', 0n],
     ['1', unit],
@@ -23,7 +23,7 @@ describe('quantityNanos', () => {
     ['12E-3', 12_000_000n],
     ['1e+2', 100n * unit],
   ])('reads %s', (text, nanos) => {
-    expect(quantityNanos(text)).toBe(nanos);
+    expect(parseQuantityNanos(text)).toBe(nanos);
   });
 
   it.each([
@@ -46,12 +46,12 @@ describe('quantityNanos', () => {
     '∞',
     '1'.repeat(65),
   ])('refuses %j', (text) => {
-    expect(quantityNanos(text)).toBeNull();
+    expect(parseQuantityNanos(text)).toBeNull();
   });
 
   it('compares different spellings of the same amount as equal', () => {
-    expect(quantityNanos('1024Mi')).toBe(quantityNanos('1Gi'));
-    expect(quantityNanos('0.5')).toBe(quantityNanos('500m'));
-    expect(quantityNanos('1e3')).toBe(quantityNanos('1k'));
+    expect(parseQuantityNanos('1024Mi')).toBe(parseQuantityNanos('1Gi'));
+    expect(parseQuantityNanos('0.5')).toBe(parseQuantityNanos('500m'));
+    expect(parseQuantityNanos('1e3')).toBe(parseQuantityNanos('1k'));
   });
 });

@@ -38,7 +38,7 @@ const nanosPerUnit = 10n ** 9n;
  * The quantity in billionths, rounded up as in Kubernetes; null if the text isn't a quantity or is
  * negative.
  */
-export function quantityNanos(text: string): bigint | null {
+export function parseQuantityNanos(text: string): bigint | null {
   const match = /^\+?([0-9]+(?:\.[0-9]*)?|\.[0-9]+)([A-Za-z]{0,2}|[eE][+-]?[0-9]{1,2})$/.exec(text);
   if (match === null || text.length > textLengthMax) return null;
   const [, digits = '', suffix = ''] = match;

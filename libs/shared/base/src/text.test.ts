@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatAge, formatCount, formatDuration, table } from './text.ts';
+import { formatAge, formatCount, formatDuration, formatTable } from './text.ts';
 
 describe('formatDuration', () => {
   it.each([
@@ -23,7 +23,7 @@ describe('formatDuration', () => {
 describe('table', () => {
   it('aligns columns, without trailing spaces', () => {
     expect(
-      table([
+      formatTable([
         ['a', 'b', ''],
         ['ccc', 'd', 'e'],
       ]),

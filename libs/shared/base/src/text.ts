@@ -1,7 +1,7 @@
 /** Text for people: tables, durations and counts. */
 
 /** Aligns the columns of the rows. The last column can have any length. */
-export function table(rows: readonly (readonly string[])[]): string[] {
+export function formatTable(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) {
     row.forEach((cell, column) => {

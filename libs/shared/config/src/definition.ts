@@ -1,6 +1,6 @@
 /** Defines all settings of an app, and the rules between them. */
 import { assert } from '@windlass/base';
-import type { AnySettings, SettingsOfMap } from './setting.ts';
+import type { AnySettings, SettingValues } from './setting.ts';
 
 /** A problem with one environment variable. Never contains the value of a secret. */
 export type SettingProblem = {
@@ -19,7 +19,7 @@ type SettingsRule = {
 /** Creates a rule: the keys that it reads, and a function that returns their problems. */
 type RuleMaker<Map extends AnySettings> = <const Key extends keyof Map & string>(
   keys: readonly Key[],
-  check: (settings: Pick<SettingsOfMap<Map>, Key>) => readonly SettingProblem[],
+  check: (settings: Pick<SettingValues<Map>, Key>) => readonly SettingProblem[],
 ) => SettingsRule;
 
 export type SettingsDefinition<Map extends AnySettings> = {
@@ -33,7 +33,7 @@ export type SettingsDefinition<Map extends AnySettings> = {
 
 /** The type of the settings in a definition. */
 export type InferSettings<Definition> =
-  Definition extends SettingsDefinition<infer Map> ? SettingsOfMap<Map> : never;
+  Definition extends SettingsDefinition<infer Map> ? SettingValues<Map> : never;
 
 export type DefinitionOptions<Map extends AnySettings> = {
   readonly refine?: (rule: RuleMaker<Map>) => readonly SettingsRule[];

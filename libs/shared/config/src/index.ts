@@ -17,6 +17,6 @@ export {
 export { loadSettings } from './load.ts';
 export { parseSettings } from './parse.ts';
 export { followSecretFiles, overrideSettings } from './rotation.ts';
-export { type AnySettings, type Setting, type SettingsOfMap, setting } from './setting.ts';
-export { settingFileName } from './settings-file.ts';
-export { settingsTable } from './tables.ts';
+export { type AnySettings, type Setting, type SettingValues, setting } from './setting.ts';
+export { toFileKey } from './settings-file.ts';
+export { formatSettingsTable } from './tables.ts';

@@ -9,9 +9,9 @@ import {
   postgresSettings,
   telemetrySettings,
 } from './groups.ts';
-import { settleSettings } from './load.ts';
+import { resolveSettings } from './load.ts';
 import { parseSettings } from './parse.ts';
-import { settingsTable } from './tables.ts';
+import { formatSettingsTable } from './tables.ts';
 
 const definition = defineSettings('demo', 'Shows settings.', {
   ...httpSettings({ port: 8000 }),
@@ -23,9 +23,9 @@ const definition = defineSettings('demo', 'Shows settings.', {
 });
 const env = { DATABASE_URL: 'postgres://user:hunter2@db/windlass', NATS_TOKEN: 'hunter3' };
 
-describe('settleSettings', () => {
+describe('resolveSettings', () => {
   it('returns the settings if there are no problems', () => {
-    const settled = settleSettings(definition, { argv: [], env });
+    const settled = resolveSettings(definition, { argv: [], env });
     expect(settled).toMatchObject({
       ok: true,
       value: { httpPort: 8000, natsToken: 'hunter3', shutdownGraceMs: 20_000 },
@@ -35,7 +35,7 @@ describe('settleSettings', () => {
   it.each(['--help', '-h'])(
     '%s prints every setting and exits with 0, even if there are problems',
     (flag) => {
-      const settled = settleSettings(definition, {
+      const settled = resolveSettings(definition, {
         argv: ['--foo', flag],
         env: { HTTP_PORT: 'x' },
       });
@@ -51,7 +51,7 @@ describe('settleSettings', () => {
 
   it('refuses unknown arguments together with all other problems', () => {
     const argv = ['--token=hunter4', 'start'];
-    const settled = settleSettings(definition, { argv, env: { LOG_LEVEL: 'loud' } });
+    const settled = resolveSettings(definition, { argv, env: { LOG_LEVEL: 'loud' } });
     if (settled.ok) throw new Error('these are no settings');
     expect(settled.error).toMatchObject({ exitCode: 1, stream: 'stderr' });
     expect(settled.error.text).toMatch(/^demo can't start: 4 problems with its settings\n/);
@@ -70,7 +70,7 @@ describe('settleSettings', () => {
       NATS_TOKEN: '',
     };
     for (const flag of [[], ['--help']]) {
-      const settled = settleSettings(definition, { argv: flag, env: { ...bad, HTTP_PORT: 'x' } });
+      const settled = resolveSettings(definition, { argv: flag, env: { ...bad, HTTP_PORT: 'x' } });
       expect(JSON.stringify(settled)).not.toContain('hunter');
     }
   });
@@ -119,9 +119,9 @@ describe('the shared groups', () => {
   });
 });
 
-describe('settingsTable', () => {
+describe('formatSettingsTable', () => {
   it('has one row per setting, with the file of a secret', () => {
-    const table = settingsTable(definition);
+    const table = formatSettingsTable(definition);
     const rows = table.trimEnd().split('\n');
     expect(rows).toHaveLength(2 + Object.keys(definition.settings).length);
     expect(rows.every((row) => row.split('|').length === 6)).toBe(true);

@@ -3,8 +3,8 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
 import { type Environment, findSecretFiles, parseSettings } from './parse.ts';
 import { secretFiles } from './rotation.ts';
-import type { AnySettings, SettingsOfMap } from './setting.ts';
-import { settingsHelp } from './tables.ts';
+import type { AnySettings, SettingValues } from './setting.ts';
+import { formatSettingsHelp } from './tables.ts';
 
 /** What to print, and the exit code. */
 export type Exit = {
@@ -20,12 +20,12 @@ export type LoadInput = {
 };
 
 /** Like `loadSettings`, but returns how to end instead of ending the process. */
-export function settleSettings<const Map extends AnySettings>(
+export function resolveSettings<const Map extends AnySettings>(
   definition: SettingsDefinition<Map>,
   { argv, env }: LoadInput,
-): Result<SettingsOfMap<Map>, Exit> {
+): Result<SettingValues<Map>, Exit> {
   if (argv.includes('--help') || argv.includes('-h')) {
-    return fail({ exitCode: 0, stream: 'stdout', text: settingsHelp(definition) });
+    return fail({ exitCode: 0, stream: 'stdout', text: formatSettingsHelp(definition) });
   }
   const settings = parseSettings(definition, env);
   const rejected: SettingProblem[] = argv.map((argument) => ({
@@ -35,7 +35,7 @@ export function settleSettings<const Map extends AnySettings>(
   }));
   if (settings.ok && rejected.length === 0) return ok(settings.value);
   const problems = [...rejected, ...(settings.ok ? [] : settings.error)];
-  return fail({ exitCode: 1, stream: 'stderr', text: problemsText(definition.app, problems) });
+  return fail({ exitCode: 1, stream: 'stderr', text: formatProblems(definition.app, problems) });
 }
 
 /**
@@ -45,17 +45,17 @@ export function settleSettings<const Map extends AnySettings>(
 export function loadSettings<const Map extends AnySettings>(
   definition: SettingsDefinition<Map>,
   input: LoadInput,
-): SettingsOfMap<Map> {
-  const settled = settleSettings(definition, input);
-  if (settled.ok) {
-    secretFiles.set(settled.value, findSecretFiles(definition, input.env));
-    return settled.value;
+): SettingValues<Map> {
+  const resolved = resolveSettings(definition, input);
+  if (resolved.ok) {
+    secretFiles.set(resolved.value, findSecretFiles(definition, input.env));
+    return resolved.value;
   }
-  process[settled.error.stream].write(settled.error.text);
-  return process.exit(settled.error.exitCode);
+  process[resolved.error.stream].write(resolved.error.text);
+  return process.exit(resolved.error.exitCode);
 }
 
-function problemsText(app: string, problems: readonly SettingProblem[]): string {
+function formatProblems(app: string, problems: readonly SettingProblem[]): string {
   const lines = problems.map(({ env, message }) => `  ${env} ${message}`);
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   return `${app} can't start: ${count} with its settings\n${lines.join('\n')}\nSee ${app} --help.\n`;

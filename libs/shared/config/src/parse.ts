@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { decodeText, fail, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
-import type { AnySettings, Setting, SettingsOfMap } from './setting.ts';
+import type { AnySettings, Setting, SettingValues } from './setting.ts';
 import { configFileVariable, type FileSettings, readSettingsFile } from './settings-file.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -24,9 +24,9 @@ export function parseSettings<const Map extends AnySettings>(
   definition: SettingsDefinition<Map>,
   environment: Environment,
   readTextFile: ReadTextFile = readSmallFile,
-): Result<SettingsOfMap<Map>, readonly SettingProblem[]> {
+): Result<SettingValues<Map>, readonly SettingProblem[]> {
   const file = readConfigFile(definition, environment, readTextFile);
-  const merged = mergedEnvironment(definition, environment, file);
+  const merged = mergeEnvironment(definition, environment, file);
   const values: Record<string, unknown> = {};
   const problems: SettingProblem[] = [];
   for (const [key, setting] of Object.entries(definition.settings)) {
@@ -37,10 +37,13 @@ export function parseSettings<const Map extends AnySettings>(
   for (const rule of definition.rules) {
     if (rule.keys.every((key) => Object.hasOwn(values, key))) problems.push(...rule.check(values));
   }
-  const all = [...file.problems, ...problems.map((problem) => placed(problem, environment, file))];
+  const all = [
+    ...file.problems,
+    ...problems.map((problem) => withLocation(problem, environment, file)),
+  ];
   if (all.length > 0) return fail(all);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each key was parsed above
-  return ok(values as SettingsOfMap<Map>);
+  return ok(values as SettingValues<Map>);
 }
 
 /** A secret that comes from a file. */
@@ -56,7 +59,7 @@ export function findSecretFiles(
   environment: Environment,
 ): ReadonlyMap<string, SecretFile> {
   const file = readConfigFile(definition, environment, readSmallFile);
-  const merged = mergedEnvironment(definition, environment, file);
+  const merged = mergeEnvironment(definition, environment, file);
   const found = new Map<string, SecretFile>();
   for (const [key, setting] of Object.entries(definition.settings)) {
     if (!setting.secret || (merged[`${setting.env}_FILE`] ?? '') === '') continue;
@@ -72,7 +75,7 @@ export function findSecretFiles(
   return found;
 }
 
-const nothing: FileSettings = { values: new Map(), problems: [] };
+const emptyFile: FileSettings = { values: new Map(), problems: [] };
 
 function readConfigFile(
   { settings }: SettingsDefinition<AnySettings>,
@@ -81,14 +84,14 @@ function readConfigFile(
 ): FileSettings {
   const path = environment[configFileVariable] ?? '';
   const isSupported = Object.values(settings).some(({ env }) => env === configFileVariable);
-  if (path === '' || !isSupported) return nothing;
+  if (path === '' || !isSupported) return emptyFile;
   const content = readTextFile(path);
   if (content.ok) return readSettingsFile(settings, path, content.value);
-  return { ...nothing, problems: [{ env: configFileVariable, message: content.error }] };
+  return { ...emptyFile, problems: [{ env: configFileVariable, message: content.error }] };
 }
 
 /** Merges both sources. The environment overrides the file. */
-function mergedEnvironment(
+function mergeEnvironment(
   { settings }: SettingsDefinition<AnySettings>,
   environment: Environment,
   { values }: FileSettings,
@@ -107,14 +110,14 @@ function mergedEnvironment(
 }
 
 /** If the invalid value comes from the file, shows its position there. */
-function placed(
+function withLocation(
   problem: SettingProblem,
   environment: Environment,
   { values }: FileSettings,
 ): SettingProblem {
   const value = values.get(problem.env);
   if (value === undefined || (environment[problem.env] ?? '') !== '') return problem;
-  return { ...problem, env: value.place };
+  return { ...problem, env: value.location };
 }
 
 function readSetting(

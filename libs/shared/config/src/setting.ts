@@ -25,14 +25,14 @@ export type Setting<Value> = {
 
 export type AnySettings = Readonly<Record<string, Setting<unknown>>>;
 
-export type SettingsOfMap<Map extends AnySettings> = {
+export type SettingValues<Map extends AnySettings> = {
   readonly [Key in keyof Map]: Map[Key] extends Setting<infer Value> ? Value : never;
 };
 
 type Common = { readonly env: string; readonly description: string };
 /** Without either of them, the setting is required. `optional`: null if unset. */
 type Presence<Value> = { readonly default?: Value; readonly optional?: boolean };
-type Valued<Value, Options> = Options extends { readonly optional: true } ? Value | null : Value;
+type ValueType<Value, Options> = Options extends { readonly optional: true } ? Value | null : Value;
 
 /** Longest value, unless a setting allows more. Longer ones are probably pasted files. */
 const textLengthMax = 4096;
@@ -52,7 +52,7 @@ type StringOptions = Common &
 
 function string<const Options extends StringOptions>(
   options: Options,
-): Setting<Valued<string, Options>> {
+): Setting<ValueType<string, Options>> {
   const form = options.form ?? 'text';
   return build<string, Options>(options, 'text', form, false, String, (text) =>
     checkText(text, options, form, quote(text)),
@@ -64,7 +64,7 @@ type SecretOptions = Common & Presence<never> & { readonly minLength?: number };
 /** A value that is never printed, and can also come from the file in `<env>_FILE`. */
 function secret<const Options extends SecretOptions>(
   options: Options,
-): Setting<Valued<string, Options>> {
+): Setting<ValueType<string, Options>> {
   return build<string, Options>(
     options,
     'text',
@@ -79,20 +79,20 @@ type NumberOptions = Common & Presence<number> & { readonly min?: number; readon
 
 function integer<const Options extends NumberOptions>(
   options: Options,
-): Setting<Valued<number, Options>> {
+): Setting<ValueType<number, Options>> {
   return wholeNumber(options, 'whole number', '');
 }
 
 /** Milliseconds. Accepts `1500`, `1500ms`, `90s`, `5m` and `2h`. */
 function durationMs<const Options extends NumberOptions>(
   options: Options,
-): Setting<Valued<number, Options>> {
+): Setting<ValueType<number, Options>> {
   return wholeNumber({ min: 0, ...options }, 'duration', ' ms');
 }
 
 function boolean<const Options extends Common & Presence<boolean>>(
   options: Options,
-): Setting<Valued<boolean, Options>> {
+): Setting<ValueType<boolean, Options>> {
   return build<boolean, Options>(options, 'boolean', '`true` or `false`', false, String, (text) => {
     if (/^(?:true|1|yes|on)$/i.test(text)) return ok(true);
     if (/^(?:false|0|no|off)$/i.test(text)) return ok(false);
@@ -102,7 +102,7 @@ function boolean<const Options extends Common & Presence<boolean>>(
 
 function oneOf<
   const Options extends Common & Presence<string> & { readonly values: readonly string[] },
->(options: Options): Setting<Valued<Options['values'][number], Options>> {
+>(options: Options): Setting<ValueType<Options['values'][number], Options>> {
   const values: readonly string[] = options.values;
   const type = values.map((value) => `\`${value}\``).join(', ');
   return build<Options['values'][number], Options>(options, 'text', type, false, String, (text) =>
@@ -125,7 +125,7 @@ type ListOptions = Common &
 /** Items separated by commas. Spaces around them and empty items are ignored. */
 function list<const Options extends ListOptions>(
   options: Options,
-): Setting<Valued<readonly string[], Options>> {
+): Setting<ValueType<readonly string[], Options>> {
   const itemsMax = options.itemsMax ?? itemsMaxDefault;
   const itemForm = options.itemForm ?? 'text';
   return build<readonly string[], Options>(
@@ -164,7 +164,9 @@ type UrlOptions = Common &
   };
 
 /** An absolute URL, as a string. Errors never show the value, because it may contain a password. */
-function url<const Options extends UrlOptions>(options: Options): Setting<Valued<string, Options>> {
+function url<const Options extends UrlOptions>(
+  options: Options,
+): Setting<ValueType<string, Options>> {
   const schemes = options.protocols.map((protocol) => `${protocol}//`).join(' or ');
   const type = options.several === true ? 'URLs separated by commas' : 'URL';
   const isSecret = options.secret ?? false;
@@ -190,7 +192,7 @@ function build<Value, Options extends Common & Presence<Value>>(
   isSecret: boolean,
   show: (value: Value) => string,
   parse: (text: string) => Result<Value, string>,
-): Setting<Valued<Value, Options>> {
+): Setting<ValueType<Value, Options>> {
   const absent =
     options.default !== undefined
       ? { kind: 'value' as const, value: options.default }
@@ -209,18 +211,18 @@ function build<Value, Options extends Common & Presence<Value>>(
   };
   // The value can only be null if `optional` is true, as Valued says.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- not expressible otherwise
-  return built as Setting<Valued<Value, Options>>;
+  return built as Setting<ValueType<Value, Options>>;
 }
 
 function wholeNumber<Options extends NumberOptions>(
   options: Options,
   name: string,
   unit: '' | ' ms',
-): Setting<Valued<number, Options>> {
+): Setting<ValueType<number, Options>> {
   const min = options.min ?? Number.MIN_SAFE_INTEGER;
   const max = options.max ?? Number.MAX_SAFE_INTEGER;
-  const range = rangeText(options.min, options.max, unit);
-  const show = (value: number) => (unit === ' ms' ? durationText(value) : String(value));
+  const range = formatRange(options.min, options.max, unit);
+  const show = (value: number) => (unit === ' ms' ? formatDurationSetting(value) : String(value));
   const form = unit === ' ms' ? 'duration' : 'number';
   return build<number, Options>(options, form, `${name}${range}`, false, show, (text) => {
     const value = unit === ' ms' ? readDurationMs(text) : readWholeNumber(text);
@@ -230,8 +232,8 @@ function wholeNumber<Options extends NumberOptions>(
   });
 }
 
-function rangeText(min: number | undefined, max: number | undefined, unit: '' | ' ms'): string {
-  const show = (value: number) => (unit === ' ms' ? durationText(value) : String(value));
+function formatRange(min: number | undefined, max: number | undefined, unit: '' | ' ms'): string {
+  const show = (value: number) => (unit === ' ms' ? formatDurationSetting(value) : String(value));
   if (min !== undefined && max !== undefined) return ` from ${show(min)} to ${show(max)}`;
   if (min !== undefined) return ` of at least ${show(min)}`;
   return max === undefined ? '' : ` of at most ${show(max)}`;
@@ -250,7 +252,7 @@ function readDurationMs(text: string): number | null {
   return Number.isSafeInteger(valueMs) ? valueMs : null;
 }
 
-function durationText(valueMs: number): string {
+function formatDurationSetting(valueMs: number): string {
   if (valueMs === 0) return '0ms';
   if (valueMs % hourMs === 0) return `${valueMs / hourMs}h`;
   if (valueMs % minuteMs === 0) return `${valueMs / minuteMs}m`;

@@ -2,10 +2,10 @@ import { fail, ok } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { defineSettings } from './definition.ts';
 import { configFileSettings } from './groups.ts';
-import { settleSettings } from './load.ts';
+import { resolveSettings } from './load.ts';
 import { parseSettings } from './parse.ts';
 import { setting } from './setting.ts';
-import { settingFileName } from './settings-file.ts';
+import { toFileKey } from './settings-file.ts';
 
 const about = { description: 'x' };
 const definition = defineSettings(
@@ -59,7 +59,7 @@ describe('the name in a file', () => {
     ['LOCK_DEFAULT_TIMEOUT_MS', 'lock.defaultTimeoutMs'],
     ['REGION_ID', 'region.id'],
     ['KUBECONFIG', 'kubeconfig'],
-  ])('of %s is %s', (variable, name) => expect(settingFileName(variable)).toBe(name));
+  ])('of %s is %s', (variable, name) => expect(toFileKey(variable)).toBe(name));
 });
 
 describe('a settings file', () => {
@@ -179,7 +179,7 @@ config.file: other.yaml
   it('is mentioned in --help, with the commands of the app', () => {
     const { settings } = definition;
     const app = defineSettings('demo', 'x', settings, { usage: ['demo restore --file <backup>'] });
-    const settled = settleSettings(app, { argv: ['--help'], env: {} });
+    const settled = resolveSettings(app, { argv: ['--help'], env: {} });
     expect(settled.ok ? '' : settled.error.text).toContain(
       'Usage: demo [--help]\n       demo restore --file <backup>\n',
     );

@@ -12,7 +12,7 @@ import type { AnySettings, Setting } from './setting.ts';
 export const configFileVariable = 'CONFIG_FILE';
 
 /** The value as it would be in the environment, and its position: `config.yaml:3 raft.x`. */
-type FileValue = { readonly text: string; readonly place: string };
+type FileValue = { readonly text: string; readonly location: string };
 
 export type FileSettings = {
   /** By variable: the setting's, or the one for the file of a secret (`ADMIN_TOKEN_FILE`). */
@@ -22,7 +22,7 @@ export type FileSettings = {
 };
 
 /** `RAFT_ELECTION_TIMEOUT_MS` → `raft.electionTimeoutMs`. Single words stay as they are. */
-export function settingFileName(variable: string): string {
+export function toFileKey(variable: string): string {
   const [group = '', ...rest] = variable.toLowerCase().split('_');
   if (rest.length === 0) return group;
   const [first = '', ...others] = rest;
@@ -65,10 +65,10 @@ function indexByFileKey(settings: AnySettings): ReadonlyMap<string, FileEntry> {
     const { env, secret } = setting;
     // A settings file can't refer to another one.
     if (env === configFileVariable) continue;
-    entries.set(settingFileName(env), { variable: env, setting, isSecret: secret });
+    entries.set(toFileKey(env), { variable: env, setting, isSecret: secret });
     if (!secret) continue;
     const variable = `${env}_FILE`;
-    entries.set(settingFileName(variable), { variable, setting, isSecret: false });
+    entries.set(toFileKey(variable), { variable, setting, isSecret: false });
   }
   return entries;
 }
@@ -88,8 +88,8 @@ class FileReader {
     return { values: this.#values, problems: this.#problems };
   }
 
-  problem(place: string, message: string): void {
-    this.#problems.push({ env: place, message });
+  problem(location: string, message: string): void {
+    this.#problems.push({ env: location, message });
   }
 
   map(prefix: string, node: Node, depth: number): void {
@@ -97,43 +97,43 @@ class FileReader {
     for (const { key, value } of node.items) {
       const name = isScalar(key) ? `${prefix}${String(key.value)}` : `${prefix}?`;
       const offset = getOffset(isScalar(key) ? key : node);
-      const place = `${this.#at(offset)} ${name}`;
+      const location = `${this.#at(offset)} ${name}`;
       // Aliases are refused, because a short file could expand to a huge one.
       if (isAlias(value))
-        this.problem(place, 'is an alias, which is not supported: write the value itself');
+        this.problem(location, 'is an alias, which is not supported: write the value itself');
       else if (isMap(value) && depth < depthMax && !this.#entries.has(name)) {
         this.map(`${name}.`, value, depth + 1);
-      } else this.#value(name, isNode(value) ? value : null, place);
+      } else this.#value(name, isNode(value) ? value : null, location);
     }
   }
 
-  #value(name: string, node: Node | null, place: string): void {
+  #value(name: string, node: Node | null, location: string): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) {
-      this.problem(place, `is not a known setting${this.#similar(name)}`);
+      this.problem(location, `is not a known setting${this.#suggest(name)}`);
       return;
     }
     const { isSecret, setting, variable } = entry;
     if (isSecret) {
       this.problem(
-        place,
-        `is a secret: write it to a file, and set ${settingFileName(`${variable}_FILE`)} to its path`,
+        location,
+        `is a secret: write it to a file, and set ${toFileKey(`${variable}_FILE`)} to its path`,
       );
       return;
     }
     if (this.#values.has(variable)) {
-      this.problem(place, 'is set twice');
+      this.problem(location, 'is set twice');
       return;
     }
     // Null counts as unset, like an empty variable.
     if (node === null || (isScalar(node) && node.value === null)) return;
     const text = toEnvValue(node, variable === setting.env ? setting : { form: 'text' });
-    if (text === null) this.problem(place, formTexts[setting.form]);
-    else this.#values.set(variable, { text, place });
+    if (text === null) this.problem(location, formTexts[setting.form]);
+    else this.#values.set(variable, { text, location });
   }
 
   /** Suggests a known name that differs only in case, dashes, underscores or dots. */
-  #similar(name: string): string {
+  #suggest(name: string): string {
     const meant = [...this.#entries.keys()].find(
       (known) => normalizeName(known) === normalizeName(name),
     );
@@ -166,7 +166,7 @@ function toEnvValue(node: Node, { form }: Pick<Setting<unknown>, 'form'>): strin
     case 'string':
       return form === 'duration' ? value : null;
     case 'number':
-      return form === 'number' || form === 'duration' ? numberText(value) : null;
+      return form === 'number' || form === 'duration' ? formatPlainNumber(value) : null;
     case 'boolean':
       return form === 'boolean' ? String(value) : null;
     default:
@@ -183,7 +183,7 @@ function normalizeName(name: string): string {
 }
 
 /** Without an exponent: Helm charts write 1000000 as 1e+06. */
-function numberText(value: number): string {
+function formatPlainNumber(value: number): string {
   return Number.isSafeInteger(value) ? BigInt(value).toString() : String(value);
 }
 

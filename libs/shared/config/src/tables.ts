@@ -1,16 +1,16 @@
 /** Formats settings for `--help` and for the tables in READMEs. */
 import type { SettingsDefinition } from './definition.ts';
 import type { AnySettings, Setting } from './setting.ts';
-import { configFileVariable, settingFileName } from './settings-file.ts';
+import { configFileVariable, toFileKey } from './settings-file.ts';
 
 /** Descriptions are wrapped here, so that they fit into a terminal with 100 columns. */
 const helpColumns = 96;
 const helpIndent = '      ';
 
 /** The output of `<app> --help`. */
-export function settingsHelp(definition: SettingsDefinition<AnySettings>): string {
+export function formatSettingsHelp(definition: SettingsDefinition<AnySettings>): string {
   const entries = Object.values(definition.settings).map((setting) => {
-    const head = `  ${setting.env}  (${setting.type.replaceAll('`', '')}; ${presence(setting)})`;
+    const head = `  ${setting.env}  (${setting.type.replaceAll('`', '')}; ${describePresence(setting)})`;
     const file = setting.secret ? ` Can also be read from the file in ${setting.env}_FILE.` : '';
     return `${head}\n${wrap(`${setting.description}${file}`)}`;
   });
@@ -18,28 +18,29 @@ export function settingsHelp(definition: SettingsDefinition<AnySettings>): strin
 
 Usage: ${[`${definition.app} [--help]`, ...definition.usage].join('\n       ')}
 
-${sourcesText(definition)}
+${describeSources(definition)}
 
 ${entries.join('\n')}
 `;
 }
 
-function sourcesText({ settings }: SettingsDefinition<AnySettings>): string {
+function describeSources({ settings }: SettingsDefinition<AnySettings>): string {
   const environment = 'Settings come from the environment. An empty variable counts as unset.';
   const hasFile = Object.values(settings).some(({ env }) => env === configFileVariable);
   if (!hasFile) return environment;
-  const example = settingFileName('LOG_LEVEL');
+  const example = toFileKey('LOG_LEVEL');
   return `${environment}
 They can also come from the YAML file in ${configFileVariable}, where LOG_LEVEL is ${example}. Environment variables override it.`;
 }
 
 /** The settings as a Markdown table. A check compares it with the copy in the README. */
-export function settingsTable(definition: SettingsDefinition<AnySettings>): string {
+export function formatSettingsTable(definition: SettingsDefinition<AnySettings>): string {
   const rows = Object.values(definition.settings).map((setting) => {
     const name = setting.secret
       ? `\`${setting.env}\`, \`${setting.env}_FILE\``
       : `\`${setting.env}\``;
-    const fallback = setting.defaultText === '' ? presence(setting) : `\`${setting.defaultText}\``;
+    const fallback =
+      setting.defaultText === '' ? describePresence(setting) : `\`${setting.defaultText}\``;
     return `| ${name} | ${setting.type} | ${fallback} | ${setting.description} |`;
   });
   return ['| variable | value | default | what it does |', '|---|---|---|---|', ...rows, ''].join(
@@ -47,7 +48,7 @@ export function settingsTable(definition: SettingsDefinition<AnySettings>): stri
   );
 }
 
-function presence(setting: Setting<unknown>): string {
+function describePresence(setting: Setting<unknown>): string {
   if (setting.defaultText !== '') return `default ${setting.defaultText}`;
   return setting.absent.kind === 'required' ? 'required' : 'optional';
 }

@@ -3,23 +3,23 @@ import { ExitCode } from './exit-codes.ts';
 import { type ErrorEntry, errorRegistry } from './registry.ts';
 
 /** The Markdown of docs/errors.md. */
-export function errorsDocument(): string {
+export function renderErrorsDocument(): string {
   return `# Errors
 
 The API returns errors as problem documents (RFC 9457, \`application/problem+json\`). \`code\` identifies the error, and
 \`errors\` lists all invalid fields as \`{"field", "message", "limit"}\`.
 
-Exit codes of commands: ${exitCodes()}.
+Exit codes of commands: ${formatExitCodes()}.
 
 This page is generated from \`libs/shared/errors/src/registry.ts\`. After a change there, run its tests with \`UPDATE=1\`.
 
 | code | HTTP | gRPC | exit | try again | title | when, and what to do |
 |---|---|---|---|---|---|---|
-${rows().join('\n')}
+${formatRows().join('\n')}
 `;
 }
 
-function exitCodes(): string {
+function formatExitCodes(): string {
   const meanings = [
     [ExitCode.Failure, 'a bug, or the process could not start'],
     [ExitCode.Usage, 'invalid input'],
@@ -29,7 +29,7 @@ function exitCodes(): string {
   return meanings.map(([code, meaning]) => `${code} ${meaning}`).join('; ');
 }
 
-function rows(): string[] {
+function formatRows(): string[] {
   const entries: readonly (readonly [string, ErrorEntry])[] = Object.entries(errorRegistry);
   return entries
     .toSorted(([a, left], [b, right]) => left.status - right.status || (a < b ? -1 : 1))

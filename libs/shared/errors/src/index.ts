@@ -10,5 +10,5 @@ export {
   toGrpcStatus,
   toProblem,
 } from './problem.ts';
-export { type ErrorCode, type ErrorEntry, errorEntry, errorRegistry } from './registry.ts';
+export { type ErrorCode, type ErrorEntry, errorRegistry, getErrorEntry } from './registry.ts';
 export { type FieldProblem, WindlassError } from './windlass-error.ts';

@@ -1,5 +1,5 @@
 /** Decides which errors are worth a retry. */
-import { errorEntry } from './registry.ts';
+import { getErrorEntry } from './registry.ts';
 import { WindlassError } from './windlass-error.ts';
 
 /** Codes of Node and undici for connections that failed because of the network or the peer. */
@@ -37,7 +37,7 @@ export function isTransient(error: unknown): boolean {
 
 function isTransientAt(error: unknown, depth: number): boolean {
   if (depth >= causeDepthMax || !(error instanceof Error)) return false;
-  if (error instanceof WindlassError) return errorEntry(error.code).passing;
+  if (error instanceof WindlassError) return getErrorEntry(error.code).passing;
   if (error.name === 'TimeoutError') return true;
   const code: unknown = 'code' in error ? error.code : undefined;
   if (typeof code === 'string' && transientSystemCodes.has(code)) return true;

@@ -1,7 +1,7 @@
 /** Converts errors for callers: RFC 9457 problem documents, gRPC statuses and exit codes. */
 import { ExitCode } from './exit-codes.ts';
 import { GrpcStatus } from './grpc.ts';
-import { type ErrorCode, errorEntry } from './registry.ts';
+import { type ErrorCode, getErrorEntry } from './registry.ts';
 import { type FieldProblem, WindlassError } from './windlass-error.ts';
 
 export const problemMediaType = 'application/problem+json';
@@ -32,7 +32,7 @@ export function toProblem(
 ): ProblemDocument & Readonly<Record<string, unknown>> {
   const known = error instanceof WindlassError && error.code !== 'internal' ? error : null;
   const code = known?.code ?? 'internal';
-  const { title, status } = errorEntry(code);
+  const { title, status } = getErrorEntry(code);
   return {
     ...known?.extra,
     type: `${problemTypeBase}${code}`,
@@ -47,12 +47,12 @@ export function toProblem(
 
 /** The gRPC status of an error, from its code; INTERNAL for unknown errors. */
 export function toGrpcStatus(error: unknown): GrpcStatus {
-  return GrpcStatus[errorEntry(getErrorCode(error)).grpcStatus];
+  return GrpcStatus[getErrorEntry(getErrorCode(error)).grpcStatus];
 }
 
 /** The exit code of a command that fails with this error: 1 to 4, see ExitCode. */
 export function toExitCode(error: unknown): ExitCode {
-  return ExitCode[errorEntry(getErrorCode(error)).exitCode];
+  return ExitCode[getErrorEntry(getErrorCode(error)).exitCode];
 }
 
 /** The code of an error; `internal` for unknown errors. */

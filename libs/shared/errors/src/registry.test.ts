@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { errorsDocument } from './document.ts';
+import { renderErrorsDocument } from './document.ts';
 import { GrpcStatus } from './grpc.ts';
 import { type ErrorEntry, errorRegistry } from './registry.ts';
 
@@ -63,7 +63,7 @@ describe('docs/errors.md', () => {
   it('is up to date with the registry', () => {
     const file = new URL('../../../../docs/errors.md', import.meta.url);
     const isUpdate = process.env['UPDATE'] === '1' && process.env['CI'] === undefined;
-    if (isUpdate) writeFileSync(file, errorsDocument());
-    expect(unaligned(readFileSync(file, 'utf8'))).toBe(unaligned(errorsDocument()));
+    if (isUpdate) writeFileSync(file, renderErrorsDocument());
+    expect(unaligned(readFileSync(file, 'utf8'))).toBe(unaligned(renderErrorsDocument()));
   });
 });

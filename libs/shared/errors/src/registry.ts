@@ -261,6 +261,6 @@ export const errorRegistry = {
 export type ErrorCode = keyof typeof errorRegistry;
 
 /** The entry of a code, with the general type. */
-export function errorEntry(code: ErrorCode): ErrorEntry {
+export function getErrorEntry(code: ErrorCode): ErrorEntry {
   return errorRegistry[code];
 }

@@ -1,4 +1,4 @@
-import { type ErrorCode, errorEntry } from './registry.ts';
+import { type ErrorCode, getErrorEntry } from './registry.ts';
 
 /** A problem with one field of the request. */
 export type FieldProblem = {
@@ -46,6 +46,6 @@ export class WindlassError extends Error {
 
   /** HTTP status of the code. */
   get status(): number {
-    return errorEntry(this.code).status;
+    return getErrorEntry(this.code).status;
   }
 }

@@ -9,10 +9,10 @@ type PathMethods = { readonly path: RegExp; readonly methods: Set<string> };
  * @returns a function that returns the methods of a path (without its query), sorted; empty if the
  *   path is unknown
  */
-export function followRoutes(server: FastifyInstance): (path: string) => readonly string[] {
+export function trackRoutes(server: FastifyInstance): (path: string) => readonly string[] {
   const known = new Map<string, PathMethods>();
   server.addHook('onRoute', ({ url, method }) => {
-    const entry = known.get(url) ?? { path: pathPattern(url), methods: new Set() };
+    const entry = known.get(url) ?? { path: toPathPattern(url), methods: new Set() };
     for (const each of Array.isArray(method) ? method : [method]) entry.methods.add(each);
     known.set(url, entry);
   });
@@ -27,7 +27,7 @@ export function followRoutes(server: FastifyInstance): (path: string) => readonl
 }
 
 /** Converts `/a/:id/*` into a regular expression. A parameter is one segment, a star the rest. */
-function pathPattern(url: string): RegExp {
+function toPathPattern(url: string): RegExp {
   const pattern = url
     .split('/')
     .map((segment) =>

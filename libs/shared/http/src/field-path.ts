@@ -13,7 +13,7 @@ export function childPath(parent: string, key: string | number): string {
 }
 
 /** Converts a JSON pointer (RFC 6901) such as `/spec/ports/0` into a path below `root`. */
-export function pathOfPointer(pointer: string, root: string): string {
+export function pointerToPath(pointer: string, root: string): string {
   let path = root;
   for (const key of splitPointer(pointer)) {
     path = childPath(path, /^\d+$/.test(key) ? Number(key) : key);

@@ -1,12 +1,12 @@
 import type { FieldProblem } from '@windlass/errors';
 import type { AnySchema } from 'ajv';
 import { describe, expect, it } from 'vitest';
-import { fieldProblems, type RequestPart } from './field-problems.ts';
-import { validatorsOver } from './validators.ts';
+import { type RequestPart, toFieldProblems } from './field-problems.ts';
+import { createValidatorCompiler } from './validators.ts';
 
 function problems(schema: AnySchema, value: unknown, part: RequestPart = 'body') {
-  const validate = validatorsOver({}, {})({ schema, httpPart: part });
-  return validate(value) ? [] : fieldProblems(validate.errors ?? [], part, 100);
+  const validate = createValidatorCompiler({}, {})({ schema, httpPart: part });
+  return validate(value) ? [] : toFieldProblems(validate.errors ?? [], part, 100);
 }
 
 /** The only problem of a field `a` with this schema. */
@@ -165,7 +165,7 @@ describe('unions', () => {
 
 describe('validators', () => {
   it('refuse a schema with a misspelled keyword when they are created', () => {
-    const compile = validatorsOver({}, {});
+    const compile = createValidatorCompiler({}, {});
     expect(() => compile({ schema: { type: 'string', maxLenght: 5 } })).toThrow('maxLenght');
     expect(() => compile({ schema: { type: 'string', example: 'x' } })).not.toThrow();
   });
@@ -173,7 +173,7 @@ describe('validators', () => {
   it("know the app's shared schemas, keywords and formats", () => {
     const name = { $id: 'name', type: 'string', format: 'lower', 'x-order': 1 };
     const options = { keywords: ['x-order'], formats: { lower: /^[a-z]+$/ } };
-    const validate = validatorsOver({ name }, options)({ schema: { $ref: 'name#' } });
+    const validate = createValidatorCompiler({ name }, options)({ schema: { $ref: 'name#' } });
     expect([validate('abc'), validate('ABC')]).toEqual([true, false]);
   });
 });

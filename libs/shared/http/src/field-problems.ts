@@ -1,7 +1,7 @@
 /** Converts ajv's errors into readable problems: one per field, with the exceeded limit. */
 import type { FieldProblem } from '@windlass/errors';
 import type { ErrorObject } from 'ajv';
-import { childPath, pathOfPointer } from './field-path.ts';
+import { childPath, pointerToPath } from './field-path.ts';
 import { formKeyword } from './validators.ts';
 
 /** The parts of a request that have a schema, and the prefix of their fields' paths. */
@@ -17,14 +17,14 @@ export type RequestPart = keyof typeof requestParts;
 const limitLengthMax = 256;
 
 /** The problems of one part of a request, without duplicates, in ajv's order. */
-export function fieldProblems(
+export function toFieldProblems(
   errors: readonly ErrorObject[],
   part: RequestPart,
   problemsMax: number,
 ): readonly FieldProblem[] {
   const seen = new Set<string>();
   const problems: FieldProblem[] = [];
-  for (const error of mergedAlternatives(errors)) {
+  for (const error of mergeAlternatives(errors)) {
     if (problems.length >= problemsMax) break;
     const problem = toFieldProblem(error, part);
     const identity = `${problem.field} ${problem.message}`;
@@ -36,8 +36,8 @@ export function fieldProblems(
 }
 
 function toFieldProblem(error: ErrorObject, part: RequestPart): FieldProblem {
-  const parent = pathOfPointer(error.instancePath, requestParts[part]);
-  const inner = innerName(error);
+  const parent = pointerToPath(error.instancePath, requestParts[part]);
+  const inner = findInnerName(error);
   const path = inner === null ? parent : childPath(parent, inner);
   const field = path === '' ? 'body' : path;
   const limit = findLimit(error);
@@ -46,7 +46,7 @@ function toFieldProblem(error: ErrorObject, part: RequestPart): FieldProblem {
 }
 
 /** The field inside the invalid object that the error is about; null: the object itself. */
-function innerName({ keyword, params, propertyName }: ErrorObject): string | null {
+function findInnerName({ keyword, params, propertyName }: ErrorObject): string | null {
   if (propertyName !== undefined) return propertyName;
   const name: unknown =
     keyword === 'required' || keyword === 'dependentRequired'
@@ -60,9 +60,9 @@ function findLimit({ keyword, params }: ErrorObject): string | number | null {
     params['limit'] ??
     params['format'] ??
     params['multipleOf'] ??
-    (keyword === 'enum' ? listed(params['allowedValues']) : undefined);
+    (keyword === 'enum' ? formatList(params['allowedValues']) : undefined);
   if (typeof value === 'number') return value;
-  return typeof value === 'string' ? shortened(value) : null;
+  return typeof value === 'string' ? truncate(value) : null;
 }
 
 /** Describes a pattern in words, because regular expressions are hard to read. */
@@ -85,7 +85,7 @@ function describeError(error: ErrorObject, part: RequestPart): string {
     case 'propertyNames':
       return 'is not a valid name here';
     case 'type':
-      return `must be ${typesText(params['type'])}`;
+      return `must be ${formatTypes(params['type'])}`;
     case 'minimum':
       return `must be at least ${limit}`;
     case 'maximum':
@@ -111,9 +111,9 @@ function describeError(error: ErrorObject, part: RequestPart): string {
     case 'uniqueItems':
       return `must not repeat items (${String(params['j'])} and ${String(params['i'])} are the same)`;
     case 'enum':
-      return `must be one of ${shortened(listed(params['allowedValues']))}`;
+      return `must be one of ${truncate(formatList(params['allowedValues']))}`;
     case 'const':
-      return `must be ${shortened(JSON.stringify(params['allowedValue']))}`;
+      return `must be ${truncate(JSON.stringify(params['allowedValue']))}`;
     case 'pattern':
       return describePattern(error);
     case 'format':
@@ -131,7 +131,7 @@ function describeError(error: ErrorObject, part: RequestPart): string {
  * for only one. Keeps the errors of the branch that fits best. If every branch fails at the value
  * itself, a single error lists the possible values. Inner unions are merged before outer ones.
  */
-function mergedAlternatives(errors: readonly ErrorObject[]): readonly ErrorObject[] {
+function mergeAlternatives(errors: readonly ErrorObject[]): readonly ErrorObject[] {
   const unions = errors
     .filter(({ keyword }) => keyword === 'anyOf' || keyword === 'oneOf')
     .toSorted((left, right) => right.schemaPath.length - left.schemaPath.length);
@@ -153,7 +153,7 @@ function mergeUnion(errors: readonly ErrorObject[], union: ErrorObject): readonl
     schemaPath.slice(prefix.length).split('/', 1).join(''),
   );
   if (branches.size === 0) return errors;
-  const replacement = bestBranch([...branches.values()], union);
+  const replacement = chooseBranch([...branches.values()], union);
   const position = errors.indexOf(union);
   const others = (part: readonly ErrorObject[]) => part.filter((error) => !isBranch(error));
   return [
@@ -163,7 +163,7 @@ function mergeUnion(errors: readonly ErrorObject[], union: ErrorObject): readonl
   ];
 }
 
-function bestBranch(
+function chooseBranch(
   branches: readonly (readonly ErrorObject[])[],
   union: ErrorObject,
 ): readonly ErrorObject[] {
@@ -196,7 +196,7 @@ function weight(branch: readonly ErrorObject[]): number {
   return branch.length + foreign * 1_000;
 }
 
-function typesText(types: unknown): string {
+function formatTypes(types: unknown): string {
   const names: readonly unknown[] = Array.isArray(types) ? types : [types];
   const unique = [...new Set(names.map(String))];
   return unique
@@ -211,10 +211,10 @@ function counted(count: string, noun: string): string {
   return count === '1' ? `1 ${noun}` : `${count} ${noun}s`;
 }
 
-function listed(values: unknown): string {
+function formatList(values: unknown): string {
   return Array.isArray(values) ? values.map(String).join(', ') : '';
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   return text.length > limitLengthMax ? `${text.slice(0, limitLengthMax)}…` : text;
 }

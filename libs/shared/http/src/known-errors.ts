@@ -2,7 +2,7 @@
 import { type ErrorCode, isTransient, WindlassError } from '@windlass/errors';
 import type { FastifyError, FastifyRequest } from 'fastify';
 import type { HttpLimits } from './limits.ts';
-import { invalidRequest, listSchemaProblems } from './request-problems.ts';
+import { listSchemaProblems, toValidationError } from './request-problems.ts';
 
 /** Default of Retry-After. */
 export const retryAfterMsDefault = 1_000;
@@ -28,7 +28,7 @@ const frameworkErrors: Readonly<Record<string, Known>> = {
 };
 
 /** The code for a 4xx status if nothing else is known about the error. */
-const codeOfStatus: Readonly<Record<number, ErrorCode>> = {
+const codeByStatus: Readonly<Record<number, ErrorCode>> = {
   401: 'unauthenticated',
   403: 'forbidden',
   404: 'not-found',
@@ -46,7 +46,7 @@ const codeOfStatus: Readonly<Record<number, ErrorCode>> = {
 };
 
 /** The error for the response. Unexpected errors become `internal`, with their cause. */
-export function knownError(
+export function toWindlassError(
   error: unknown,
   request: FastifyRequest | null,
   limits: HttpLimits,
@@ -54,15 +54,15 @@ export function knownError(
   if (error instanceof WindlassError) return error;
   if (isFastifyError(error)) {
     if (error.validation !== undefined && request !== null) {
-      return invalidRequest(listSchemaProblems(request, limits), limits);
+      return toValidationError(listSchemaProblems(request, limits), limits);
     }
-    const limited = limitError(error, limits);
+    const limited = toLimitError(error, limits);
     if (limited !== null) return limited;
     const known = frameworkErrors[error.code];
     if (known !== undefined) return new WindlassError(known.code, known.detail, { cause: error });
     const status = error.statusCode ?? 500;
     if (status >= 400 && status < 500) {
-      const code = codeOfStatus[status] ?? 'malformed-request';
+      const code = codeByStatus[status] ?? 'malformed-request';
       return new WindlassError(code, 'The request was refused.', { cause: error });
     }
   }
@@ -75,7 +75,7 @@ export function knownError(
   return new WindlassError('internal', 'unexpected error', { cause: error });
 }
 
-function limitError(error: FastifyError, limits: HttpLimits): WindlassError | null {
+function toLimitError(error: FastifyError, limits: HttpLimits): WindlassError | null {
   if (error.code === 'FST_ERR_CTP_BODY_TOO_LARGE') {
     const limit = limits.bodyBytesMax;
     return new WindlassError('body-too-large', `The body is longer than ${limit} bytes.`, {

@@ -41,7 +41,7 @@ export function observeRequests(server: FastifyInstance, log: Log, metrics: Metr
           `${method} ${route}`,
           { 'http.request.method': method, 'http.route': route },
           'server',
-          headerText(request, 'traceparent'),
+          getHeader(request, 'traceparent'),
         );
     inFlight.inc();
     reply.raw.once('close', () => {
@@ -75,7 +75,7 @@ function toLogFields(
   };
 }
 
-function headerText(request: FastifyRequest, name: string): string | null {
+function getHeader(request: FastifyRequest, name: string): string | null {
   const value = request.headers[name];
   return typeof value === 'string' ? value : null;
 }

@@ -33,7 +33,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const report = await health.live();
       return reply.code(report.ok ? 200 : 503).send({
         status: report.ok ? 'healthy' : 'unhealthy',
-        components: states(report, 'running', 'failed'),
+        components: toStates(report, 'running', 'failed'),
       });
     });
   }
@@ -42,7 +42,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const report = await health.ready();
       hasBeenReady ||= report.ok;
       // Until the first success, the process is starting. This isn't an error, and needs no stack.
-      const failed = failures(report, hasBeenReady ? asIs : getErrorMessage);
+      const failed = listFailures(report, hasBeenReady ? asIs : getErrorMessage);
       const failedNow = Object.keys(failed).join();
       if (failedNow !== failedBefore) {
         failedBefore = failedNow;
@@ -52,7 +52,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const ready = report.ok && !isStopping;
       return reply.code(ready ? 200 : 503).send({
         status: isStopping ? 'stopping' : ready ? 'ready' : 'not-ready',
-        dependencies: states(report, 'ready', 'unavailable'),
+        dependencies: toStates(report, 'ready', 'unavailable'),
       });
     });
   }
@@ -76,14 +76,14 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
 }
 
 /** States by name. Reasons are only logged, because everybody can call these endpoints. */
-function states({ components }: HealthReport, good: string, bad: string): Record<string, string> {
+function toStates({ components }: HealthReport, good: string, bad: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(components).map(([name, { ok }]) => [name, ok ? good : bad]),
   );
 }
 
 /** The failed checks by name, with their reasons. */
-function failures(
+function listFailures(
   { components }: HealthReport,
   shown: (error: unknown) => unknown,
 ): Readonly<Record<string, unknown>> {

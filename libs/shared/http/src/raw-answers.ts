@@ -9,7 +9,7 @@ import { securityHeaders } from './security-headers.ts';
 type ConnectionError = Error & { readonly code?: string };
 
 /** The problem for a connection error; null if the client has already disconnected. */
-export function connectionProblem(
+export function toConnectionProblem(
   error: ConnectionError,
   limits: HttpLimits,
 ): WindlassError | null {
@@ -38,7 +38,7 @@ export function sendOnSocket(socket: Duplex, error: WindlassError | null): void 
     socket.destroy();
     return;
   }
-  const body = problemText(error, '');
+  const body = formatProblem(error, '');
   const head = [
     `HTTP/1.1 ${error.status} ${reasonPhrase(error.status)}`,
     'Connection: close',
@@ -56,7 +56,7 @@ export function sendOnResponse(
   response: ServerResponse,
   error: WindlassError,
 ): void {
-  const body = problemText(error, getUrlPath(request.url ?? ''));
+  const body = formatProblem(error, getUrlPath(request.url ?? ''));
   response.writeHead(error.status, {
     ...securityHeaders,
     'Content-Type': problemMediaType,
@@ -66,7 +66,7 @@ export function sendOnResponse(
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-function problemText(error: WindlassError, instance: string): string {
+function formatProblem(error: WindlassError, instance: string): string {
   return `${JSON.stringify(toProblem(error, instance))}\n`;
 }
 

@@ -1,7 +1,7 @@
 /** Collects all problems with a request's path, query, body and headers in one list. */
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
-import { fieldProblems, type RequestPart, requestParts } from './field-problems.ts';
+import { type RequestPart, requestParts, toFieldProblems } from './field-problems.ts';
 import type { HttpLimits } from './limits.ts';
 import { findUnsafeValues, isTooDeep } from './unsafe-parts.ts';
 
@@ -11,7 +11,10 @@ import { findUnsafeValues, isTooDeep } from './unsafe-parts.ts';
  *
  * @returns null if there are none; Fastify then checks the schemas
  */
-export function unsafeRequest(request: FastifyRequest, limits: HttpLimits): WindlassError | null {
+export function checkUnsafeValues(
+  request: FastifyRequest,
+  limits: HttpLimits,
+): WindlassError | null {
   const { jsonDepthMax, fieldProblemsMax } = limits;
   const unsafe = [
     ...findUnsafeValues(request.params, requestParts.params, jsonDepthMax, fieldProblemsMax),
@@ -22,7 +25,10 @@ export function unsafeRequest(request: FastifyRequest, limits: HttpLimits): Wind
   // Validators are recursive, so values that are nested too deep must not reach them.
   const invalid = unsafe.some(isTooDeep) ? [] : listSchemaProblems(request, limits);
   const named = new Set(unsafe.map(({ field }) => field));
-  return invalidRequest([...unsafe, ...invalid.filter(({ field }) => !named.has(field))], limits);
+  return toValidationError(
+    [...unsafe, ...invalid.filter(({ field }) => !named.has(field))],
+    limits,
+  );
 }
 
 /** The problems of all parts that have a schema. Fastify would stop at the first invalid part. */
@@ -43,11 +49,11 @@ export function listSchemaProblems(
     if (part === 'body' && values.body === undefined) {
       return [{ field: 'body', message: 'is required' }];
     }
-    return fieldProblems(validate.errors ?? [], part, limits.fieldProblemsMax);
+    return toFieldProblems(validate.errors ?? [], part, limits.fieldProblemsMax);
   });
 }
 
-export function invalidRequest(
+export function toValidationError(
   fields: readonly FieldProblem[],
   { fieldProblemsMax }: HttpLimits,
 ): WindlassError {

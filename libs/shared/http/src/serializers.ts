@@ -12,7 +12,10 @@ import {
  * Each schema is compiled only once. Most responses are the same problem document, and compiling it
  * for every route added a second of CPU time to the API's start.
  */
-export function serializersOver(sharedSchemas: unknown, options?: Options): SerializerCompiler {
+export function createSerializerCompiler(
+  sharedSchemas: unknown,
+  options?: Options,
+): SerializerCompiler {
   const compile = SerializerSelector()(sharedSchemas, options);
   const compiled = new Map<string, Serializer>();
   return (route: RouteDefinition) => {

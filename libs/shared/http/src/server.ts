@@ -16,24 +16,24 @@ import {
   fastify,
   type RawServerDefault,
 } from 'fastify';
-import { followRoutes } from './allowed-methods.ts';
+import { trackRoutes } from './allowed-methods.ts';
 import { closeConnectionsOnShutdown } from './close.ts';
 import { readJsonBody } from './json-body.ts';
-import { knownError, retryAfterMsDefault } from './known-errors.ts';
+import { retryAfterMsDefault, toWindlassError } from './known-errors.ts';
 import { defaultHttpLimits, type HttpLimits } from './limits.ts';
 import { observeRequests } from './observe.ts';
 import { addProbes, type ProbeOptions } from './probes.ts';
 import {
-  connectionProblem,
   getUrlPath,
   rejectUnsupportedRequests,
   sendOnResponse,
   sendOnSocket,
+  toConnectionProblem,
 } from './raw-answers.ts';
-import { unsafeRequest } from './request-problems.ts';
+import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
-import { serializersOver } from './serializers.ts';
-import { type SchemaOptions, type SharedSchemas, validatorsOver } from './validators.ts';
+import { createSerializerCompiler } from './serializers.ts';
+import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
 
 export type HttpServerOptions = {
   readonly app: string;
@@ -53,18 +53,18 @@ export type HttpServerOptions = {
 
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const limits = { ...defaultHttpLimits, ...options.limits };
-  const server = bareServer(options, limits);
+  const server = createFastify(options, limits);
   server.server.maxConnections = limits.connectionsMax;
   server.server.headersTimeout = limits.headersTimeoutMs;
   rejectUnsupportedRequests(server.server);
 
-  const listMethods = followRoutes(server);
+  const listMethods = trackRoutes(server);
   observeRequests(server, options.log, options.metrics);
   rejectEarly(server, limits, listMethods);
   readBodies(server);
   endJsonWithNewline(server);
   server.setErrorHandler((error, request, reply) => {
-    const known = knownError(error, request, limits);
+    const known = toWindlassError(error, request, limits);
     logFailure(options.log, known, request);
     return sendProblem(known, request, reply);
   });
@@ -92,7 +92,7 @@ export async function listen(
 }
 
 /** Fastify with our limits, and our own responses for cases where it has no reply object yet. */
-function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInstance {
+function createFastify(options: HttpServerOptions, limits: HttpLimits): FastifyInstance {
   const rejections = options.metrics.counter(
     'http_refusals_total',
     'Connections that were lost or sent invalid HTTP, by the code of the response.',
@@ -119,17 +119,18 @@ function bareServer(options: HttpServerOptions, limits: HttpLimits): FastifyInst
     },
     schemaController: {
       compilersFactory: {
-        buildValidator: (schemas: SharedSchemas) => validatorsOver(schemas, options.ajv ?? {}),
-        buildSerializer: serializersOver,
+        buildValidator: (schemas: SharedSchemas) =>
+          createValidatorCompiler(schemas, options.ajv ?? {}),
+        buildSerializer: createSerializerCompiler,
       },
     },
     clientErrorHandler: (error, socket) => {
-      const problem = connectionProblem(error, limits);
+      const problem = toConnectionProblem(error, limits);
       rejections.inc({ code: problem?.code ?? 'gone' });
       sendOnSocket(socket, problem);
     },
     frameworkErrors: (error, request, reply) => {
-      const problem = knownError(error, null, limits);
+      const problem = toWindlassError(error, null, limits);
       rejections.inc({ code: problem.code });
       sendOnResponse(request.raw, reply.raw, problem);
     },
@@ -156,7 +157,7 @@ function rejectEarly(
     }
   });
   server.addHook('preValidation', (request, _reply, done) => {
-    done(unsafeRequest(request, limits) ?? undefined);
+    done(checkUnsafeValues(request, limits) ?? undefined);
   });
 }
 

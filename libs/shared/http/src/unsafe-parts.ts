@@ -29,7 +29,7 @@ export function findUnsafeValues(
     if (problems.length >= problemsMax) return problems;
     const { value, path, depth } = next;
     const field = path === '' ? 'body' : path;
-    const message = unsafeValue(value);
+    const message = checkValue(value);
     if (message !== null) problems.push({ field, message });
     if (typeof value !== 'object' || value === null) continue;
     if (depth >= depthMax) {
@@ -40,7 +40,7 @@ export function findUnsafeValues(
     const entries: readonly (readonly [string, unknown])[] = Object.entries(value);
     for (const [name, inner] of entries) {
       const innerPath = childPath(path, isList ? Number(name) : name);
-      const nameProblem = isList ? null : unsafeName(name, inner);
+      const nameProblem = isList ? null : checkName(name, inner);
       if (nameProblem !== null) problems.push({ field: innerPath, message: nameProblem });
       else open.push({ value: inner, path: innerPath, depth: depth + 1 });
     }
@@ -54,7 +54,7 @@ export function isTooDeep({ message }: FieldProblem): boolean {
 }
 
 /** Refuses names that could change an object's prototype when they are copied. */
-function unsafeName(name: string, value: unknown): string | null {
+function checkName(name: string, value: unknown): string | null {
   const reachesPrototype =
     name === '__proto__' ||
     (name === 'constructor' &&
@@ -62,10 +62,10 @@ function unsafeName(name: string, value: unknown): string | null {
       value !== null &&
       Object.hasOwn(value, 'prototype'));
   if (reachesPrototype) return 'is not a known field';
-  return unsafeValue(name) === null ? null : 'is not a valid name';
+  return checkValue(name) === null ? null : 'is not a valid name';
 }
 
-function unsafeValue(value: unknown): string | null {
+function checkValue(value: unknown): string | null {
   if (typeof value === 'number') return Number.isFinite(value) ? null : 'is too large a number';
   if (typeof value !== 'string') return null;
   if (value.includes('\0')) return 'must not contain the NUL character';

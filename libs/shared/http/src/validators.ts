@@ -36,7 +36,7 @@ const commonOptions: Options = {
 };
 
 /** A validator compiler for Fastify, with the schemas that the app shared with addSchema. */
-export function validatorsOver(
+export function createValidatorCompiler(
   sharedSchemas: SharedSchemas,
   options: SchemaOptions,
 ): (route: unknown) => ValidateFunction {

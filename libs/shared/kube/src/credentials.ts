@@ -57,7 +57,7 @@ export async function openCredentials(
     connections.configure(options, proxyUrl);
     const access = {
       server: new URL(server).href.replace(/\/$/, ''),
-      headers: authorization(options),
+      headers: toAuthorizationHeader(options),
     };
     loaded = { access, atMs: clock.monotonicMs() };
     return access;
@@ -89,7 +89,7 @@ async function authenticate({ config }: ClusterLogin): Promise<RequestOptions> {
   return options;
 }
 
-function authorization({ auth, headers }: RequestOptions): Record<string, string> {
+function toAuthorizationHeader({ auth, headers }: RequestOptions): Record<string, string> {
   if (typeof auth === 'string') {
     return { Authorization: `Basic ${Buffer.from(auth).toString('base64')}` };
   }

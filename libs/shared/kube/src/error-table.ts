@@ -208,12 +208,12 @@ export function classifyKubeError(error: unknown): KubeErrorKind {
 /** The row that matches, for logs and tests. */
 export function findErrorRow(error: unknown): ErrorRow {
   if (!(error instanceof KubeError)) throw error;
-  const row = errorTable.find((candidate) => fits(candidate, error));
+  const row = errorTable.find((candidate) => matches(candidate, error));
   if (row === undefined) throw new Error('the last row of the error table fits everything');
   return row;
 }
 
-function fits(row: ErrorRow, error: KubeError): boolean {
+function matches(row: ErrorRow, error: KubeError): boolean {
   if (typeof row.status === 'number' && error.status !== row.status) return false;
   if (typeof row.status === 'object') {
     if (error.status < row.status.from || error.status > row.status.to) return false;

@@ -14,10 +14,10 @@ export {
 } from './kube-client.ts';
 export { isDenied, KubeError } from './kube-error.ts';
 export { KubeconfigError, toKubeconfigSource } from './kubeconfig-source.ts';
-export { selectorText } from './label-selector.ts';
+export { formatSelector } from './label-selector.ts';
 export { logBytesMax } from './limits.ts';
 export { type ListAndWatch, listAndWatch } from './list-and-watch.ts';
-export { fieldManager, outsideChanges, ownsField } from './managed-fields.ts';
+export { fieldManager, listOutsideChanges, ownsField } from './managed-fields.ts';
 export type { JsonPatchOperation, KubeInput, KubeList } from './objects.ts';
 export { compareResourceVersions } from './resource-version.ts';
 export {

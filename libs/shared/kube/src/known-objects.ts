@@ -61,7 +61,7 @@ export function createKnownObjects(): KnownObjects {
   /** Deletions during a list, whose snapshot may still contain these objects. */
   let deletedDuringList: Map<string, string> | null = null;
 
-  const isNews = (watched: WatchedObject): boolean => {
+  const isNew = (watched: WatchedObject): boolean => {
     if (compareResourceVersions(watched.resourceVersion, floor) <= 0) return false;
     const present = known.get(toKey(watched));
     if (present === undefined) return true;
@@ -69,7 +69,7 @@ export function createKnownObjects(): KnownObjects {
   };
   return {
     event: (type, watched) => {
-      if (!isNews(watched)) return null;
+      if (!isNew(watched)) return null;
       if (type === 'deleted' && !known.has(toKey(watched))) {
         deletedDuringList?.set(toKey(watched), watched.resourceVersion);
         return null;

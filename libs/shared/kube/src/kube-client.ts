@@ -27,7 +27,7 @@ import {
   type WriteOptions,
 } from './calls.ts';
 import { KubeError } from './kube-error.ts';
-import { type KubeMetrics, kubeMetrics } from './kube-metrics.ts';
+import { getKubeMetrics, type KubeMetrics } from './kube-metrics.ts';
 import type { KubeconfigSource } from './kubeconfig-source.ts';
 import { callDeadlineDefaultMs, pageLimit, pagesMax } from './limits.ts';
 import { readPage, readPages } from './list-pages.ts';
@@ -142,11 +142,11 @@ export async function connectKube(options: KubeClientOptions): Promise<KubeClien
   const { openCredentials } = await import('./credentials.ts');
   const { createTransport } = await import('./transport.ts');
   const credentials = await openCredentials(options, systemClock);
-  const metrics = kubeMetrics(options.metrics);
+  const metrics = getKubeMetrics(options.metrics);
   const transport = createTransport(credentials, metrics);
   return {
-    ...reads(transport),
-    ...writes(transport),
+    ...createReadMethods(transport),
+    ...createWriteMethods(transport),
     followPodLogs: async (call) =>
       decode(await transport.stream(followLogsRequest(call, call), toLimits(call))),
     close: credentials.connections.close,
@@ -154,7 +154,7 @@ export async function connectKube(options: KubeClientOptions): Promise<KubeClien
   };
 }
 
-function reads(
+function createReadMethods(
   transport: Transport,
 ): Pick<
   KubeClient,
@@ -214,7 +214,7 @@ function reads(
   };
 }
 
-function writes(
+function createWriteMethods(
   transport: Transport,
 ): Pick<KubeClient, 'create' | 'apply' | 'jsonPatch' | 'mergePatch' | 'delete'> {
   return {

@@ -63,7 +63,7 @@ export class KubeError extends Error {
   readonly code: string | null;
 
   constructor(input: KubeErrorInput, options?: ErrorOptions) {
-    super(shorten(input.message), options);
+    super(truncate(input.message), options);
     this.operation = input.operation;
     this.status = input.status;
     this.reason = input.reason;
@@ -164,7 +164,7 @@ export function errorWithoutResponse(
 }
 
 /** Label for an error in metrics. Never the error's text, because labels need few values. */
-export function codeLabel(error: KubeError): string {
+export function toCodeLabel(error: KubeError): string {
   return error.status === 0 ? error.reason : String(error.status);
 }
 
@@ -201,7 +201,7 @@ function findSystemCode(cause: unknown): string | null {
   return typeof cause.code === 'string' ? cause.code : null;
 }
 
-function shorten(message: string): string {
+function truncate(message: string): string {
   if (message.length <= errorMessageCharactersMax) return message;
   return `${message.slice(0, errorMessageCharactersMax - 1)}…`;
 }

@@ -21,15 +21,15 @@ export type KubeMetrics = {
 
 const shared = new WeakMap<Metrics, KubeMetrics>();
 
-export function kubeMetrics(metrics: Metrics): KubeMetrics {
+export function getKubeMetrics(metrics: Metrics): KubeMetrics {
   const present = shared.get(metrics);
   if (present !== undefined) return present;
-  const made = makeKubeMetrics(metrics);
-  shared.set(metrics, made);
-  return made;
+  const created = createKubeMetrics(metrics);
+  shared.set(metrics, created);
+  return created;
 }
 
-function makeKubeMetrics(metrics: Metrics): KubeMetrics {
+function createKubeMetrics(metrics: Metrics): KubeMetrics {
   const readings = new Set<WatchReading>();
   const requests = metrics.histogram(
     'kube_request_duration_seconds',

@@ -8,7 +8,7 @@ function formatLabels(labels: Readonly<Record<string, string>>): string {
 }
 
 /** The selector of an object, such as a Deployment, in the form that lists take. */
-export function selectorText({
+export function formatSelector({
   matchLabels = {},
   matchExpressions = [],
 }: LabelSelector = {}): string {

@@ -35,7 +35,7 @@ import {
 import { readPages } from './list-pages.ts';
 import { compareResourceVersions } from './resource-version.ts';
 import type { Resource } from './resources.ts';
-import { type WatchEvent, watchedObject } from './watch-lines.ts';
+import { toWatchedObject, type WatchEvent } from './watch-lines.ts';
 import { runWatch, type WatchEnd } from './watch-stream.ts';
 
 export type ListAndWatchOptions = ListSelection & {
@@ -111,7 +111,7 @@ export function listAndWatch(options: ListAndWatchOptions): ListAndWatch {
 }
 
 async function runLoops(run: Run): Promise<void> {
-  await listed(run, 'initial');
+  await relist(run, 'initial');
   await Promise.all([watchLoop(run), relistLoop(run)]);
 }
 
@@ -119,7 +119,7 @@ async function relistLoop(run: Run): Promise<void> {
   const { signal, relistMs = relistDefaultMs } = run.options;
   while (!signal.aborted) {
     await pause(relistMs * (0.9 + 0.2 * systemRandom.next()), signal);
-    if (!signal.aborted) await listed(run, 'periodic');
+    if (!signal.aborted) await relist(run, 'periodic');
   }
 }
 
@@ -137,8 +137,8 @@ async function watchLoop(run: Run): Promise<void> {
     const event = { resource: resource.plural, reason: end.reason, failures, error };
     if (error !== null && failures <= 1) log.warn('kube_watch_interrupted', event);
     else log.debug('kube_watch_ended', event);
-    if (end.reason === 'gone') await listed(run, 'gone');
-    else if (failures > 0 && failures % watchFailuresMax === 0) await listed(run, 'failing');
+    if (end.reason === 'gone') await relist(run, 'gone');
+    else if (failures > 0 && failures % watchFailuresMax === 0) await relist(run, 'failing');
     if (end.reason !== 'expired' || !healthy) {
       await pause(retryDelayMs(failures, error), signal);
     }
@@ -159,7 +159,7 @@ async function watchOnce(run: Run): Promise<{ readonly end: WatchEnd; readonly h
   let events = 0;
   const end = await runWatch(transport, request, signal, (event) => {
     events += 1;
-    take(run, event);
+    handleEvent(run, event);
   });
   const lastedMs = clock.monotonicMs() - startMs;
   // A watch that lasted to its end proves that the connection works, like a bookmark.
@@ -167,7 +167,7 @@ async function watchOnce(run: Run): Promise<{ readonly end: WatchEnd; readonly h
   return { end, healthy: end.opened && (events > 0 || lastedMs >= watchHealthyMs) };
 }
 
-function take(run: Run, event: WatchEvent): void {
+function handleEvent(run: Run, event: WatchEvent): void {
   run.signalled();
   switch (event.type) {
     case 'bookmark':
@@ -176,7 +176,7 @@ function take(run: Run, event: WatchEvent): void {
     case 'changed':
     case 'deleted': {
       const change = run.known.event(event.type, event.watched);
-      if (change !== null) handOver(run, change);
+      if (change !== null) dispatch(run, change);
       run.known.advance(event.watched.resourceVersion);
       return;
     }
@@ -189,7 +189,7 @@ function take(run: Run, event: WatchEvent): void {
 }
 
 /** Passes a change to the handler. If it throws, the next list finds the change again. */
-function handOver(run: Run, change: ObjectChange): void {
+function dispatch(run: Run, change: ObjectChange): void {
   const { client, resource, onEvent, signal } = run.options;
   if (signal.aborted) return;
   try {
@@ -205,7 +205,7 @@ function handOver(run: Run, change: ObjectChange): void {
 }
 
 /** Lists everything, or joins the list that is already running. Settles when it is complete. */
-function listed(run: Run, reason: ListReason): Promise<void> {
+function relist(run: Run, reason: ListReason): Promise<void> {
   run.listing ??= listUntilDone(run, reason).finally(() => {
     run.listing = null;
   });
@@ -255,14 +255,14 @@ async function listOnce(run: Run): Promise<void> {
       },
       page: (items) => {
         for (const item of items) {
-          const watched = watchedObject(item);
+          const watched = toWatchedObject(item);
           const change = watched === null ? null : (current.pass?.item(watched) ?? null);
-          if (change !== null) handOver(run, change);
+          if (change !== null) dispatch(run, change);
         }
       },
     },
   );
-  for (const change of current.pass?.finish() ?? []) handOver(run, change);
+  for (const change of current.pass?.finish() ?? []) dispatch(run, change);
 }
 
 /**

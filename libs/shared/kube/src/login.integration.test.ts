@@ -8,7 +8,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { getCall } from './calls.ts';
 import { openCredentials } from './credentials.ts';
 import { type Secret, secrets } from './index.ts';
-import { kubeMetrics } from './kube-metrics.ts';
+import { getKubeMetrics } from './kube-metrics.ts';
 import { catchKubeError, openTestClient } from './testing/kube-fixture.ts';
 import { createTransport } from './transport.ts';
 
@@ -37,7 +37,7 @@ it('logs in with the files of a pod, as its service account', async () => {
   const inPod = { kubeconfigPath: null, context: null };
   const credentials = await openCredentials(inPod, systemClock, folder);
   onTestFinished(credentials.connections.close);
-  const transport = createTransport(credentials, kubeMetrics(createMetrics('test')));
+  const transport = createTransport(credentials, getKubeMetrics(createMetrics('test')));
   const call = getCall(secrets, { namespace, name: 'account' });
   const denial = await catchKubeError(transport.call(call, { deadlineMs: 15_000, signal: null }));
   expect(denial.message).toContain(`User "system:serviceaccount:${namespace}:default"`);

@@ -1,6 +1,6 @@
 import type { KubeObject, ManagedFieldsEntry } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
-import { outsideChanges, ownsField } from './managed-fields.ts';
+import { listOutsideChanges, ownsField } from './managed-fields.ts';
 
 /** In the format of an API server. */
 const ours: ManagedFieldsEntry = {
@@ -45,7 +45,7 @@ const object: KubeObject = {
 
 describe('outside changes', () => {
   it('are listed by manager, time and field, without the fields of controllers', () => {
-    expect(outsideChanges(object, 'windlass')).toEqual([
+    expect(listOutsideChanges(object, 'windlass')).toEqual([
       { manager: 'kubectl', at: '2031-01-01T00:02:00Z', fields: ['spec.replicas'] },
       {
         manager: 'kubectl-edit',

@@ -18,17 +18,17 @@ export type OutsideChange = {
 const fieldsMax = 50;
 
 /** Fields that controllers update in each Deployment. */
-const kept = /^(?:status\b|metadata\.annotations\.deployment\.kubernetes\.io\/)/;
+const controllerFields = /^(?:status\b|metadata\.annotations\.deployment\.kubernetes\.io\/)/;
 
 /** The fields that others have set, newest first. */
-export function outsideChanges(
+export function listOutsideChanges(
   { metadata }: KubeObject,
   ourManager: string,
 ): readonly OutsideChange[] {
   return (metadata.managedFields ?? [])
     .filter(({ manager, subresource }) => manager !== ourManager && subresource !== 'status')
     .map(({ manager = '', time = null, fieldsV1 = {} }) => {
-      const fields = listPaths(fieldsV1, '').filter((path) => !kept.test(path));
+      const fields = listPaths(fieldsV1, '').filter((path) => !controllerFields.test(path));
       return { manager, at: time, fields: fields.slice(0, fieldsMax) };
     })
     .filter(({ fields }) => fields.length > 0)

@@ -26,11 +26,11 @@ import {
 } from './exchange.ts';
 import {
   type CallSubject,
-  codeLabel,
   errorFromResponse,
   errorWithoutResponse,
   KubeError,
   NoResponse,
+  toCodeLabel,
 } from './kube-error.ts';
 import type { KubeMetrics } from './kube-metrics.ts';
 import { errorBodyBytesMax, responseBytesMax } from './limits.ts';
@@ -96,7 +96,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
       return { value, status: attempt.status };
     } catch (cause) {
       const error = fail(attempt, cause);
-      const isStale = wasUsed && attempt.status === 0 && cutCodes.has(error.code);
+      const isStale = wasUsed && attempt.status === 0 && resetCodes.has(error.code);
       if (!isStale || !mayRetry) throw error;
       connections.retire(attempt.pool);
       return null;
@@ -127,7 +127,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
             throw errorWithoutResponse(subject, NoResponse.MalformedResponse, message);
           }
         } catch (error) {
-          if (error instanceof KubeError) code = codeLabel(error);
+          if (error instanceof KubeError) code = toCodeLabel(error);
           throw error;
         } finally {
           deadline.release();
@@ -174,7 +174,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
 }
 
 /** The other side has closed or reset the connection. */
-const cutCodes = new Set<string | null>(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
+const resetCodes = new Set<string | null>(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
 
 /** The APIs of client-node for one attempt. They are only a few small objects. */
 function createApis(attempt: Attempt): Apis {

@@ -103,7 +103,7 @@ export function parseWatchLine(
 }
 
 /** Reads a list's item or an event's object. Null if a field is missing. */
-export function watchedObject(object: Partial<KubeObject>): WatchedObject | null {
+export function toWatchedObject(object: Partial<KubeObject>): WatchedObject | null {
   const { metadata } = object;
   const { namespace = '', name, uid, resourceVersion } = metadata ?? {};
   if (!metadata || !name || !uid || !resourceVersion) return null;
@@ -114,7 +114,7 @@ function withObject(
   type: 'changed' | 'deleted',
   object: Partial<KubeObject>,
 ): Result<WatchEvent, MalformedLine> {
-  const watched = watchedObject(object);
+  const watched = toWatchedObject(object);
   if (watched === null) return fail({ message: 'an event without name, uid or resource version' });
   return ok({ type, watched });
 }

@@ -48,11 +48,11 @@ const startName = 'start';
 
 /** Creates an empty health. Each check runs only once at a time, even if it hangs. */
 export function createHealth(): Health {
-  return healthOver(new Map(), new Map(), () => undefined);
+  return buildHealth(new Map(), new Map(), () => undefined);
 }
 
 /** @param added called with a function that removes the new check */
-function healthOver(
+function buildHealth(
   liveness: Checks,
   readiness: Checks,
   added: (remove: () => void) => void,
@@ -71,7 +71,7 @@ function healthOver(
     starting: () => add(readiness, startName, stillStarting, false),
     forComponent: () => {
       const removes: (() => void)[] = [];
-      const health = healthOver(liveness, readiness, (remove) => removes.push(remove));
+      const health = buildHealth(liveness, readiness, (remove) => removes.push(remove));
       return { health, remove: () => removes.forEach((remove) => remove()) };
     },
     live: () => report(liveness),
@@ -84,15 +84,15 @@ function stillStarting(): never {
 }
 
 function oneAtATime(check: HealthCheck): () => Promise<unknown> {
-  let underWay: Promise<unknown> | null = null;
+  let inFlight: Promise<unknown> | null = null;
   return () => {
     // Starts asynchronously, so that a check that throws at once ends after the assignment.
-    underWay ??= Promise.resolve()
+    inFlight ??= Promise.resolve()
       .then(check)
       .finally(() => {
-        underWay = null;
+        inFlight = null;
       });
-    return underWay;
+    return inFlight;
   };
 }
 

@@ -38,7 +38,7 @@ export function startComponent({ name, scope, health, log, start }: ComponentOpt
   health.liveness(name, () => {
     if (failure !== null) throw failure;
   });
-  const life = superviseLoop(
+  const loop = superviseLoop(
     name,
     async (signal) => {
       try {
@@ -50,7 +50,7 @@ export function startComponent({ name, scope, health, log, start }: ComponentOpt
     },
     { signal: scope.signal, log, backoff },
   );
-  scope.onStop(name, () => life);
+  scope.onStop(name, () => loop);
 }
 
 /** Runs the part once. Rejects with the reason for its end, after everything in it has stopped. */

@@ -74,7 +74,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
       requestStop(1);
     },
   };
-  const started = startIn(scope, options, requestStop);
+  const started = startApp(scope, options, requestStop);
   const { exitCode } = await stopRequested.promise;
   const stopped = started.then(() => hooks.run(log)).then(() => 'stopped' as const);
   const outcome = await raceDeadline(stopped, graceMs, () => 'late');
@@ -87,7 +87,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
 }
 
 /** Starts the app. Never rejects: failures are logged here, and nowhere else. */
-async function startIn(
+async function startApp(
   scope: Scope,
   { name, log, start }: RunAppOptions,
   requestStop: (exitCode: 0 | 1) => void,

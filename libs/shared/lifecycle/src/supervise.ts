@@ -30,9 +30,9 @@ export async function superviseLoop(
     }
     failures = performance.now() - startedMs > backoff.maxMs ? 1 : failures + 1;
     const delayMs = backoffDelayMs(failures, backoff, systemRandom);
-    const again = { loop: name, failures, delay_ms: delayMs };
-    if (failure === null) log.warn('loop_ended', again);
-    else log.warn('loop_failed', { ...again, error: failure.error });
+    const fields = { loop: name, failures, delay_ms: delayMs };
+    if (failure === null) log.warn('loop_ended', fields);
+    else log.warn('loop_failed', { ...fields, error: failure.error });
     await pause(delayMs, signal);
   }
 }

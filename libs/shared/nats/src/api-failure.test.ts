@@ -1,6 +1,6 @@
 import { NatsError } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { apiFailure } from './api-failure.ts';
+import { toApiFailure } from './api-failure.ts';
 
 const api = (code: number, errCode: number) => {
   const error = new NatsError('said the server', `${code}`);
@@ -8,7 +8,7 @@ const api = (code: number, errCode: number) => {
   return error;
 };
 
-describe('apiFailure', () => {
+describe('toApiFailure', () => {
   it.each([
     ['a stream that is missing', api(404, 10059), 'stream-not-found'],
     ['a consumer that is missing', api(404, 10014), 'consumer-not-found'],
@@ -25,6 +25,6 @@ describe('apiFailure', () => {
     ['a forbidden subject', new NatsError('x', 'PERMISSIONS_VIOLATION'), 'refused'],
     ['anything else', new TypeError('a bug'), 'refused'],
   ] as const)('sorts %s', (_name, error, kind) => {
-    expect(apiFailure(error)).toMatchObject({ kind, error });
+    expect(toApiFailure(error)).toMatchObject({ kind, error });
   });
 });

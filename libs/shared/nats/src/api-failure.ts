@@ -48,7 +48,7 @@ const unavailableCodes: ReadonlySet<string> = new Set([
 
 const noRespondersCode: string = ErrorCode.NoResponders;
 
-export function apiFailure(error: unknown): ApiFailure {
+export function toApiFailure(error: unknown): ApiFailure {
   const message = error instanceof Error ? error.message : String(error);
   const fromServer = error instanceof NatsError ? error.api_error?.description : undefined;
   const reason = fromServer ?? explanations.get(message) ?? message;

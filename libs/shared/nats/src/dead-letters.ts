@@ -65,10 +65,10 @@ export async function publishDeadLetter(
   prefix: string,
   letter: DeadLetter,
 ): Promise<void> {
-  const isOfMessage = letter.stream !== '';
+  const hasMessage = letter.stream !== '';
   const outcome = await publish(bus, {
-    subject: subjects.deadLetter(prefix, isOfMessage ? letter.stream : revisionSource),
-    id: isOfMessage
+    subject: subjects.deadLetter(prefix, hasMessage ? letter.stream : revisionSource),
+    id: hasMessage
       ? `${letter.stream}:${letter.streamSequence}`
       : `${revisionSource}:${letter.identifier}:${letter.revision}`,
     ...encodeMessage(DeadLetterSchema, letter),

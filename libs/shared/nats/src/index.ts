@@ -31,7 +31,7 @@ export { type BucketOptions, payloadBytesMax, putObject } from './objects.ts';
 export {
   type AtomicFailure,
   type AtomicMessage,
-  lastOnSubject,
+  fetchLastOnSubject,
   publishAtomic,
 } from './publish/atomic.ts';
 export { publishCore, subscribeCore } from './publish/core.ts';
@@ -43,4 +43,4 @@ export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
 export { ensureStreams } from './streams/ensure.ts';
 
 export { listRecordStreams, type Replication, readReplication } from './streams/replication.ts';
-export { purgeAcknowledged, type StreamSpace, streamSpace } from './streams/space.ts';
+export { purgeAcknowledged, readStreamSpace, type StreamSpace } from './streams/space.ts';

@@ -5,7 +5,7 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { JetStreamManager, StoredMsg } from 'nats';
-import { apiFailure } from './api-failure.ts';
+import { toApiFailure } from './api-failure.ts';
 import type { Bus } from './connection/bus.ts';
 import { type Consumption, consume } from './consume/consume.ts';
 import type { Verdict } from './consume/verdict.ts';
@@ -63,13 +63,13 @@ export function watchMaxDeliveries(
     handle: async (notice): Promise<Verdict> => {
       const advisory = parseAdvisory(notice.payload);
       if (!advisory.ok) return { kind: 'dead', reason: advisory.error };
-      const { manager } = bus.internal.link.attachment ?? {};
+      const { manager } = bus.internal.link.clients ?? {};
       if (manager === undefined) return { kind: 'retry', reason: 'no connection to NATS' };
       const { stream, sequence, deliveries } = advisory.value;
       const stored = await loadMessage(manager, stream, sequence);
       // The message was acknowledged or replaced meanwhile, so there is nothing to give up.
       if (stored === null) return { kind: 'ack' };
-      const message = receivedMessage(stored, advisory.value);
+      const message = toReceivedMessage(stored, advisory.value);
       const reason = `no verdict after ${deliveries} deliveries`;
       await options.onDeadLetter(message, reason, deliveries);
       await removeMessage(manager, stream, sequence);
@@ -136,11 +136,11 @@ async function removeMessage(
 }
 
 function isGone(error: unknown): boolean {
-  const { kind } = apiFailure(error);
+  const { kind } = toApiFailure(error);
   return kind === 'message-not-found' || kind === 'stream-not-found';
 }
 
-function receivedMessage(stored: StoredMsg, advisory: Advisory): ReceivedMessage {
+function toReceivedMessage(stored: StoredMsg, advisory: Advisory): ReceivedMessage {
   return {
     ...readHeaders(() => stored.header).fields,
     subject: stored.subject,

@@ -27,7 +27,7 @@ export type StreamKind = (typeof StreamKind)[keyof typeof StreamKind];
  * no kind is the end of another kind after an underscore.
  */
 export function streamName(prefix: string, kind: StreamKind): string {
-  return `${checkedPrefix(prefix).toUpperCase()}_${kind}`;
+  return `${checkPrefix(prefix).toUpperCase()}_${kind}`;
 }
 
 /** The limit of NATS and of file systems, because NATS keeps each stream in its own folder. */
@@ -44,30 +44,30 @@ export function recordStreamName(
   kinesisStream: string,
 ): string {
   const source = `${awsToken(application)}+${awsToken(kinesisStream)}`;
-  return `${checkedPrefix(prefix).toUpperCase()}_RECORDS_${source}`;
+  return `${checkPrefix(prefix).toUpperCase()}_RECORDS_${source}`;
 }
 
 /** Name of the bucket for records that are too large for a message. One per application. */
 export function objectBucketName(prefix: string, application: string): string {
   const token = awsToken(application).replaceAll(/[^\w-]/g, '_');
-  return `${checkedPrefix(prefix).toUpperCase()}_LARGE_RECORDS_${token}`;
+  return `${checkPrefix(prefix).toUpperCase()}_LARGE_RECORDS_${token}`;
 }
 
 /** Subjects that are published to and subscribed to. */
 export const subjects = {
   /** Wakes the worker for one deployment. Stream: REVISIONS. */
   revision: (prefix: string, identifier: string) =>
-    `${checkedPrefix(prefix)}.deployments.revisions.${label(identifier)}`,
+    `${checkPrefix(prefix)}.deployments.revisions.${checkLabel(identifier)}`,
   /** Wakes the worker to read one Deployment from the cluster. Stream: SYNC. */
   sync: (prefix: string, namespace: string, name: string) =>
-    `${checkedPrefix(prefix)}.deployments.sync.${label(namespace)}.${objectToken(name)}`,
+    `${checkPrefix(prefix)}.deployments.sync.${checkLabel(namespace)}.${objectToken(name)}`,
   /** Wakes the worker to compare everything. Stream: SYNC. No Kubernetes name has an underscore. */
-  relist: (prefix: string) => `${checkedPrefix(prefix)}.deployments.sync._all._all`,
+  relist: (prefix: string) => `${checkPrefix(prefix)}.deployments.sync._all._all`,
   /** Wakes the worker for one database. Stream: DATABASES. */
   database: (prefix: string, resourceName: string) =>
-    `${checkedPrefix(prefix)}.databases.wake.${label(resourceName)}`,
+    `${checkPrefix(prefix)}.databases.wake.${checkLabel(resourceName)}`,
   /** Stores work that was given up. Stream: DEAD_LETTERS. The source is a stream's name. */
-  deadLetter: (prefix: string, source: string) => `${checkedPrefix(prefix)}.deadletters.${source}`,
+  deadLetter: (prefix: string, source: string) => `${checkPrefix(prefix)}.deadletters.${source}`,
   /**
    * Stores the records that an application reads from one shard of a Kinesis stream. Each
    * application has its own subjects, because a subject has one writer
@@ -77,39 +77,39 @@ export const subjects = {
     `${getRecordsPrefix(prefix, application, kinesisStream)}.${awsToken(shardId)}`,
   /** Wakes the lease consumers of an application. Core NATS, not stored. */
   leases: (prefix: string, application: string) =>
-    `${checkedPrefix(prefix)}.streams.leases.${awsToken(application)}`,
+    `${checkPrefix(prefix)}.streams.leases.${awsToken(application)}`,
   /** Tells the API how a lease consumer of an application is doing. Core NATS, not stored. */
   workerStatus: (prefix: string, application: string) =>
-    `${checkedPrefix(prefix)}.streams.status.${awsToken(application)}`,
+    `${checkPrefix(prefix)}.streams.status.${awsToken(application)}`,
   /** Wakes the readers of the activity feed. Core NATS, not stored. */
-  activity: (prefix: string) => `${checkedPrefix(prefix)}.activity`,
+  activity: (prefix: string) => `${checkPrefix(prefix)}.activity`,
 } as const;
 
 /** Subject patterns that the streams capture, or that are subscribed to. */
 export const patterns = {
-  revisions: (prefix: string) => `${checkedPrefix(prefix)}.deployments.revisions.*`,
-  sync: (prefix: string) => `${checkedPrefix(prefix)}.deployments.sync.*.*`,
-  databases: (prefix: string) => `${checkedPrefix(prefix)}.databases.wake.*`,
+  revisions: (prefix: string) => `${checkPrefix(prefix)}.deployments.revisions.*`,
+  sync: (prefix: string) => `${checkPrefix(prefix)}.deployments.sync.*.*`,
+  databases: (prefix: string) => `${checkPrefix(prefix)}.databases.wake.*`,
   records: (prefix: string, application: string, kinesisStream: string) =>
     `${getRecordsPrefix(prefix, application, kinesisStream)}.*`,
-  allRecords: (prefix: string) => `${checkedPrefix(prefix)}.streams.records.>`,
-  workerStatuses: (prefix: string) => `${checkedPrefix(prefix)}.streams.status.*`,
-  deadLetters: (prefix: string) => `${checkedPrefix(prefix)}.deadletters.>`,
+  allRecords: (prefix: string) => `${checkPrefix(prefix)}.streams.records.>`,
+  workerStatuses: (prefix: string) => `${checkPrefix(prefix)}.streams.status.*`,
+  deadLetters: (prefix: string) => `${checkPrefix(prefix)}.deadletters.>`,
   /** The server's advisories about messages that reached their maximum number of deliveries. */
   maxDeliveries: (stream: string) => `$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.${stream}.>`,
 } as const;
 
 function getRecordsPrefix(prefix: string, application: string, kinesisStream: string): string {
   const source = `${awsToken(application)}.${awsToken(kinesisStream)}`;
-  return `${checkedPrefix(prefix)}.streams.records.${source}`;
+  return `${checkPrefix(prefix)}.streams.records.${source}`;
 }
 
-function checkedPrefix(prefix: string): string {
+function checkPrefix(prefix: string): string {
   assert(prefixPattern.test(prefix), `"${prefix}" is not a valid subject prefix`);
   return prefix;
 }
 
-function label(text: string): string {
+function checkLabel(text: string): string {
   assert(labelPattern.test(text), `"${text}" is not an RFC 1123 label`);
   return text;
 }

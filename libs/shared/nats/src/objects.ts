@@ -1,12 +1,12 @@
 /** Stores data that is too large for a message as objects, which the server splits into chunks. */
 import { fail, ok, type Result } from '@windlass/base';
 import { nanos, StorageType } from 'nats';
-import { type ApiFailure, apiFailure } from './api-failure.ts';
-import { attached, type Bus } from './connection/bus.ts';
+import { type ApiFailure, toApiFailure } from './api-failure.ts';
+import { type Bus, requireClients } from './connection/bus.ts';
 
 /** Maximum size of a message, including headers. Infinite without a connection. */
 export function payloadBytesMax(bus: Bus): number {
-  return bus.internal.link.attachment?.connection.info?.max_payload ?? Number.POSITIVE_INFINITY;
+  return bus.internal.link.clients?.connection.info?.max_payload ?? Number.POSITIVE_INFINITY;
 }
 
 export type StoredObject = {
@@ -32,10 +32,10 @@ export async function putObject(
   { maxAgeMs, replicas, bytesMax }: BucketOptions,
 ): Promise<Result<null, ApiFailure>> {
   try {
-    const { jetstream, manager } = attached(bus.internal.link);
+    const { jetstream, manager } = requireClients(bus.internal.link);
     const options = { ttl: nanos(maxAgeMs), storage: StorageType.File };
     const store = await jetstream.views.os(bucket, { ...options }).catch((error: unknown) => {
-      if (!/requires .* max bytes/.test(apiFailure(error).message)) throw error;
+      if (!/requires .* max bytes/.test(toApiFailure(error).message)) throw error;
       return jetstream.views.os(bucket, { ...options, max_bytes: bytesMax });
     });
     // Servers from 2.12 on reject the client's own option for this.
@@ -46,6 +46,6 @@ export async function putObject(
     await store.putBlob({ name }, bytes);
     return ok(null);
   } catch (error) {
-    return fail(apiFailure(error));
+    return fail(toApiFailure(error));
   }
 }

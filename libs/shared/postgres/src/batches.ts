@@ -87,7 +87,7 @@ async function runIsolated<In, Out>(
     assert(values.length === items.length, 'a batch gives one result per item');
     return values.map((value) => ({ ok: true, value }));
   } catch (error) {
-    if (items.length === 1 || !isItemsFault(error)) {
+    if (items.length === 1 || !isDataError(error)) {
       return items.map(() => ({ ok: false, error }));
     }
   }
@@ -97,6 +97,6 @@ async function runIsolated<In, Out>(
 }
 
 /** PostgreSQL answered, and the error isn't temporary, so an item is invalid. */
-function isItemsFault(error: unknown): boolean {
+function isDataError(error: unknown): boolean {
   return getSqlState(error) !== null && !isTransient(convertError(error));
 }

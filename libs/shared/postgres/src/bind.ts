@@ -5,14 +5,14 @@ import { convertError } from './errors.ts';
 type Method<Arguments extends readonly unknown[], Value> = (...values: Arguments) => Promise<Value>;
 
 /** Binds an operation to the pool, and converts its errors. */
-export function binding(postgres: Postgres) {
+export function createBinder(postgres: Postgres) {
   return <Arguments extends readonly unknown[], Value>(
     operation: (postgres: Postgres, ...values: Arguments) => Promise<Value>,
-  ) => convertingErrors((...values: Arguments) => operation(postgres, ...values));
+  ) => withErrorConversion((...values: Arguments) => operation(postgres, ...values));
 }
 
 /** For an operation that already has its pool. */
-export function convertingErrors<Arguments extends readonly unknown[], Value>(
+export function withErrorConversion<Arguments extends readonly unknown[], Value>(
   operation: Method<Arguments, Value>,
 ): Method<Arguments, Value> {
   return async (...values) => {

@@ -7,7 +7,7 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
 import { checkUsable } from './check-usable.ts';
-import { connectionOptions, type PostgresTls } from './connection-options.ts';
+import { type PostgresTls, readConnectionOptions } from './connection-options.ts';
 import { convertError } from './errors.ts';
 import { followCredentials } from './follow-credentials.ts';
 import type { PrismaClient } from './generated/client.ts';
@@ -59,7 +59,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
   const { log, metrics } = options;
   const app = metrics.build.app;
   const read = () =>
-    connectionOptions(options.readUrl?.() ?? options.url, options.tls, `windlass-${app}`);
+    readConnectionOptions(options.readUrl?.() ?? options.url, options.tls, `windlass-${app}`);
   const first = await read();
   const pool: Pool = new Pool({
     ...first,

@@ -1,22 +1,22 @@
 import { Client } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { connectionOptions, postgresTls } from './connection-options.ts';
+import { readConnectionOptions, toPostgresTls } from './connection-options.ts';
 
 const none = { databaseTlsCaFile: null, databaseTlsCertFile: null, databaseTlsKeyFile: null };
 
-describe('postgresTls', () => {
+describe('toPostgresTls', () => {
   it('is null without a CA', () => {
-    expect(postgresTls(none)).toBeNull();
+    expect(toPostgresTls(none)).toBeNull();
   });
 
   it('accepts a CA, with or without a certificate', () => {
-    expect(postgresTls({ ...none, databaseTlsCaFile: 'ca' })).toEqual({
+    expect(toPostgresTls({ ...none, databaseTlsCaFile: 'ca' })).toEqual({
       caFile: 'ca',
       certFile: null,
       keyFile: null,
     });
     const all = { databaseTlsCaFile: 'ca', databaseTlsCertFile: 'c', databaseTlsKeyFile: 'k' };
-    expect(postgresTls(all)).toEqual({ caFile: 'ca', certFile: 'c', keyFile: 'k' });
+    expect(toPostgresTls(all)).toEqual({ caFile: 'ca', certFile: 'c', keyFile: 'k' });
   });
 
   it('refuses a certificate without its key or CA', () => {
@@ -25,15 +25,15 @@ describe('postgresTls', () => {
       { ...none, databaseTlsCaFile: 'ca', databaseTlsKeyFile: 'k' },
       { ...none, databaseTlsCertFile: 'c', databaseTlsKeyFile: 'k' },
     ]) {
-      expect(() => postgresTls(settings)).toThrow(/DATABASE_TLS/);
+      expect(() => toPostgresTls(settings)).toThrow(/DATABASE_TLS/);
     }
   });
 });
 
-describe('connectionOptions', () => {
+describe('readConnectionOptions', () => {
   it('keeps a URL that turns verification off, if no CA is set', async () => {
     const url = 'postgres://u:p@host/db?sslmode=no-verify';
-    expect(await connectionOptions(url, null, 'app')).toEqual({
+    expect(await readConnectionOptions(url, null, 'app')).toEqual({
       connectionString: url,
       connectionTimeoutMillis: 5_000,
       keepAlive: true,
@@ -43,7 +43,7 @@ describe('connectionOptions', () => {
 
   it('fails if a file does not exist', async () => {
     const tls = { caFile: '/nowhere/ca.crt', certFile: null, keyFile: null };
-    await expect(connectionOptions('postgres://host/db', tls, 'app')).rejects.toThrow(
+    await expect(readConnectionOptions('postgres://host/db', tls, 'app')).rejects.toThrow(
       /DATABASE_TLS_CA_FILE.*nowhere/,
     );
   });
@@ -51,6 +51,6 @@ describe('connectionOptions', () => {
 
 it('reads a URL as psql does', async () => {
   const url = 'postgres://ada:a%2Fb@[::1]?dbname=shop&options=-c jit=off';
-  const client = new Client(await connectionOptions(url, null, 'app'));
+  const client = new Client(await readConnectionOptions(url, null, 'app'));
   expect(client).toMatchObject({ host: '::1', password: 'a/b', database: 'shop' });
 });

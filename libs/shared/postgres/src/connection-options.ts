@@ -21,11 +21,11 @@ export function toPostgresOptions(settings: {
 }) {
   const { databaseUrl, databasePoolMax } = settings;
   const readUrl = () => settings.databaseUrl;
-  return { url: databaseUrl, readUrl, poolMax: databasePoolMax, tls: postgresTls(settings) };
+  return { url: databaseUrl, readUrl, poolMax: databasePoolMax, tls: toPostgresTls(settings) };
 }
 
 /** The TLS part of `postgresSettings`. Null if the URL configures TLS. */
-export function postgresTls(settings: {
+export function toPostgresTls(settings: {
   readonly databaseTlsCaFile: string | null;
   readonly databaseTlsCertFile: string | null;
   readonly databaseTlsKeyFile: string | null;
@@ -70,7 +70,7 @@ const tlsParameters = ['ssl', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];
  *
  * @throws WindlassError if a certificate or key can't be read
  */
-export async function connectionOptions(
+export async function readConnectionOptions(
   url: string,
   tls: PostgresTls | null,
   applicationName: string,

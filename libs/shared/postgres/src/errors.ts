@@ -74,7 +74,7 @@ export function convertError(thrown: unknown): unknown {
   const error = unwrap(thrown);
   if (error instanceof WindlassError || !(error instanceof Error)) return error;
   const state = getSqlState(error);
-  if (state !== null && unstorableStates.has(state)) return unstorableText(error);
+  if (state !== null && unstorableStates.has(state)) return createUnstorableTextError(error);
   const problem = findProblem(error);
   if (problem === null && !isTransientError(error, state)) return error;
   return toUnavailable(problem ?? 'PostgreSQL is unreachable or busy', error);
@@ -88,7 +88,7 @@ export function toUnavailable(detail: string, cause?: unknown): WindlassError {
 const retryAfterMs = 1_000;
 
 /** For text from a caller that no column can store. */
-export function unstorableText(cause?: unknown): WindlassError {
+export function createUnstorableTextError(cause?: unknown): WindlassError {
   return new WindlassError(
     'validation-failed',
     'text must not contain NUL characters or unpaired surrogates',

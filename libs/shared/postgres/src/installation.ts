@@ -1,8 +1,10 @@
 /** The ID of this installation of Windlass. Several installations can use the same cluster. */
-import { convertingErrors } from './bind.ts';
+import { withErrorConversion } from './bind.ts';
 import type { Postgres } from './connect.ts';
 
 /** A UUID that is as old as the database. @throws `unavailable` during an outage */
-export const readInstallation = convertingErrors(async ({ prisma }: Postgres): Promise<string> => {
-  return (await prisma.installation.findFirstOrThrow()).id;
-});
+export const readInstallation = withErrorConversion(
+  async ({ prisma }: Postgres): Promise<string> => {
+    return (await prisma.installation.findFirstOrThrow()).id;
+  },
+);

@@ -50,12 +50,12 @@ export function listInScope<Row>(
   scope: Scope,
   page: ScopedPage,
 ): Promise<readonly Row[]> {
-  const { text, values } = listStatement(list, scope, page);
+  const { text, values } = buildListStatement(list, scope, page);
   // A statement for each combination of filters, so that each one gets its own plan.
   return target.$queryRawUnsafe<Row[]>(text, ...values);
 }
 
-function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
+function buildListStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const { table, alias, order } = list;
   const key = `${alias}.${list.key}`;
   const values = [...scopeValues(scope)];
@@ -87,16 +87,16 @@ function listStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const keysWith = (column: string, value: string) => `(
     ${keys} AND ${alias}.${column} = ANY(ARRAY[${value}])
      ORDER BY ${alias}.${column} ${order}, ${key} ${order} LIMIT ${limit})`;
-  const places = findSources(scope, namespaces);
+  const sources = findSources(scope, namespaces);
   const inNamespaces = (names: string) => `
     SELECT found.* FROM unnest(${names}) AS place,
            LATERAL ${keysWith('namespace', 'place')} found`;
   const scopeSubqueries = () =>
-    places === null || (list.lacksNamespaceIndex && places.namespaces.length > 0)
+    sources === null || (list.lacksNamespaceIndex && sources.namespaces.length > 0)
       ? [`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`]
       : [
-          ...(places.ownRows ? [keysWith('user_id', '$1')] : []),
-          inNamespaces(hidden(places.namespaces, 'text[]')),
+          ...(sources.ownRows ? [keysWith('user_id', '$1')] : []),
+          inNamespaces(hidden(sources.namespaces, 'text[]')),
         ];
   const subqueries =
     indexed === undefined

@@ -12,12 +12,12 @@ export function toPage<Row, Item>(
 ): Page<Item> {
   const shown = rows.slice(0, limit);
   const last = shown.at(-1);
-  const next = rows.length > limit && last !== undefined ? pageKey(key(last)) : null;
+  const next = rows.length > limit && last !== undefined ? toPageKey(key(last)) : null;
   return { items: shown.map(item), next };
 }
 
 /** All lists here are ordered by one unique column, which is used for both parts of the key. */
-function pageKey(id: string): PageKey {
+function toPageKey(id: string): PageKey {
   return { after: id, id };
 }
 

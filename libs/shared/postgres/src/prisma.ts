@@ -16,11 +16,11 @@ const transactionOptions = { maxWait: 30_000, timeout: 120_000 };
 export async function createPrisma(pool: Pool): Promise<PrismaClient> {
   // The adapter only accepts an instance of Pool, and sends everything through these two methods.
   const adapterPool: Pool = Object.assign(Object.create(pool), {
-    query: (config: QueryConfig) => runStatement(pool, useSearchPath(config)).catch(keepError),
+    query: (config: QueryConfig) => runStatement(pool, useSearchPath(config)).catch(wrapError),
     connect: async () => {
-      const { query, release } = await checkOut(pool).catch(keepError);
+      const { query, release } = await checkOut(pool).catch(wrapError);
       return Object.assign(new EventEmitter(), {
-        query: (config: QueryConfig) => query(useSearchPath(config)).catch(keepError),
+        query: (config: QueryConfig) => query(useSearchPath(config)).catch(wrapError),
         release,
       });
     },
@@ -41,6 +41,6 @@ function useSearchPath(config: QueryConfig): QueryConfig {
   return { ...config, text: config.text.replaceAll('"public".', '') };
 }
 
-function keepError(cause: unknown): never {
+function wrapError(cause: unknown): never {
   throw new DriverError(cause);
 }

@@ -40,7 +40,7 @@ export type Problem = (typeof problems)[keyof typeof problems];
  * The first match counts. The text is the SQLSTATE or Node's code, and then the message. PgBouncer
  * uses 08P01 for everything, and `pg` has no codes.
  */
-const signs: readonly (readonly [RegExp, Problem])[] = [
+const patterns: readonly (readonly [RegExp, Problem])[] = [
   [/^25006 /, problems.readOnly],
   [/^(42P01|42703) /, problems.notMigrated],
   [/^42501 /, problems.notPermitted],
@@ -63,5 +63,5 @@ const signs: readonly (readonly [RegExp, Problem])[] = [
 export function findProblem(error: unknown): Problem | null {
   if (!(error instanceof Error)) return null;
   const text = `${'code' in error ? String(error.code) : ''} ${error.message}`;
-  return signs.find(([sign]) => sign.test(text))?.[1] ?? null;
+  return patterns.find(([pattern]) => pattern.test(text))?.[1] ?? null;
 }

@@ -2,12 +2,12 @@
  * Shows when this database may have been restored, and which objects of the cluster it has no record
  * of. Read next: docs/design-decisions/0050-the-cluster-wins-after-a-restore.md.
  */
-import { binding } from './bind.ts';
+import { createBinder } from './bind.ts';
 import type { Postgres } from './connect.ts';
 import type * as Model from './generated/client.ts';
 import type { SubjectKind } from './journal/contract.ts';
 import { queryOne } from './query.ts';
-import { ownJson } from './text.ts';
+import { toSanitizedJson } from './text.ts';
 
 /** A Deployment, or the resource of a database, with the labels of Windlass. */
 export type MarkedObject = {
@@ -56,7 +56,7 @@ export const catchUpActions = {
 const unknownObjectsMax = 10_000;
 
 export function createRecoveryStore(postgres: Postgres): RecoveryStore {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     findNewEpoch: bound(async ({ prisma }) => {
       return (
@@ -70,7 +70,11 @@ export function createRecoveryStore(postgres: Postgres): RecoveryStore {
       async ({ prisma }, time: Date) => (await queryOne(prisma, predatesStatement, time)) !== null,
     ),
     saveUnknown: bound(async ({ prisma }, objects: readonly MarkedObject[]) => {
-      const row = await queryOne<{ count: number }>(prisma, saveStatement, ownJson(objects));
+      const row = await queryOne<{ count: number }>(
+        prisma,
+        saveStatement,
+        toSanitizedJson(objects),
+      );
       return row?.count ?? 0;
     }),
     listUnknown: bound(({ prisma }) => prisma.$queryRawUnsafe<MarkedObject[]>(unknownStatement)),

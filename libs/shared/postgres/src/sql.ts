@@ -1,6 +1,6 @@
 /** What the stores of deployments and databases are built with. Apps don't need it. */
 export { createStatementBatcher, fewItems } from './batches.ts';
-export { binding, convertingErrors } from './bind.ts';
+export { createBinder, withErrorConversion } from './bind.ts';
 export {
   deploymentsReadingKey,
   deploymentsUnreadSince,
@@ -16,4 +16,4 @@ export { afterNumber, afterUuid, toPage } from './pages.ts';
 export { type Queryable, queryOne, retryRaces } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
 export { inScope, scopeValues } from './scope.ts';
-export { boundedMessage, callersJson, ownJson } from './text.ts';
+export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -2,7 +2,7 @@
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
  * knows the teams during an outage of the cluster. Read next: docs/teams.md.
  */
-import { binding } from './bind.ts';
+import { createBinder } from './bind.ts';
 import type { Postgres } from './connect.ts';
 
 export type TeamNamespace = {
@@ -36,7 +36,7 @@ export type TeamStore = {
 };
 
 export function createTeamStore(postgres: Postgres): TeamStore {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     listNamespaces: bound(({ prisma }) =>
       prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { boundedMessage, callersJson, ownJson } from './text.ts';
+import { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';
 
 const storable = [
   'plain',
@@ -12,33 +12,33 @@ const storable = [
 ];
 const unstorable = ['\0', 'a\0b', '\\\0', '\ud800', '\udfff x', '\ud83d\ud83d\ude00'];
 
-describe('callersJson', () => {
+describe('toStrictJson', () => {
   it.each(storable)('writes %j', (text) => {
-    expect(callersJson({ text })).toBe(JSON.stringify({ text }));
+    expect(toStrictJson({ text })).toBe(JSON.stringify({ text }));
   });
 
   it.each(unstorable)('refuses %j', (text) => {
-    expect(() => callersJson({ deep: [{ text }] })).toThrow(/NUL/);
-    expect(() => callersJson({ [text]: 1 })).toThrow(/NUL/);
+    expect(() => toStrictJson({ deep: [{ text }] })).toThrow(/NUL/);
+    expect(() => toStrictJson({ [text]: 1 })).toThrow(/NUL/);
   });
 });
 
-describe('ownJson', () => {
+describe('toSanitizedJson', () => {
   it.each(storable)('writes %j', (text) => {
-    expect(ownJson({ text })).toBe(JSON.stringify({ text }));
+    expect(toSanitizedJson({ text })).toBe(JSON.stringify({ text }));
   });
 
   it.each(unstorable)('replaces what is wrong in %j', (text) => {
-    const { text: stored }: { readonly text: string } = JSON.parse(ownJson({ text }));
+    const { text: stored }: { readonly text: string } = JSON.parse(toSanitizedJson({ text }));
     expect(stored).toContain('\uFFFD');
-    expect(callersJson(stored)).toBe(JSON.stringify(stored));
+    expect(toStrictJson(stored)).toBe(JSON.stringify(stored));
   });
 });
 
-describe('boundedMessage', () => {
+describe('truncateMessage', () => {
   it('keeps short messages and cuts long ones', () => {
-    expect(boundedMessage('short')).toBe('short');
-    expect(boundedMessage('x'.repeat(4_096))).toHaveLength(4_096);
-    expect(boundedMessage('x'.repeat(4_097))).toBe(`${'x'.repeat(4_095)}…`);
+    expect(truncateMessage('short')).toBe('short');
+    expect(truncateMessage('x'.repeat(4_096))).toHaveLength(4_096);
+    expect(truncateMessage('x'.repeat(4_097))).toBe(`${'x'.repeat(4_095)}…`);
   });
 });

@@ -1,6 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { isSecretKey, plainFields, redacted, safeText } from './fields.ts';
+import { isSecretKey, plainFields, redacted, sanitizeText } from './fields.ts';
 
 describe('secrets', () => {
   it.each([
@@ -43,7 +43,9 @@ describe('secrets', () => {
     ['connecting to https://u:p@h/x failed', 'connecting to https://***@h/x failed'],
     ['https://host/path?mail=a@b', 'https://host/path?mail=a@b'],
     ['no address, but me@home', 'no address, but me@home'],
-  ])('%s loses its user and password', (text, expected) => expect(safeText(text)).toBe(expected));
+  ])('%s loses its user and password', (text, expected) =>
+    expect(sanitizeText(text)).toBe(expected),
+  );
 
   it('are taken out of the messages, causes and stacks of errors too', () => {
     const cause = new Error('refused: postgres://u:hunter2@db/w');

@@ -52,7 +52,7 @@ export function isSecretKey(key: string): boolean {
 }
 
 /** Removes user and password from URLs, and shortens long text. */
-export function safeText(text: string): string {
+export function sanitizeText(text: string): string {
   const cut = text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text;
   // Checked first, because the replacement is slow, and most strings have no URL.
   if (!cut.includes('://')) return cut;
@@ -67,7 +67,7 @@ export function plainFields(fields: LogFields): Record<string, Plain> {
 function plainValue(value: unknown, depth: number): Plain {
   switch (typeof value) {
     case 'string':
-      return safeText(value);
+      return sanitizeText(value);
     case 'boolean':
       return value;
     case 'number':
@@ -93,7 +93,7 @@ function plainReference(value: object, depth: number): Plain {
   if (Array.isArray(value)) return plainList(value, depth);
   if (value instanceof Set) return plainList([...value], depth);
   if (value instanceof Map) return plainObject(Object.fromEntries(value), depth);
-  if (value instanceof URL) return safeText(value.href);
+  if (value instanceof URL) return sanitizeText(value.href);
   return plainObject(value, depth);
 }
 
@@ -120,8 +120,8 @@ function plainObject(object: object, depth: number): Record<string, Plain> {
 function plainError(error: Error, depth: number, causesLeft: number): Record<string, Plain> {
   const plain: Record<string, Plain> = {
     name: error.name,
-    message: safeText(error.message),
-    stack: stackText(error),
+    message: sanitizeText(error.message),
+    stack: formatStack(error),
   };
   for (const key of errorDetailKeys) {
     const value: unknown = Reflect.get(error, key);
@@ -137,8 +137,8 @@ function plainError(error: Error, depth: number, causesLeft: number): Record<str
   return plain;
 }
 
-function stackText(error: Error): string {
+function formatStack(error: Error): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const kept = frames.slice(0, stackLinesMax).map((line) => line.trim());
-  return safeText(kept.join('\n'));
+  return sanitizeText(kept.join('\n'));
 }

@@ -4,7 +4,7 @@ import { escapeControls } from '@windlass/base';
 import { pino } from 'pino';
 import { type LogFields, type Plain, plainFields } from './fields.ts';
 import { createLineOutput, type LineOutput } from './standard-output.ts';
-import { textLine } from './text-line.ts';
+import { formatTextLine } from './text-line.ts';
 import { currentTraceparent } from './trace-context.ts';
 
 export const LogLevel = { Debug: 'debug', Info: 'info', Warn: 'warn', Error: 'error' } as const;
@@ -122,7 +122,7 @@ function asText(destination: LogDestination): LogDestination {
   return {
     write: (line) => {
       const entry: Record<string, Plain> = JSON.parse(line);
-      destination.write(textLine(entry));
+      destination.write(formatTextLine(entry));
     },
   };
 }

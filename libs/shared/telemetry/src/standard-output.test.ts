@@ -11,12 +11,12 @@ const failing = (code: string) => {
 
 /** A pipe that accepts as many bytes per write as the test allows. */
 function pipe() {
-  const state = { received: '', writes: 0, room: Number.POSITIVE_INFINITY, chunk: 1_000 };
+  const state = { received: '', writes: 0, capacity: Number.POSITIVE_INFINITY, chunk: 1_000 };
   const write = (bytes: Uint8Array): number => {
-    const taken = Math.min(bytes.length, state.room, state.chunk);
+    const taken = Math.min(bytes.length, state.capacity, state.chunk);
     state.writes += 1;
     if (taken === 0) failing('EAGAIN');
-    state.room -= taken;
+    state.capacity -= taken;
     state.received += Buffer.from(bytes.subarray(0, taken)).toString('latin1');
     return taken;
   };
@@ -58,7 +58,7 @@ describe('createLineOutput', () => {
   it('drops whole lines while a pipe is full, and waits only once', () => {
     const { state, write } = pipe();
     const output = createLineOutput(options, write);
-    state.room = 8;
+    state.capacity = 8;
     for (const line of ['one\n', 'two and more\n', 'three\n']) output.write(line);
     output.flush();
     expect(state.received).toBe('one\ntwo ');
@@ -66,7 +66,7 @@ describe('createLineOutput', () => {
     output.write('four\n');
     output.flush();
     expect(state.writes).toBe(writesBefore + 1);
-    state.room = 100;
+    state.capacity = 100;
     output.write('five\n');
     output.flush();
     expect(state.received).toBe('one\ntwo and more\nfive\n');
@@ -86,11 +86,11 @@ describe('createLineOutput', () => {
     const { state, write } = pipe();
     const output = createLineOutput({ ...options, fullWaitMs: 0 }, write);
     for (let n = 0; n < 3_000; n += 1) {
-      state.room = random.chance(0.3) ? random.integer(0, 30) : 1_000;
+      state.capacity = random.chance(0.3) ? random.integer(0, 30) : 1_000;
       state.chunk = random.integer(1, 40);
       output.write(`line ${n} ${'x'.repeat(random.integer(0, 15))}|\n`);
     }
-    state.room = 1_000;
+    state.capacity = 1_000;
     output.flush();
     output.flush();
     const lines = state.received.trimEnd().split('\n');

@@ -13,13 +13,13 @@ const hiddenKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg'])
  * Formats the fields of one JSON line. The result ends with a line break. The stack of an error
  * follows on separate, indented lines.
  */
-export function textLine(entry: Readonly<Record<string, Plain>>): string {
-  const parts = [plainText(entry['msg'])];
+export function formatTextLine(entry: Readonly<Record<string, Plain>>): string {
+  const parts = [toText(entry['msg'])];
   const stacks: string[] = [];
   for (const [key, value] of Object.entries(entry)) {
     if (hiddenKeys.has(key)) continue;
-    parts.push(`${key}=${valueText(value)}`);
-    if (isPlainError(value) && entry['level'] === 'error') stacks.push(plainText(value['stack']));
+    parts.push(`${key}=${formatValue(value)}`);
+    if (isPlainError(value) && entry['level'] === 'error') stacks.push(toText(value['stack']));
   }
   if (entry['level'] === 'warn' || entry['level'] === 'error')
     parts.push(`level=${entry['level']}`);
@@ -27,22 +27,22 @@ export function textLine(entry: Readonly<Record<string, Plain>>): string {
   return `${[parts.join(' '), ...frames.map((frame) => `    ${frame}`)].join('\n')}\n`;
 }
 
-function plainText(value: Plain | undefined): string {
+function toText(value: Plain | undefined): string {
   return typeof value === 'string' ? value : JSON.stringify(value ?? null);
 }
 
-function valueText(value: Plain): string {
-  if (isPlainError(value)) return JSON.stringify(errorText(value));
+function formatValue(value: Plain): string {
+  if (isPlainError(value)) return JSON.stringify(formatError(value));
   if (typeof value === 'string') return bareText.test(value) ? value : JSON.stringify(value);
   return JSON.stringify(value);
 }
 
 /** An error on one line: `Error: can't connect <- Error: ECONNREFUSED`. */
-function errorText(error: PlainObject): string {
+function formatError(error: PlainObject): string {
   const parts: string[] = [];
   let current: Plain | undefined = error;
   while (isPlainObject(current)) {
-    parts.push(`${plainText(current['name'])}: ${plainText(current['message'])}`);
+    parts.push(`${toText(current['name'])}: ${toText(current['message'])}`);
     current = current['cause'];
   }
   if (typeof current === 'string') parts.push(current);

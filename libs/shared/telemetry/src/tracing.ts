@@ -13,7 +13,7 @@ import {
   trace,
 } from '@opentelemetry/api';
 import { assert } from '@windlass/base';
-import { safeText } from './fields.ts';
+import { sanitizeText } from './fields.ts';
 import { currentTraceparent, runWithTraceparent, validTraceparent } from './trace-context.ts';
 
 export type SpanAttributes = Readonly<Record<string, string | number | boolean>>;
@@ -155,7 +155,7 @@ function formatTraceparent(span: OtelSpan): string {
 
 function endSpan(span: OtelSpan, error: unknown): void {
   if (error !== undefined) {
-    const message = error instanceof Error ? `${error.name}: ${safeText(error.message)}` : '';
+    const message = error instanceof Error ? `${error.name}: ${sanitizeText(error.message)}` : '';
     span.setStatus({ code: SpanStatusCode.ERROR, message });
   }
   span.end();

@@ -19,7 +19,7 @@ export type CommandOptions = {
 /**
  * Enough for a bundle on a busy machine, or a release for which Helm waits two minutes.
  */
-const usualDeadlineMs = 150_000;
+const defaultDeadlineMs = 150_000;
 /** Enough for all objects of a chart, or the log of a failure. */
 const outputBytesMax = 16 * 1024 * 1024;
 
@@ -27,7 +27,7 @@ const outputBytesMax = 16 * 1024 * 1024;
 export function run(
   program: string,
   args: readonly string[],
-  { cwd, env, input, deadlineMs = usualDeadlineMs }: CommandOptions = {},
+  { cwd, env, input, deadlineMs = defaultDeadlineMs }: CommandOptions = {},
 ): Promise<CommandOutcome> {
   return new Promise((resolve, reject) => {
     const options = { cwd, env, timeout: deadlineMs, maxBuffer: outputBytesMax };

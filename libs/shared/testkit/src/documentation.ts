@@ -12,10 +12,10 @@ const root = new URL('../../../../', import.meta.url);
 
 /** The shell examples of a document, such as `docs/api.md`. */
 export function shellExamples(document: string): readonly string[] {
-  return examplesIn(document, 'sh');
+  return readExamples(document, 'sh');
 }
 
-function examplesIn(document: string, language: 'sh' | 'ts'): readonly string[] {
+function readExamples(document: string, language: 'sh' | 'ts'): readonly string[] {
   const text = readFileSync(new URL(document, root), 'utf8');
   const examples = text.matchAll(new RegExp(`^( *)\`\`\`${language}\\n(.*?)^ *\`\`\`$`, 'gms'));
   return [...examples].map(([, indent = '', script = '']) =>
@@ -52,7 +52,7 @@ export async function runTypescript(
   complete: (...examples: readonly string[]) => string,
   env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const examples = examplesIn(document, 'ts').map((example) =>
+  const examples = readExamples(document, 'ts').map((example) =>
     example.replaceAll(/^(for await .*|  .*)(console\.log\(.*\);)$/gm, '$1{ $2 break; }'),
   );
   const { stdout } = await promisify(execFile)(

@@ -21,7 +21,7 @@ import type { KclPresence } from './kcl/presence.ts';
 import type { ConsumerPorts, LeaseWrite } from './ports/index.ts';
 import { type ConsumerSettings, computeRenewalMs, computeSafetyMs } from './settings.ts';
 import { BytesBudget } from './shard/bytes-budget.ts';
-import { HeldLease, type HeldWrite, nothingNew } from './shard/held-lease.ts';
+import { HeldLease, type HeldWrite, noStats } from './shard/held-lease.ts';
 import { ShardWork, type WorkEnd } from './shard/shard-work.ts';
 
 /** The list of shards may not contain the children of a finished shard yet. Retry soon. */
@@ -136,7 +136,7 @@ export class HeldLeases {
   adopt(leases: readonly Lease[]): Promise<void> {
     const table = this.#deps.ports.leases;
     return forEachConcurrently(this.notYetAdopted(leases), (lease) =>
-      this.#acquire(lease, 'adopted', () => table.renew(lease, nothingNew)),
+      this.#acquire(lease, 'adopted', () => table.renew(lease, noStats)),
     );
   }
 
@@ -254,8 +254,10 @@ export class HeldLeases {
     holding.isRenewing = true;
     holding.writtenMs = time.monotonicMs();
     const checkpoint = work.processed;
-    const news = { throughputKBps: work.takeThroughputKBps(), readUntil: work.readUntil };
-    const written = hasProgress ? await held.checkpoint(checkpoint, news) : await held.renew(news);
+    const stats = { throughputKBps: work.takeThroughputKBps(), readUntil: work.readUntil };
+    const written = hasProgress
+      ? await held.checkpoint(checkpoint, stats)
+      : await held.renew(stats);
     holding.isRenewing = false;
     if (written === 'written' && hasProgress) {
       observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
@@ -365,7 +367,7 @@ export class HeldLeases {
 
   async #saveProgress({ held, work: { processed: checkpoint } }: Holding): Promise<void> {
     if (compareCheckpoints(checkpoint, held.row.checkpoint) <= 0) return;
-    if ((await held.checkpoint(checkpoint, nothingNew)) !== 'written') return;
+    if ((await held.checkpoint(checkpoint, noStats)) !== 'written') return;
     this.#deps.ports.observe({ kind: 'checkpoint', shardId: held.leaseKey, checkpoint });
   }
 

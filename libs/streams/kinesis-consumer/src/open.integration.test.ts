@@ -18,8 +18,8 @@ import { defaultSettings } from './settings.ts';
 
 const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 const region = 'us-east-1';
-const patience = { deadlineMs: 120_000 };
-const wait = { ...patience, signal: new AbortController().signal };
+const longWait = { deadlineMs: 120_000 };
+const wait = { ...longWait, signal: new AbortController().signal };
 
 let kinesis: KinesisConnection;
 let stop = async () => {};
@@ -58,17 +58,17 @@ describe('a program with its own processor', () => {
     const name = await newStream();
     const first = await opened(name, 'worker-0');
     await put(name, 20);
-    await eventually(() => expect(first.seen.records.size).toBe(20), patience);
+    await eventually(() => expect(first.seen.records.size).toBe(20), longWait);
     await split(name);
-    await eventually(() => expect(first.seen.ended).toEqual(['shardId-000000000000']), patience);
+    await eventually(() => expect(first.seen.ended).toEqual(['shardId-000000000000']), longWait);
     await put(name, 20);
-    await eventually(() => expect(first.seen.records.size).toBe(40), patience);
+    await eventually(() => expect(first.seen.records.size).toBe(40), longWait);
     await first.consumer.stop();
     first.close();
     expect(first.seen.stopped.toSorted()).toEqual(['shardId-000000000001', 'shardId-000000000002']);
     await put(name, 20);
     const next = await opened(name, 'worker-1');
-    await eventually(() => expect(next.seen.records.size).toBe(20), patience);
+    await eventually(() => expect(next.seen.records.size).toBe(20), longWait);
     expect([...next.seen.records].filter((id) => first.seen.records.has(id))).toEqual([]);
     expect(next.seen.twice + first.seen.twice).toBe(0);
     await next.consumer.stop();
@@ -80,7 +80,7 @@ describe('a program with its own processor', () => {
     const [reported, mayGoOn] = [new AbortController(), Promise.withResolvers<void>()];
     const worker = await opened(name, 'worker-0', reported.signal, mayGoOn.promise);
     await split(name);
-    await eventually(() => expect(worker.seen.ended).toEqual(['shardId-000000000000']), patience);
+    await eventually(() => expect(worker.seen.ended).toEqual(['shardId-000000000000']), longWait);
     reported.abort();
     const stopped = worker.consumer.stop();
     mayGoOn.resolve();

@@ -18,9 +18,9 @@ import {
   connectDynamodb,
   type Dynamodb,
   ensureTable,
-  leaseTableForm,
-  metadataTableForm,
+  leaseTableSchema,
   metadataTableName,
+  metadataTableSchema,
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
@@ -105,10 +105,10 @@ export async function openKinesisConsumer(
   const onCall = onDynamodbCall === undefined ? {} : { onCall: guard(onDynamodbCall) };
   const dynamodb = connectDynamodb({ ...aws, ...onCall });
   const since = new Map<string, Date | null>();
-  for (const form of [leaseTableForm(application), metadataTableForm(application)]) {
-    const made = await ensureTable(dynamodb, form, { signal });
+  for (const schema of [leaseTableSchema(application), metadataTableSchema(application)]) {
+    const made = await ensureTable(dynamodb, schema, { signal });
     if (made.kind === 'ready') {
-      since.set(form.tableName, made.since);
+      since.set(schema.tableName, made.since);
       continue;
     }
     dynamodb.close();
@@ -116,13 +116,13 @@ export async function openKinesisConsumer(
       made.kind === 'other-keys'
         ? `another program uses this table (its key is ${made.keyNames.join(', ')}): use another application name`
         : describeDynamodbFailure(made);
-    return fail({ kind: 'table-not-ready', tableName: form.tableName, state });
+    return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
-  return ok(await consumerOn(dynamodb, options, since.get(application) ?? null));
+  return ok(await createConsumer(dynamodb, options, since.get(application) ?? null));
 }
 
 /** @param leasesSince when the lease table was created */
-async function consumerOn(
+async function createConsumer(
   dynamodb: Dynamodb,
   options: KinesisConsumerOptions,
   leasesSince: Date | null,

@@ -177,8 +177,8 @@ export class Rebalancer {
     const { failoverMs, surveyMs } = settings;
     const longestMs = Math.max(surveyMs, failoverMs / roundsPerFailoverMin);
     if (this.#failures > 0) return Math.min(longestMs, surveyMs * 2 ** Math.min(this.#failures, 8));
-    const isAtRest = this.#loads.isAtRest(this.#readMs) && !view.isAnybodyLate(this.#readMs);
-    return isAtRest ? Math.min(longestMs, 2 * surveyMs) : surveyMs;
+    const isSteady = this.#loads.isSteady(this.#readMs) && !view.isAnyWorkerLate(this.#readMs);
+    return isSteady ? Math.min(longestMs, 2 * surveyMs) : surveyMs;
   }
 
   /** Passes the rows to the parts that follow them. Returns null if a table didn't answer. */
@@ -262,7 +262,7 @@ export class Rebalancer {
     const takes = moves
       .filter(({ reason, to }) => to === settings.worker && isTake(reason))
       .map(({ leaseKey, reason }) => ({ lease: required(byKey.get(leaseKey), 'a lease'), reason }))
-      .filter(({ lease }) => presence.isLeftToUs(lease, view.stillMs(lease, readMs), readMs));
+      .filter(({ lease }) => presence.mayTake(lease, view.getUnchangedMs(lease, readMs), readMs));
     const deadOwners = new Set<string>();
     await forEachConcurrently(takes, async ({ lease, reason }) => {
       const isTaken = await heldLeases.take(lease, reason);
@@ -281,7 +281,7 @@ export class Rebalancer {
     // finished if its shard and the children are gone. Its owner renews it until it is deleted.
     const mayRemove = (lease: Lease) =>
       !presence.isLive &&
-      (!isShardEnd(lease.checkpoint) || view.stillMs(lease, nowMs) >= settings.failoverMs);
+      (!isShardEnd(lease.checkpoint) || view.getUnchangedMs(lease, nowMs) >= settings.failoverMs);
     if (await shardSync.write(view.leases, { rank: this.#rank(), mayRemove })) rebalanceWake.now();
   }
 
@@ -333,7 +333,7 @@ export class Rebalancer {
   #policy(): PlanPolicy {
     const { presence, settings } = this.#deps;
     const { maxLeases, policy, swapHotShards } = settings;
-    const maySwap = swapHotShards && !presence.isLive && this.#loads.isCalm(this.#readMs);
+    const maySwap = swapHotShards && !presence.isLive && this.#loads.isStable(this.#readMs);
     return {
       mode: policy,
       leasesPerWorkerMax: maxLeases === 'dynamic' ? leasesPerWorkerMax : maxLeases,

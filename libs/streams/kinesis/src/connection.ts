@@ -7,7 +7,7 @@
  * The SDK finds AWS_ENDPOINT_URL(_KINESIS), AWS_REGION and the credentials as usual.
  */
 import { KinesisClient } from '@aws-sdk/client-kinesis';
-import { needlessMiddleware, rereadFiles, withFreshCredentials } from './aws/index.ts';
+import { rereadFiles, unusedMiddleware, withFreshCredentials } from './aws/index.ts';
 import { KinesisHandler } from './connection-handler.ts';
 
 export type KinesisConnectionOptions = {
@@ -35,10 +35,10 @@ export type KinesisConnection = {
   readonly close: () => void;
 };
 
-const socketsMaxByDefault = 100;
+const defaultSocketsMax = 100;
 
 export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisConnection {
-  const { credentials, endpoint, region, socketsMax = socketsMaxByDefault } = options;
+  const { credentials, endpoint, region, socketsMax = defaultSocketsMax } = options;
   const handler = new KinesisHandler(socketsMax);
   const client = new KinesisClient({
     ...rereadFiles,
@@ -49,7 +49,7 @@ export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisC
     cacheMiddleware: true,
     requestHandler: handler,
   });
-  for (const name of needlessMiddleware) client.middlewareStack.remove(name);
+  for (const name of unusedMiddleware) client.middlewareStack.remove(name);
   const fresh = withFreshCredentials(client.config.credentials);
   client.middlewareStack.add((next) => (args) => fresh(() => next(args)), { step: 'initialize' });
   return { client, serviceMs: () => handler.serviceMs, close: () => client.destroy() };

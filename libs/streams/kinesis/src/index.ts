@@ -4,7 +4,7 @@
  * Read next: reader/types.ts (the interface for consumers), then reader/polling-reader.ts and
  * fan-out/fan-out-reader.ts (the implementations).
  */
-export { callRepeatedly } from './calls/call.ts';
+export { callWithRetries } from './calls/call.ts';
 export { type KinesisFailure } from './calls/failure.ts';
 export { systemTiming, type Timing } from './calls/timing.ts';
 export {

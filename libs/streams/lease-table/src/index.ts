@@ -20,7 +20,7 @@ export {
 } from './kcl/leader-lock.ts';
 
 export {
-  removeSilentWorkerMetrics,
+  removeStaleWorkerMetrics,
   removeWorkerMetrics,
   scanWorkerMetrics,
   writeWorkerMetrics,
@@ -36,6 +36,6 @@ export {
   openMetadataTable,
 } from './metadata/metadata-table.ts';
 export { type StreamIdentity } from './metadata/rows.ts';
-export { problemText, type RowProblem } from './rows/attributes.ts';
+export { describeRowProblem, type RowProblem } from './rows/attributes.ts';
 export { ensureTable } from './tables/ensure-table.ts';
-export { leaseTableForm, metadataTableForm, metadataTableName } from './tables/forms.ts';
+export { leaseTableSchema, metadataTableName, metadataTableSchema } from './tables/forms.ts';

@@ -32,10 +32,10 @@ export async function benchDeployments(): Promise<void> {
     const api = await platform.startApp('api', unlimited);
     await platform.startApp('watcher');
     const worker = await platform.startApp('worker');
-    const bare = () => bareRate(program, platform);
+    const bare = () => measureBareRate(program, platform);
 
     await bare();
-    const idle = await idleLatency(api.url, database);
+    const idle = await measureIdleLatency(api.url, database);
     const before = await bare();
     const burst = await drain(api.url, database, 'burst', async () => undefined);
     const between = await bare();
@@ -68,7 +68,7 @@ export async function benchDeployments(): Promise<void> {
     await platform.stop();
   }
 
-  async function idleLatency(url: string, pool: Pool) {
+  async function measureIdleLatency(url: string, pool: Pool) {
     const totals: number[] = [];
     for (let index = 0; index < latencySamples; index += 1) {
       const name = `idle-${index}`;
@@ -104,7 +104,7 @@ const bareManifest = JSON.stringify(
 
 let bareRuns = 0;
 
-async function bareRate(program: string, platform: Platform) {
+async function measureBareRate(program: string, platform: Platform) {
   bareRuns += 1;
   const count = 2_000;
   const outcome = await runBareApply(program, {

@@ -10,7 +10,7 @@ import { createLockClient } from '@windlass/lock-client';
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { makeBusy } from '../parts/busy-machine.ts';
-import { type GrantTimes, gapsAfter, watchGrants } from '../parts/grant-times.ts';
+import { type GrantTimes, measureGaps, watchGrants } from '../parts/grant-times.ts';
 import { type PausedResponses, queryPausedLeader } from '../parts/paused-leader.ts';
 import { printResult, printTable } from '../parts/report.ts';
 
@@ -22,7 +22,7 @@ const numberOptions = {
   seconds: { default: '30', min: 5, max: 600 },
 } as const;
 
-const calmMs = 300;
+const settleMs = 300;
 
 type Bench = {
   readonly cluster: LockmgrCluster;
@@ -66,7 +66,7 @@ async function benchLeaderLoss(
   { cluster, grants, rounds }: Bench,
 ): Promise<void> {
   const leading = async () => [await cluster.leader()];
-  const figures = await gapsAfter(grants, { rounds, leading, how, calmMs });
+  const figures = await measureGaps(grants, { rounds, leading, how, calmMs: settleMs });
   printTable(`The leader is ${part}: ms without a grant`, [{ rounds, ...figures }]);
   printResult({ name: `failover.${part}.p50Ms`, ours: figures.p50, peer: null });
   printResult({ name: `failover.${part}.p99Ms`, ours: figures.p99, peer: null });
@@ -77,7 +77,7 @@ async function benchPaused({ cluster, rounds }: Bench): Promise<void> {
   const responses: PausedResponses[] = [];
   for (let round = 0; round < rounds; round += 1) {
     responses.push(await queryPausedLeader(cluster, `paused-${round}`));
-    await sleep(calmMs);
+    await sleep(settleMs);
   }
   const sum = (name: keyof PausedResponses) =>
     responses.reduce((total, response) => total + response[name], 0);
@@ -91,17 +91,17 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   const { leader, followers } = await cluster.roles();
   const [follower] = followers;
   await follower.kill();
-  const lostBefore = await leadersLost(cluster);
-  const calmDown = makeBusy(dirname(leader.logFile));
+  const lostBefore = await countLeaderLosses(cluster);
+  const stopLoad = makeBusy(dirname(leader.logFile));
   try {
     grants.begin();
     await sleep(lastsMs);
     // Waits for the end of the last gap, so that it counts, too.
     await grants.next();
   } finally {
-    await calmDown();
+    await stopLoad();
   }
-  const lost = (await leadersLost(cluster)) - lostBefore;
+  const lost = (await countLeaderLosses(cluster)) - lostBefore;
   const longestMs = grants.longestGapMs();
   printTable(`One node is down and the machine is busy, for ${lastsMs / 1_000} s`, [
     { grants: grants.count(), 'leaders lost': lost, 'longest without a grant, ms': longestMs },
@@ -111,7 +111,7 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   await follower.start();
 }
 
-async function leadersLost({ nodes }: LockmgrCluster): Promise<number> {
+async function countLeaderLosses({ nodes }: LockmgrCluster): Promise<number> {
   const logs = await Promise.all(nodes.map(({ logFile }) => readFile(logFile, 'utf8')));
   return logs.join('').split('"leadership_lost"').length - 1;
 }

@@ -10,7 +10,7 @@ import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
 import { processMemory } from '../parts/process-memory.ts';
 import { printResult, printTable } from '../parts/report.ts';
-import { watchTurns } from '../parts/turns.ts';
+import { watchEventLoopLag } from '../parts/turns.ts';
 
 const count = 1_000_000;
 const pairs = 2_000;
@@ -28,18 +28,18 @@ export async function benchHeldLocks(): Promise<void> {
   let holder: LockHolder | null = null;
   try {
     const empty = cluster.nodes.map((node) => processMemory(node.process().pid).mebibytes);
-    const turns = watchTurns(cluster.nodes.map((node) => node.httpUrl()));
+    const lag = watchEventLoopLag(cluster.nodes.map((node) => node.httpUrl()));
     holder = await takeLocks(cluster.addresses, count, { ttlMs });
-    const whileTaking = await turns.longestMs();
+    const whileTaking = await lag.longestMs();
     const latencies = await timePairs(user, pairs);
-    const whileHeld = await turns.longestMs();
+    const whileHeld = await lag.longestMs();
     const leader = await cluster.leader();
     const held = await countLocks(cluster);
     if (held < count) throw new Error(`${held} locks are held, not ${count}`);
     const memory = cluster.nodes.map((node) => processMemory(node.process().pid));
-    const freeing = await killed(holder, cluster, user);
-    const whileFreed = await turns.longestMs();
-    await turns.stop();
+    const freeing = await measureExpiry(holder, cluster, user);
+    const whileFreed = await lag.longestMs();
+    await lag.stop();
     printTable(
       `${count} locks, taken in ${Math.round(holder.tookMs / 1_000)} s`,
       cluster.nodes.map((node, at) => ({
@@ -71,7 +71,7 @@ export async function benchHeldLocks(): Promise<void> {
 }
 
 /** The time from the kill until no lock is held, and the latencies of the user during this time. */
-async function killed(
+async function measureExpiry(
   holder: LockHolder,
   cluster: LockmgrCluster,
   user: LockClient,

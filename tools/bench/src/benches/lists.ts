@@ -68,7 +68,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
       createRequest: RequestFactory,
     ) => {
       await checkPage(url, createRequest(0));
-      return { list, caller, ...(await warmFigures(url, calls, clients, createRequest)) };
+      return { list, caller, ...(await measureAfterWarmUp(url, calls, clients, createRequest)) };
     };
     const peer = await measure('deployments', 'peer', bare.url, (index) =>
       get('admin', `/list?namespace=${getTeam(index)}`),
@@ -103,13 +103,17 @@ async function measureFilters(url: string, calls: number, clients: number): Prom
       admin: () => 'admin',
     })) {
       const createRequest: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
-      rows.push({ filter, caller, ...(await warmFigures(url, calls, clients, createRequest)) });
+      rows.push({
+        filter,
+        caller,
+        ...(await measureAfterWarmUp(url, calls, clients, createRequest)),
+      });
     }
   }
   printTable(`Filters with ${clients} in flight, ${calls} calls each`, rows);
 }
 
-async function warmFigures(
+async function measureAfterWarmUp(
   url: string,
   calls: number,
   clients: number,
@@ -128,11 +132,11 @@ function get(user: string, path: string): HttpRequest {
 
 function getCallers(list: keyof typeof lists): Readonly<Record<string, RequestFactory>> {
   const path = lists[list];
-  const ofTeam: RequestFactory = (index) => get('admin', `${path}?team=${getTeam(index)}`);
+  const byTeam: RequestFactory = (index) => get('admin', `${path}?team=${getTeam(index)}`);
   return {
     member: (index) => get(getDeveloper(index), path),
     admin: () => get('admin', path),
-    ...(list === 'audit' ? {} : { 'admin, ?team=': ofTeam }),
+    ...(list === 'audit' ? {} : { 'admin, ?team=': byTeam }),
   };
 }
 

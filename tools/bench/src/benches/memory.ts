@@ -28,14 +28,14 @@ export async function benchMemory(): Promise<void> {
     const api = await platform.startApp('api', { ...unlimited, ...boundedHeap });
     await platform.startApp('watcher');
     const worker = await platform.startApp('worker', boundedHeap);
-    const rounds: Highest[] = [];
+    const rounds: PeakMemory[] = [];
     for (let round = 1; round <= bursts; round += 1) {
       const prefix = `memory-${round}`;
       const burst = async () => {
         await acceptBurst(api.url, prefix, burstCount);
         await untilSucceeded(database, prefix, burstCount);
       };
-      rounds.push(await highestDuring(burst, api.pid, worker.pid));
+      rounds.push(await measurePeakMemory(burst, api.pid, worker.pid));
     }
     printTable(
       `Highest resident memory in MiB during a burst of ${burstCount} creations`,
@@ -52,13 +52,13 @@ export async function benchMemory(): Promise<void> {
 }
 
 /** In MiB. */
-type Highest = { api: number; worker: number };
+type PeakMemory = { api: number; worker: number };
 
-async function highestDuring(
+async function measurePeakMemory(
   work: () => Promise<void>,
   apiPid: number,
   workerPid: number,
-): Promise<Highest> {
+): Promise<PeakMemory> {
   const highest = { api: 0, worker: 0 };
   const sample = () => {
     highest.api = Math.max(highest.api, processMemory(apiPid).mebibytes);

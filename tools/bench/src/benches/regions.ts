@@ -6,7 +6,7 @@ import { createLockClient } from '@windlass/lock-client';
 import { createDistance, type LockmgrRegions, startRegions } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { startEtcdCluster } from '../parts/etcd-cluster.ts';
-import { gapsAfter, watchGrants } from '../parts/grant-times.ts';
+import { measureGaps, watchGrants } from '../parts/grant-times.ts';
 import { createLockSide, type LockProgram, loadProgram } from '../parts/lock-side.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { printResult, printTable } from '../parts/report.ts';
@@ -19,7 +19,7 @@ const numberOptions = { rounds: { default: '20', min: 1, max: 1_000 } } as const
 const roundTripMs = 40;
 const oneClient = { mode: 'own', clients: 1, connections: 1, librarySessions: 1 } as const;
 /** Time for a restarted region to catch up. */
-const calmMs = 2_000;
+const settleMs = 2_000;
 
 /** A lock and its unlock, from a client in the leading region and in the slowest other one. */
 type Pairs = { readonly leadingMs: number; readonly otherMs: number };
@@ -34,7 +34,7 @@ export async function benchRegions(argv: readonly string[]): Promise<void> {
   if (!parts.some((part) => part !== 'cost')) return;
   const distance = createDistance(roundTripMs / 2);
   try {
-    const peer = parts.includes('pairs') ? await pairsOfEtcd(distance.to) : null;
+    const peer = parts.includes('pairs') ? await measureEtcdPairs(distance.to) : null;
     const sizes = { east: 1, south: 1, west: 1 };
     await using regions = await startRegions({ sizes, seenAt: distance.to });
     if (peer !== null) await benchPairs(regions.addresses, peer);
@@ -44,11 +44,11 @@ export async function benchRegions(argv: readonly string[]): Promise<void> {
   }
 }
 
-async function pairsOfEtcd(seenAt: (port: number) => Promise<number>): Promise<Pairs> {
+async function measureEtcdPairs(seenAt: (port: number) => Promise<number>): Promise<Pairs> {
   const command = await buildPeer('etcdlock');
   const servers = await startEtcdCluster(seenAt);
   try {
-    return await pairsAt(servers.endpoints, { command, args: () => [] });
+    return await measurePairs(servers.endpoints, { command, args: () => [] });
   } finally {
     await servers.stop();
   }
@@ -56,7 +56,7 @@ async function pairsOfEtcd(seenAt: (port: number) => Promise<number>): Promise<P
 
 async function benchPairs(addresses: readonly string[], peer: Pairs): Promise<void> {
   const program = { command: process.execPath, args: () => [loadProgram, '--global'] };
-  const ours = await pairsAt(addresses, program);
+  const ours = await measurePairs(addresses, program);
   printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart: ms at the median`, [
     { client: 'in the leading region', ours: ours.leadingMs, etcd: peer.leadingMs },
     { client: 'in another one', ours: ours.otherMs, etcd: peer.otherMs },
@@ -66,7 +66,7 @@ async function benchPairs(addresses: readonly string[], peer: Pairs): Promise<vo
 }
 
 /** Measures from each region in turn. The fastest one is the leading region. */
-async function pairsAt(endpoints: readonly string[], program: LockProgram): Promise<Pairs> {
+async function measurePairs(endpoints: readonly string[], program: LockProgram): Promise<Pairs> {
   const found: number[] = [];
   for (const endpoint of endpoints) {
     const servers = {
@@ -86,11 +86,11 @@ async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number)
   await using client = createLockClient({ addresses, scope: 'global' });
   const grants = watchGrants(client);
   try {
-    const figures = await gapsAfter(grants, {
+    const figures = await measureGaps(grants, {
       rounds,
       leading: async () => (await leading()).nodes,
       how: 'kill',
-      calmMs,
+      calmMs: settleMs,
     });
     printTable('The leading region is killed: ms without a grant', [{ rounds, ...figures }]);
     printResult({ name: 'regions.lost.p99Ms', ours: figures.p99, peer: null });

@@ -18,8 +18,8 @@ const roundsOfEach = 2;
 const separateApps: readonly AppName[] = ['api', 'worker', 'watcher', 'reconciler'];
 
 export async function measureIdleMemory(platform: Platform): Promise<void> {
-  const [single = 0] = await idleMemories(platform, ['single-pod']);
-  const separate = await idleMemories(platform, separateApps);
+  const [single = 0] = await measureIdleMebibytes(platform, ['single-pod']);
+  const separate = await measureIdleMebibytes(platform, separateApps);
   const sum = total(separate);
   printTable('Resident memory, idle for 30 s (MiB)', [
     { what: 'single pod', mebibytes: single },
@@ -29,7 +29,7 @@ export async function measureIdleMemory(platform: Platform): Promise<void> {
   printResult({ name: 'databases.idle-mib', ours: single, peer: sum });
 }
 
-async function idleMemories(
+async function measureIdleMebibytes(
   platform: Platform,
   names: readonly AppName[],
 ): Promise<readonly number[]> {

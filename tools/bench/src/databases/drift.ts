@@ -19,11 +19,11 @@ import type { Platform, RunningApp } from '../parts/platform.ts';
 import { cpuSeconds } from '../parts/process-cost.ts';
 import { processMemory } from '../parts/process-memory.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
-import { watchTurns } from '../parts/turns.ts';
+import { watchEventLoopLag } from '../parts/turns.ts';
 import { unlimited } from '../parts/unlimited.ts';
 import { createDatabase, getDatabase } from './api-calls.ts';
 import { type DatabaseResource, namespace, openCluster, postgreses, setPhase } from './cluster.ts';
-import { addDatabases, editedAmong } from './many-databases.ts';
+import { addDatabases, countEdited } from './many-databases.ts';
 
 /** After the first one, in which the new process still compiles its code. */
 const comparisonsCount = 5;
@@ -54,7 +54,7 @@ export async function measureDrift(platform: Platform, counts: readonly number[]
     for (const count of counts) {
       await addDatabases(kube, database, original, present, count);
       present = count;
-      const dryRunSeconds = await timeDryRun(platform, editedAmong(count));
+      const dryRunSeconds = await timeDryRun(platform, countEdited(count));
       const leading = await measureLeader(platform);
       rows.push({ databases: count, ...leading, dryRunSeconds });
       seconds.push(leading.p50Seconds);
@@ -109,19 +109,19 @@ async function measureLeader(platform: Platform) {
     LOG_LEVEL: 'info',
   });
   const { url, pid } = reconciler;
-  let before = await costAfter(reconciler, 1);
+  let before = await readCostAfter(reconciler, 1);
   const firstSeconds = before.seconds;
-  const turns = watchTurns([url]);
+  const lag = watchEventLoopLag([url]);
   // Ignores the turns during the start.
-  await turns.longestMs();
+  await lag.longestMs();
   const found: Cost[] = [];
   for (let number = 2; number < comparisonsCount + 2; number += 1) {
-    const after = await costAfter(reconciler, number);
+    const after = await readCostAfter(reconciler, number);
     found.push(difference(before, after));
     before = after;
   }
-  const [longestTurnMs = 0] = await turns.longestMs();
-  await turns.stop();
+  const [longestTurnMs = 0] = await lag.longestMs();
+  await lag.stop();
   const { highestMebibytes } = processMemory(pid);
   await reconciler.stop();
   const p50 = (name: keyof Cost) =>
@@ -142,10 +142,10 @@ async function measureLeader(platform: Platform) {
 }
 
 /** Waits for the end of a comparison, counted from 1. @returns the total cost so far */
-async function costAfter({ url, pid }: RunningApp, number: number): Promise<Cost> {
-  const givenUpMs = performance.now() + deadlineMs;
+async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<Cost> {
+  const timeoutAtMs = performance.now() + deadlineMs;
   while ((await readMetric(url, 'windlass_reconcile_seconds_count')) < number) {
-    if (performance.now() > givenUpMs)
+    if (performance.now() > timeoutAtMs)
       throw new Error(`no comparison ${number} within ${deadlineMs} ms`);
     await sleep(pollMs);
   }

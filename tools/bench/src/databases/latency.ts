@@ -81,9 +81,9 @@ async function timeChanges(
 }
 
 async function untilHealth(url: string, id: string, health: string): Promise<void> {
-  const givenUpMs = performance.now() + deadlineMs;
+  const timeoutAtMs = performance.now() + deadlineMs;
   while ((await getDatabase(url, id)).healthStatus !== health) {
-    if (performance.now() > givenUpMs)
+    if (performance.now() > timeoutAtMs)
       throw new Error(`${id} isn't ${health} after ${deadlineMs} ms`);
     await sleep(pollMs);
   }

@@ -12,7 +12,7 @@ const editedEach = 20;
 const getName = (index: number) => `drift-${index}-bench`;
 
 /** How many of the first `count` databases differ from their resources. */
-export function editedAmong(count: number): number {
+export function countEdited(count: number): number {
   return Math.floor(count / editedEach);
 }
 

@@ -11,7 +11,7 @@ const mountsPerContainer = 6;
 export function buildPodTemplate(containers: readonly object[]): object {
   return {
     spec: {
-      containers: [...containers, ...sidecars.map((name) => ({ name }))].map(completed),
+      containers: [...containers, ...sidecars.map((name) => ({ name }))].map(withDefaults),
       podPlacementPolicy: { name: 'default' },
       securityContext: { fsGroup: 70, runAsNonRoot: true },
       serviceAccountName: 'database',
@@ -20,7 +20,7 @@ export function buildPodTemplate(containers: readonly object[]): object {
   };
 }
 
-function completed(container: object): object {
+function withDefaults(container: object): object {
   return {
     image: 'registry.example/kubedb/postgres:17.2-bookworm',
     env: Array.from({ length: variablesPerContainer }, (_unused, index) => ({

@@ -11,7 +11,7 @@ const podNames = ['pod-a', 'pod-b'] as const;
 const pollMs = 2;
 const deadlineMs = 60_000;
 /** Longer than the interval at which a standby tries to take over, so that a new one is ready. */
-const calmMs = 1_000;
+const settleMs = 1_000;
 
 type Leader = { readonly term: string; readonly instance_id: string | null };
 
@@ -23,7 +23,7 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
     pods.set(name, pod);
     // `/ready` only needs the API. `/health` also needs the reconciler.
     await eventually(async () => (await fetch(`${pod.url}/health`)).ok, { deadlineMs });
-    await sleep(calmMs);
+    await sleep(settleMs);
   };
   const timeOne = async (how: 'kill' | 'stop'): Promise<number> => {
     const { term, instance_id: name } = await readLeader(database);

@@ -39,9 +39,9 @@ export async function measureDrain(
   const { records } = backlog;
   const fleet = await startFleet(stack, shards, backlog);
   try {
-    const ours = await byWorker(fleet, records);
-    const peer = await byLoop(stack, backlog);
-    const counter = await byLibrary(stack, backlog);
+    const ours = await drainWithWorker(fleet, records);
+    const peer = await drainWithLoop(stack, backlog);
+    const counter = await drainWithLibrary(stack, backlog);
     return {
       ours: ours['records/s'],
       peer: peer['records/s'],
@@ -61,7 +61,7 @@ type DrainRow = {
   readonly 'highest MiB': number;
 };
 
-async function byWorker(fleet: BenchFleet, records: number): Promise<DrainRow> {
+async function drainWithWorker(fleet: BenchFleet, records: number): Promise<DrainRow> {
   const worker = await fleet.start('worker-0');
   await fleet.untilCount(1);
   const startSeconds = cpuSeconds([worker.pid]);
@@ -77,7 +77,7 @@ async function byWorker(fleet: BenchFleet, records: number): Promise<DrainRow> {
   return row;
 }
 
-async function byLoop(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
+async function drainWithLoop(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
   const { records } = backlog;
   await makeLoopStream(stack.nats.url);
   const log = await openRecordLog(stack.nats.url, loopStream);
@@ -92,7 +92,7 @@ async function byLoop(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
   }
 }
 
-async function byLibrary(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
+async function drainWithLibrary(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
   const { records } = backlog;
   const printed = await runProgram(stack, 'count-records.ts', backlog, ['--application=counter']);
   if (printed.records !== records) throw new Error(`${printed.records} of ${records} counted`);

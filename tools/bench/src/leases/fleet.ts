@@ -19,8 +19,8 @@ import {
 import {
   openFleetTables,
   type ProducedRecord,
+  pollUntilOk,
   producedRecords,
-  untilNoProblem,
 } from '@windlass/tool-streams';
 import { imageProgram, imageRuntime } from '../parts/image.ts';
 import type { Backlog } from './backlog.ts';
@@ -35,7 +35,7 @@ export const workersCount = 3;
 const waitDeadlineMs = 300_000;
 
 /** Longer than any pause of a reader that still has records to read. */
-const stillMs = 1_500;
+const idleMs = 1_500;
 
 const streamDeadlineMs = 60_000;
 const outputBytesMax = 4 * 2 ** 30;
@@ -59,7 +59,7 @@ export type BenchFleet = {
   /** Readable shards, by their current owner. Shards without an owner are under ''. */
   readonly owners: () => Promise<Shares>;
   /** Waits for shares that meet the condition. Resolves with the wall clock time. */
-  readonly until: (what: string, isSo: (shares: Shares) => boolean) => Promise<number>;
+  readonly until: (what: string, condition: (shares: Shares) => boolean) => Promise<number>;
   /** The same, for the number of live workers in the metadata table. */
   readonly untilLive: (workers: number) => Promise<number>;
   /** Waits until this many records are stored. @throws Error if not, or if one is stored twice */
@@ -113,10 +113,10 @@ export async function startFleet(
     return shares;
   }
 
-  const until = (what: string, isSo: (shares: Shares) => boolean) =>
+  const until = (what: string, condition: (shares: Shares) => boolean) =>
     poll(async () => {
       const shares = await owners();
-      if (isSo(shares)) return null;
+      if (condition(shares)) return null;
       return `not ${what}: ${[...shares].map(([owner, { length }]) => `${owner} ${length}`).join(', ')}`;
     });
 
@@ -133,11 +133,11 @@ export async function startFleet(
     });
 
   /** If the producer has put records twice, more than the expected number arrive. */
-  const untilStill = async () => {
+  const untilIdle = async () => {
     let seen = -1;
     await poll(async () => {
       const before = seen;
-      await sleep(stillMs);
+      await sleep(idleMs);
       seen = await log.count();
       return seen === before ? null : 'records are still being stored';
     });
@@ -159,7 +159,7 @@ export async function startFleet(
     untilCount,
     expectStored: async (records) => {
       await untilCount(records);
-      await untilStill();
+      await untilIdle();
       const stored = producedRecords(await log.all());
       const counts = countRecords(stored);
       if (isDeepStrictEqual(counts, { records, doubled: 0, outOfOrder: 0 })) return stored;
@@ -192,6 +192,6 @@ export function isBalanced(shares: Shares, workers: readonly string[], shards: n
 
 /** Resolves with the wall clock time of the poll that found no problem. */
 async function poll(problem: () => Promise<string | null>): Promise<number> {
-  await untilNoProblem(waitDeadlineMs, problem);
+  await pollUntilOk(waitDeadlineMs, problem);
   return Date.now();
 }

@@ -7,12 +7,12 @@ import type { LeaseConsumer } from '@windlass/testkit/streams';
 import type { Row } from '../parts/report.ts';
 import { type BenchFleet, isBalanced, type Shares, startFleet, workersCount } from './fleet.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { longestSilences } from './silence.ts';
+import { findLongestGaps } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 import { payloadBytes } from './steady.ts';
 
 /** Load before and after a change, so that each silence has a start and an end. */
-const calmMs = 4_000;
+const settleMs = 4_000;
 
 /** Average number of records per shard before the change, for the same reason. */
 const warmRecords = 40;
@@ -46,8 +46,8 @@ export async function measureBalance(
     await Promise.all(names.slice(1).map((name) => fleet.start(name)));
     const liveMs = await fleet.untilLive(names.length);
     const ownedMs = await fleet.until('balanced', (all) => isBalanced(all, names, shards));
-    const shares = movedBetween(before, await fleet.owners());
-    await sleep(calmMs);
+    const shares = diffOwners(before, await fleet.owners());
+    await sleep(settleMs);
     return [
       { what: '1 → 3 workers, from the start of two processes', fromMs, ownedMs, ...shares },
       { what: '1 → 3 workers, from their first heartbeats', fromMs: liveMs, ownedMs, ...shares },
@@ -71,7 +71,7 @@ export async function measureKill(
       const back = await fleet.start(names[victim] ?? '');
       workers.splice(victim, 1, back);
       await fleet.until('balanced again', (all) => isBalanced(all, names, shards));
-      await sleep(calmMs);
+      await sleep(settleMs);
     }
     return changes;
   });
@@ -100,8 +100,8 @@ async function removeWorker(
   const fromMs = Date.now();
   void workers[victim]?.[how]();
   const ownedMs = await fleet.until('taken over', (all) => isBalanced(all, left, shards));
-  const shares = movedBetween(before, await fleet.owners());
-  await sleep(calmMs);
+  const shares = diffOwners(before, await fleet.owners());
+  await sleep(settleMs);
   return { what, fromMs, ownedMs, ...shares };
 }
 
@@ -119,23 +119,23 @@ async function underLoad(
     await fleet.until('balanced', (all) => isBalanced(all, first, shards));
     const producer = fleet.produce({ ratePerSecond, payloadBytes });
     await fleet.untilCount(shards * warmRecords);
-    await sleep(calmMs);
+    await sleep(settleMs);
     const changes = await make(fleet, workers);
     const records = await producer.stop();
     const stored = await fleet.expectStored(records);
     return changes.map(({ fromMs, moved, ownedMs, stayed, what }) => {
       const window = { fromMs, toMs: ownedMs };
-      const silences = [...longestSilences(stored, moved, window).values()];
-      if (silences.length === 0) throw new Error(`${what}: none of the moved shards had records`);
-      const others = [...longestSilences(stored, stayed, window).values()].map(({ ms }) => ms);
+      const gaps = [...findLongestGaps(stored, moved, window).values()];
+      if (gaps.length === 0) throw new Error(`${what}: none of the moved shards had records`);
+      const others = [...findLongestGaps(stored, stayed, window).values()].map(({ ms }) => ms);
       return {
         what,
         shards,
         moved: moved.size,
-        'with records': silences.length,
+        'with records': gaps.length,
         'owned s': (ownedMs - fromMs) / 1_000,
-        'delivering s': (Math.max(...silences.map(({ endedMs }) => endedMs)) - fromMs) / 1_000,
-        'moved: silent s': Math.max(...silences.map(({ ms }) => ms)) / 1_000,
+        'delivering s': (Math.max(...gaps.map(({ endedMs }) => endedMs)) - fromMs) / 1_000,
+        'moved: silent s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
         'others: silent s': Math.max(0, ...others) / 1_000,
         records,
         doubled: 0,
@@ -146,7 +146,7 @@ async function underLoad(
   }
 }
 
-function movedBetween(before: Shares, after: Shares): Moved {
+function diffOwners(before: Shares, after: Shares): Moved {
   const ownerBefore = new Map([...before].flatMap(([owner, all]) => all.map((id) => [id, owner])));
   const moved = new Set<string>();
   const stayed = new Set<string>();

@@ -27,15 +27,15 @@ export type LeaseStack = {
 
 export async function startLeaseStack(): Promise<LeaseStack> {
   const folder = temporaryFolder();
-  const place = (name: string) => ({
+  const serverOptions = (name: string) => ({
     dataDir: join(folder.path, name),
     logFile: join(folder.path, `${name}.log`),
     port: 0,
   });
   const [kinesis, dynamodb, nats] = await Promise.all([
-    startKinesis(place('kinesis')),
-    startDynamodb(place('dynamodb')),
-    startNats({ ...place('nats'), syncsAlways: true }),
+    startKinesis(serverOptions('kinesis')),
+    startDynamodb(serverOptions('dynamodb')),
+    startNats({ ...serverOptions('nats'), syncsAlways: true }),
   ]);
   return {
     folder: folder.path,

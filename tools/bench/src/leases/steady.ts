@@ -6,11 +6,11 @@ import { processMemory } from '../parts/process-memory.ts';
 import type { Row } from '../parts/report.ts';
 import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { putToStored } from './silence.ts';
+import { computeEndToEndLatencies } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** Time to create tables, take leases and fill caches. */
-const calmMs = 3_000;
+const settleMs = 3_000;
 export const payloadBytes = 200;
 
 type Cost = {
@@ -32,18 +32,18 @@ export async function measureSteady(
     const names = Array.from({ length: workersCount }, (_, index) => `worker-${index}`);
     const workers = await Promise.all(names.map((name) => fleet.start(name)));
     await fleet.until('balanced', (shares) => isBalanced(shares, names, shards));
-    await sleep(calmMs);
-    const idle = await costDuring(stack, workers, [], shards, () => sleep(steadyMs / 2));
+    await sleep(settleMs);
+    const idle = await measureCost(stack, workers, [], shards, () => sleep(steadyMs / 2));
     const idleMebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
     const producer = fleet.produce({ ratePerSecond, payloadBytes });
     await fleet.untilCount(ratePerSecond);
-    await sleep(calmMs);
+    await sleep(settleMs);
     const before = { count: await fleet.log.count(), ms: performance.now() };
-    const busy = await costDuring(stack, workers, [producer.pid], shards, () => sleep(steadyMs));
+    const busy = await measureCost(stack, workers, [producer.pid], shards, () => sleep(steadyMs));
     const after = { count: await fleet.log.count(), ms: performance.now() };
     const mebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
     const stored = await fleet.expectStored(await producer.stop());
-    const { p50Ms, p99Ms } = putToStored(stored);
+    const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
     return {
       shards,
       'reads/s and shard': computeReadsPerSecond(shards),
@@ -65,7 +65,7 @@ export async function measureSteady(
 }
 
 /** CPU time of the workers and of everything together, and writes from the workers' metrics. */
-async function costDuring(
+async function measureCost(
   stack: LeaseStack,
   workers: readonly LeaseConsumer[],
   others: readonly number[],

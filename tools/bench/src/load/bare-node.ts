@@ -49,7 +49,7 @@ function follow(leader: Stream): void {
 
 function lead(): (client: Stream) => void {
   const links = followers.map((address) => openExchange(connect(address)));
-  let underWay: Entry | null = null;
+  let inFlight: Entry | null = null;
   let collected: Operation[] = [];
   let newest = 0;
   let isScheduled = false;
@@ -63,12 +63,12 @@ function lead(): (client: Stream) => void {
   /** Only one entry is in flight at a time. Meanwhile, new operations are collected. */
   function turn(): void {
     isScheduled = false;
-    if (collected.length === 0 || underWay !== null) return;
+    if (collected.length === 0 || inFlight !== null) return;
     newest += 1;
     const number = Buffer.alloc(numberBytes);
     number.writeUInt32LE(newest);
     const bytes = Buffer.concat([number, ...collected.map((operation) => operation.bytes)]);
-    underWay = { operations: collected, copies: 0 };
+    inFlight = { operations: collected, copies: 0 };
     collected = [];
     for (const link of links) link.write(bytes);
     append(bytes, () => copied(number));
@@ -76,11 +76,11 @@ function lead(): (client: Stream) => void {
 
   function copied(number: Buffer): void {
     // The third copy arrives after the entry was answered.
-    if (underWay === null || number.readUInt32LE() !== newest) return;
-    underWay.copies += 1;
-    if (underWay.copies < quorum) return;
-    for (const { bytes, client } of underWay.operations) client.write(bytes);
-    underWay = null;
+    if (inFlight === null || number.readUInt32LE() !== newest) return;
+    inFlight.copies += 1;
+    if (inFlight.copies < quorum) return;
+    for (const { bytes, client } of inFlight.operations) client.write(bytes);
+    inFlight = null;
     wake();
   }
 

@@ -8,7 +8,7 @@ import { createLockClient } from '@windlass/lock-client';
 /** LOCK_HOLDS_PER_SESSION_MAX. */
 const locksPerSession = 10_000;
 /** For all sessions together: enough for full frames, far below LOCK_INFLIGHT_OPERATIONS_MAX. */
-const underWay = 2_000;
+const inFlight = 2_000;
 
 const { values } = parseArgs({
   options: {
@@ -35,5 +35,5 @@ async function take(): Promise<void> {
   }
 }
 
-await Promise.all(Array.from({ length: Math.min(underWay, count) }, take));
+await Promise.all(Array.from({ length: Math.min(inFlight, count) }, take));
 console.log(`${count} locks are held by ${sessions.length} sessions`);

@@ -13,10 +13,10 @@ export const bareService: ServiceDefinition = {
     path,
     requestStream: true,
     responseStream: true,
-    requestSerialize: asIs,
-    requestDeserialize: asIs,
-    responseSerialize: asIs,
-    responseDeserialize: asIs,
+    requestSerialize: identity,
+    requestDeserialize: identity,
+    responseSerialize: identity,
+    responseDeserialize: identity,
   },
 };
 
@@ -26,9 +26,9 @@ export function connect(address: string): Client {
 }
 
 export function openExchange(client: Client): ClientDuplexStream<Buffer, Buffer> {
-  return client.makeBidiStreamRequest(path, asIs, asIs);
+  return client.makeBidiStreamRequest(path, identity, identity);
 }
 
-function asIs(bytes: Buffer): Buffer {
+function identity(bytes: Buffer): Buffer {
   return bytes;
 }

@@ -24,7 +24,7 @@ async function startNodes(): Promise<LockServers> {
   const start = async (followers: readonly string[]): Promise<string> => {
     const node = fork(nodeProgram, [join(folder.path, `log-${nodes.length}`), ...followers]);
     nodes.push(node);
-    return `127.0.0.1:${await numberFrom(node)}`;
+    return `127.0.0.1:${await receiveNumber(node)}`;
   };
   const followers = [await start([]), await start([])];
   const leader = await start(followers);
@@ -33,7 +33,7 @@ async function startNodes(): Promise<LockServers> {
     syncs: async () => {
       const counts = nodes.map((node) => {
         node.send('syncs');
-        return numberFrom(node);
+        return receiveNumber(node);
       });
       return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
     },
@@ -48,7 +48,7 @@ async function startNodes(): Promise<LockServers> {
 }
 
 /** The next number that the node sends. Rejects if the node ends first. */
-function numberFrom(node: ChildProcess): Promise<number> {
+function receiveNumber(node: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     const exited = () => reject(new Error('a bare node has exited'));
     node.once('exit', exited);

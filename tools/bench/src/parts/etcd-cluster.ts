@@ -4,7 +4,7 @@ import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, freePorts, locateServers, temporaryFolder } from '@windlass/testkit';
 import type { LockServers } from './lock-side.ts';
-import { sumOfMetric } from './metrics.ts';
+import { sumMetric } from './metrics.ts';
 import { cpuSeconds } from './process-cost.ts';
 
 const membersCount = 3;
@@ -19,11 +19,11 @@ export async function startEtcdCluster(
   const folder = temporaryFolder();
   const ports = await freePorts(2 * membersCount);
   const members = await Promise.all(
-    Array.from({ length: membersCount }, async (_, place) => ({
-      name: `etcd-${place}`,
-      client: `http://127.0.0.1:${ports[2 * place]}`,
-      peer: `http://127.0.0.1:${ports[2 * place + 1]}`,
-      seen: `http://127.0.0.1:${await seenAt(ports[2 * place + 1] ?? 0)}`,
+    Array.from({ length: membersCount }, async (_, index) => ({
+      name: `etcd-${index}`,
+      client: `http://127.0.0.1:${ports[2 * index]}`,
+      peer: `http://127.0.0.1:${ports[2 * index + 1]}`,
+      seen: `http://127.0.0.1:${await seenAt(ports[2 * index + 1] ?? 0)}`,
     })),
   );
   const initialCluster = members.map(({ name, seen }) => `${name}=${seen}`).join(',');
@@ -66,7 +66,7 @@ export async function startEtcdCluster(
   }
   return {
     endpoints,
-    syncs: () => sumOfMetric(endpoints, syncMetric),
+    syncs: () => sumMetric(endpoints, syncMetric),
     cpuSeconds: () => cpuSeconds(children.map(({ child }) => child.pid ?? 0)),
     stop,
   };

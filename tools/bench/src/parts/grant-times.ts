@@ -79,7 +79,7 @@ export type Losses = {
 };
 
 /** How long there is no grant after the leading nodes have ended, in milliseconds. */
-export async function gapsAfter(
+export async function measureGaps(
   grants: GrantTimes,
   { calmMs, how, leading, rounds }: Losses,
 ): Promise<{ readonly p50: number; readonly p99: number; readonly max: number }> {

@@ -6,7 +6,7 @@ import {
   lockLoads,
   lockSides,
   selectLocks,
-  takes,
+  supportsLoad,
 } from './lock-loads.ts';
 
 function selected(...argv: string[]): Record<string, readonly string[]> {
@@ -103,6 +103,6 @@ describe('selectLocks', () => {
 
 describe('takes', () => {
   it('gives the peer every load of every other side, so that each has its ratio', () => {
-    for (const load of lockLoads) expect(takes('etcd', load)).toBe(true);
+    for (const load of lockLoads) expect(supportsLoad('etcd', load)).toBe(true);
   });
 });

@@ -47,7 +47,7 @@ export function countSessions(side: LockSideName, load: LockLoad): number {
   return side === 'streams' ? load.librarySessions : load.clients;
 }
 
-export function takes(side: LockSideName, load: LockLoad): boolean {
+export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
   const { clients, connections, librarySessions, mode } = load;
   switch (side) {
     case 'etcd':
@@ -75,7 +75,7 @@ export function selectLocks(argv: readonly string[]): Result<LockSelection, read
   const requestedSides = values.sides?.split(',') ?? [...lockSides];
   const problems = [
     ...requestedLoads
-      .filter((requested) => !lockLoads.some((load) => isCalled(load, requested)))
+      .filter((requested) => !lockLoads.some((load) => matchesName(load, requested)))
       .map(
         (requested) =>
           `--loads: ${requested} is not one of ${lockLoads.map(formatLoadName).join(', ')}`,
@@ -86,11 +86,11 @@ export function selectLocks(argv: readonly string[]): Result<LockSelection, read
   ];
   if (problems.length > 0) return { ok: false, error: problems };
   const chosen = lockLoads.filter((load) =>
-    requestedLoads.some((requested) => isCalled(load, requested)),
+    requestedLoads.some((requested) => matchesName(load, requested)),
   );
   const selection = lockSides
     .filter((side) => requestedSides.includes(side))
-    .map((side) => ({ side, loads: chosen.filter((load) => takes(side, load)) }))
+    .map((side) => ({ side, loads: chosen.filter((load) => supportsLoad(side, load)) }))
     .filter(({ loads }) => loads.length > 0);
   if (selection.every(({ side }) => side === 'etcd')) {
     return { ok: false, error: ['none of our sides runs these loads: see tools/bench/README.md'] };
@@ -98,7 +98,7 @@ export function selectLocks(argv: readonly string[]): Result<LockSelection, read
   return { ok: true, value: selection };
 }
 
-function isCalled(load: LockLoad, requested: string): boolean {
+function matchesName(load: LockLoad, requested: string): boolean {
   return (
     requested === formatLoadName(load) ||
     requested === formatLoadName(load).slice(load.mode.length + 1)

@@ -1,7 +1,7 @@
 /** Reads metrics of servers with /metrics. */
 
 /** The sum of a metric of all servers. */
-export async function sumOfMetric(urls: readonly string[], name: string): Promise<number> {
+export async function sumMetric(urls: readonly string[], name: string): Promise<number> {
   const values = await Promise.all(urls.map((url) => readMetric(url, name)));
   return values.reduce((sum, value) => sum + value, 0);
 }

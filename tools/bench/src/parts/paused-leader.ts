@@ -10,7 +10,7 @@ import type { LockmgrCluster } from '@windlass/testkit';
 
 export type PausedResponses = {
   /** Answers with the state of the new leader. */
-  readonly believable: number;
+  readonly current: number;
   /** Errors, which say nothing about the lock. */
   readonly refused: number;
   /** Answers with the state before the pause. */
@@ -18,7 +18,7 @@ export type PausedResponses = {
 };
 
 /** Number of requests during the pause. The same number follows right after it. */
-const questions = 20;
+const requestsCount = 20;
 /** Time for the requests to arrive in its sockets. */
 const arrivalMs = 50;
 const deadlineMs = 5_000;
@@ -45,10 +45,10 @@ export async function queryPausedLeader(
       const { lock } = await locks.get({ key }, { deadlineMs });
       return lock?.holders[0]?.token === BigInt(token);
     };
-    const before = Array.from({ length: questions }, query);
+    const before = Array.from({ length: requestsCount }, query);
     await sleep(arrivalMs);
     await leader.resume();
-    const after = Array.from({ length: questions }, query);
+    const after = Array.from({ length: requestsCount }, query);
     return count(await Promise.allSettled([...before, ...after]));
   } finally {
     close();
@@ -56,7 +56,7 @@ export async function queryPausedLeader(
 }
 
 function count(responses: readonly PromiseSettledResult<boolean>[]): PausedResponses {
-  const given = { believable: 0, refused: 0, stale: 0 };
+  const given = { current: 0, refused: 0, stale: 0 };
   for (const response of responses) {
     if (response.status === 'fulfilled') given[response.value ? 'believable' : 'stale'] += 1;
     else if (response.reason instanceof GrpcError) given.refused += 1;

@@ -64,12 +64,12 @@ async function generateLockApi(folder: string): Promise<string> {
   const args = ['generate', '--template', template, '--path', lockApiFolder];
   await execute(buf, args, join(root, 'proto'));
   const files = await readdir(join(folder, 'lockv1'));
-  const places = files.map((file) => [
+  const replacements = files.map((file) => [
     join(peersDir, 'lockv1', file),
     join(folder, 'lockv1', file),
   ]);
   const overlay = join(folder, 'overlay.json');
-  await writeFile(overlay, JSON.stringify({ Replace: Object.fromEntries(places) }));
+  await writeFile(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
   return overlay;
 }
 

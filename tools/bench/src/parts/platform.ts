@@ -41,16 +41,16 @@ export type RunningApp = {
 
 export async function startPlatform(): Promise<Platform> {
   const folder = temporaryFolder();
-  const place = (name: string) => ({
+  const serverOptions = (name: string) => ({
     dataDir: join(folder.path, name),
     logFile: join(folder.path, `${name}.log`),
     port: 0,
     durable: true,
   });
   const [postgres, nats, kubernetes] = await Promise.all([
-    startPostgres(place('postgres')),
-    startNats(place('nats')),
-    startKubernetes(place('kubernetes')),
+    startPostgres(serverOptions('postgres')),
+    startNats(serverOptions('nats')),
+    startKubernetes(serverOptions('kubernetes')),
   ]);
   const log = createLog({ app: 'bench', level: 'warn', format: 'text' });
   await migrate({ databaseUrl: postgres.url, log });

@@ -10,7 +10,7 @@ const timerMs = 10;
 
 const metric = 'nodejs_eventloop_lag_max_seconds';
 
-export type Turns = {
+export type EventLoopLag = {
   /**
    * The longest turn of each process since the last call, in milliseconds. If the machine is busy,
    * turns take longer.
@@ -20,7 +20,7 @@ export type Turns = {
 };
 
 /** @param urls of servers with /metrics */
-export function watchTurns(urls: readonly string[]): Turns {
+export function watchEventLoopLag(urls: readonly string[]): EventLoopLag {
   let longest = urls.map(() => 0);
   const stopped = new AbortController();
   const read = async () => {

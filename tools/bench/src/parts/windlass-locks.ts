@@ -10,7 +10,7 @@ import {
   type LockSide,
   loadProgram,
 } from './lock-side.ts';
-import { sumOfMetric } from './metrics.ts';
+import { sumMetric } from './metrics.ts';
 import { buildPeer } from './peers.ts';
 import { cpuSeconds } from './process-cost.ts';
 
@@ -37,7 +37,7 @@ export function toLockServers({ addresses, nodes, stop }: LockmgrCluster): LockS
   const urls = () => nodes.map((node) => node.httpUrl());
   return {
     endpoints: addresses,
-    syncs: () => sumOfMetric(urls(), syncMetric),
+    syncs: () => sumMetric(urls(), syncMetric),
     cpuSeconds: () => cpuSeconds(nodes.map((node) => node.process().pid)),
     stop,
   };

@@ -22,8 +22,8 @@ const sizes = { east: 3, south: 1, west: 1 };
 export async function benchCost(): Promise<void> {
   const rates = { alone: [] as number[], idle: [] as number[] };
   for (let round = 0; round < roundsOfEach; round += 1) {
-    rates.alone.push(await rateAlone());
-    rates.idle.push(await rateBesideIdleRegions());
+    rates.alone.push(await measureRateAlone());
+    rates.idle.push(await measureRateWithIdleRegions());
   }
   const rows: Row[] = rates.alone.map((alone, at) => ({
     alone,
@@ -36,7 +36,7 @@ export async function benchCost(): Promise<void> {
   await measureMemory();
 }
 
-async function rateAlone(): Promise<number> {
+async function measureRateAlone(): Promise<number> {
   const side = await startLibraryLocks();
   try {
     return (await side.run(load))?.pairsPerSecond ?? Number.NaN;
@@ -45,7 +45,7 @@ async function rateAlone(): Promise<number> {
   }
 }
 
-async function rateBesideIdleRegions(): Promise<number> {
+async function measureRateWithIdleRegions(): Promise<number> {
   await using regions = await startRegions({ sizes });
   const side = createLockSide(toLockServers(regions.clusters.east), libraryProgram);
   return (await side.run(load))?.pairsPerSecond ?? Number.NaN;

@@ -6,14 +6,14 @@ import { getKind, Kind, libraryFolders } from './import-rules.ts';
 export function declarationFindings(projects: readonly Project[]): readonly Finding[] {
   const byName = new Map(projects.map((project) => [project.name, project]));
   return [
-    ...projects.flatMap(placeFindings),
+    ...projects.flatMap(layoutFindings),
     ...versionFindings(projects),
-    ...circleFindings(projects, byName),
+    ...cycleFindings(projects, byName),
   ];
 }
 
 /** The import rules depend on a project's tag and folder. */
-function placeFindings(project: Project): readonly Finding[] {
+function layoutFindings(project: Project): readonly Finding[] {
   const report = (message: string) => [{ path: getManifestPath(project), line: null, message }];
   if (getKind(project) === null) {
     return report(`needs exactly one of these tags: ${Object.values(Kind).join(', ')}`);
@@ -45,7 +45,7 @@ function versionFindings(projects: readonly Project[]): readonly Finding[] {
   );
 }
 
-function circleFindings(
+function cycleFindings(
   projects: readonly Project[],
   byName: ReadonlyMap<string, Project>,
 ): readonly Finding[] {

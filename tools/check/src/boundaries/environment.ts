@@ -28,10 +28,10 @@ function mayRead(node: ts.Node, path: string, kind: Kind | null): boolean {
   // A library can contain a program in a folder of its own, such as the migrations.
   const isLibraryProgram = kind === Kind.Library && /\/src\/.+\//.test(path);
   if (kind !== Kind.App && kind !== Kind.SinglePod && !isLibraryProgram) return false;
-  return readerPaths.test(path) || (starterPaths.test(path) && isHandedOn(node));
+  return readerPaths.test(path) || (starterPaths.test(path) && isPassedOn(node));
 }
 
-function isHandedOn(node: ts.Node): boolean {
+function isPassedOn(node: ts.Node): boolean {
   return ts.isPropertyAssignment(node.parent) && node.parent.initializer === node;
 }
 

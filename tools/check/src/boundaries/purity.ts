@@ -46,7 +46,7 @@ function findImpurity(node: ts.Node): string | null {
   if (!ts.isIdentifier(node) || !isReference(node)) return null;
   if (impureGlobals.has(node.text)) return node.text;
   if (node.text === 'Math') return usesMember(node, ['random']) ? 'Math.random' : null;
-  if (node.text === 'Date') return isGivenTime(node) ? null : 'the clock (Date)';
+  if (node.text === 'Date') return isDateConversion(node) ? null : 'the clock (Date)';
   return null;
 }
 
@@ -61,7 +61,7 @@ function usesMember(node: ts.Identifier, members: readonly string[]): boolean {
  * `new Date(value)`, `Date.parse(text)` and `Date.UTC(…)` convert a given time. They don't read the
  * clock.
  */
-function isGivenTime(node: ts.Identifier): boolean {
+function isDateConversion(node: ts.Identifier): boolean {
   const { parent } = node;
   if (ts.isNewExpression(parent) && parent.expression === node) {
     return (parent.arguments ?? []).length > 0;

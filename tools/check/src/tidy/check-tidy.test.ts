@@ -3,7 +3,7 @@ import { formatFinding } from '../finding.ts';
 import { checkTidy } from './check-tidy.ts';
 
 const readme = `# @windlass/base\n\n${'What everything else may use. '.repeat(10)}\n`;
-const sound = {
+const valid = {
   'package.json': '{"workspaces": ["libs/*"]}',
   'libs/base/package.json': '{"name": "@windlass/base"}',
   'libs/base/README.md': readme,
@@ -116,7 +116,7 @@ describe('tidy', () => {
 
 /** The findings for the valid tree after some changes. Null removes a file. */
 function findings(changes: Readonly<Record<string, string | null>>): readonly string[] {
-  const files = Object.entries({ ...sound, ...changes }).flatMap(([name, text]) =>
+  const files = Object.entries({ ...valid, ...changes }).flatMap(([name, text]) =>
     text === null ? [] : [[name, text] as const],
   );
   return checkTidy(new Map(files)).map(formatFinding);

@@ -16,9 +16,9 @@ export function namedCommandFindings(
   const makefile = tree.get('Makefile') ?? '';
   const targets = new Set([...makefile.matchAll(/^([a-z-]+):/gm)].map(([, target]) => target));
   const hasScript = (name: string, project: string) => {
-    const isMeant = (each: { readonly name: string; readonly folder: string }) =>
+    const matches = (each: { readonly name: string; readonly folder: string }) =>
       each.name === project || `/${each.folder}`.endsWith(`/${project}`);
-    return (project === '' ? scripts : projects.find(isMeant)?.scripts)?.has(name) === true;
+    return (project === '' ? scripts : projects.find(matches)?.scripts)?.has(name) === true;
   };
   const missing = (line: string) => [
     ...[...line.matchAll(makeTarget)].filter(({ groups }) => !targets.has(groups?.['name'])),

@@ -8,7 +8,7 @@ export type Undo = () => Promise<void>;
 export type FaultContext = {
   readonly processes: StackProcesses;
   /** Makes the workload send many calls at once, so that the fault hits a busy component. */
-  readonly stir: () => void;
+  readonly burst: () => void;
   /** Adds details to the fault's log line. */
   readonly note: (text: string) => void;
 };

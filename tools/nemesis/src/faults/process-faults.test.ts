@@ -79,7 +79,7 @@ describe('a server that is kept down', () => {
     };
     const notes: string[] = [];
     const note = (text: string) => void notes.push(text);
-    const context = { processes, note, stir: () => undefined };
+    const context = { processes, note, burst: () => undefined };
     const undo = await find(servers, 'keep nats down')?.inject(context, seededRandom(1));
     await vi.advanceTimersByTimeAsync(10_000);
     expect(kills).toBe(1);

@@ -3,7 +3,7 @@
  * still. Each replica of an app has its own faults.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { appOfComponent } from '@windlass/tool-stack';
+import { getComponentApp } from '@windlass/tool-stack';
 import type { Fault } from './fault.ts';
 import { freeze, keepDown, kill } from './strikes.ts';
 
@@ -26,7 +26,7 @@ type Target = {
 const seconds = (min: number, max: number): Span => ({ min: min * 1_000, max: max * 1_000 });
 
 /** Longer than a worker's claim on a revision (30 s), so that it writes after losing the claim. */
-const pastTheLease = seconds(32, 40);
+const pastLeaseMs = seconds(32, 40);
 const brief = seconds(2, 8);
 
 const target = {
@@ -43,12 +43,12 @@ const app = { ...target, kill: 2, freeze: 1, isOutage: false };
 function listTargets(own: readonly string[], outageMs: Span): readonly Target[] {
   const server = { ...target, kill: 1, freeze: 1, down: 1, freezeMs: outageMs, isOutage: true };
   // The single pod, `app`, contains a worker.
-  const isWorker = (name: string) => ['worker', 'app'].includes(appOfComponent(name) ?? '');
+  const isWorker = (name: string) => ['worker', 'app'].includes(getComponentApp(name) ?? '');
   const workers = own.filter(isWorker);
   const others = own.filter((name) =>
-    ['watcher', 'reconciler'].includes(appOfComponent(name) ?? ''),
+    ['watcher', 'reconciler'].includes(getComponentApp(name) ?? ''),
   );
-  const lateMs = { min: pastTheLease.min, max: Math.max(pastTheLease.max, outageMs.max) };
+  const lateMs = { min: pastLeaseMs.min, max: Math.max(pastLeaseMs.max, outageMs.max) };
   return [
     { ...app, component: 'api' },
     ...workers.map((component) => ({ ...app, component, kill: 3 })),
@@ -75,7 +75,7 @@ function listTargets(own: readonly string[], outageMs: Span): readonly Target[] 
 const graceMs = seconds(10, 15);
 
 /** Time after a burst of calls, so that the worker has started some of them, but not all. */
-const amidWorkMs = { min: 20, max: 200 };
+const midWorkDelayMs = { min: 20, max: 200 };
 
 /**
  * @param own names of the components that are processes of the stack
@@ -122,8 +122,8 @@ function freezeFault({ component, freeze: weight, freezeMs, isLate, isOutage }: 
     component,
     inject: async (context, random) => {
       if (isLate) {
-        context.stir();
-        await sleep(random.integer(amidWorkMs.min, amidWorkMs.max));
+        context.burst();
+        await sleep(random.integer(midWorkDelayMs.min, midWorkDelayMs.max));
       }
       return freeze(context, [component], freezeMs.max);
     },

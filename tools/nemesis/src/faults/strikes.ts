@@ -15,8 +15,8 @@ export function kill(
   soft: 'SIGTERM' | 'SIGINT' = 'SIGTERM',
 ): Undo {
   const signal = random.chance(hardProbability) ? 'SIGKILL' : soft;
-  const signalled = hit(components, (component) => processes.signal(component, signal));
-  note(`${signal} to ${named(signalled)}`);
+  const signalled = applyToRunning(components, (component) => processes.signal(component, signal));
+  note(`${signal} to ${describeProcesses(signalled)}`);
   return () => {
     for (const { component, killIfAlive } of signalled) {
       if (killIfAlive()) note(`${component} didn't stop in time: SIGKILL`);
@@ -30,11 +30,11 @@ export function freeze(
   components: readonly string[],
   longestMs: number,
 ): Undo {
-  const frozen = hit(components, (component) => processes.freeze(component, longestMs));
-  note(`SIGSTOP to ${named(frozen)}`);
+  const frozen = applyToRunning(components, (component) => processes.freeze(component, longestMs));
+  note(`SIGSTOP to ${describeProcesses(frozen)}`);
   return () => {
     for (const { thaw } of frozen) thaw();
-    note(`SIGCONT to ${named(frozen)}`);
+    note(`SIGCONT to ${describeProcesses(frozen)}`);
     return Promise.resolve();
   };
 }
@@ -43,7 +43,9 @@ export function freeze(
 export function keepDown({ processes, note }: FaultContext, components: readonly string[]): Undo {
   let kills = 0;
   const strike = () => {
-    kills += hit(components, (component) => processes.signal(component, 'SIGKILL')).length;
+    kills += applyToRunning(components, (component) =>
+      processes.signal(component, 'SIGKILL'),
+    ).length;
   };
   strike();
   const timer = setInterval(strike, downPollMs);
@@ -57,7 +59,7 @@ export function keepDown({ processes, note }: FaultContext, components: readonly
 }
 
 /** Leaves out components that aren't running. */
-function hit<Done extends object>(
+function applyToRunning<Done extends object>(
   components: readonly string[],
   strike: (component: string) => Done | null,
 ) {
@@ -67,7 +69,9 @@ function hit<Done extends object>(
   });
 }
 
-function named(found: readonly { readonly component: string; readonly pid: number }[]): string {
+function describeProcesses(
+  found: readonly { readonly component: string; readonly pid: number }[],
+): string {
   const list = found.map(({ component, pid }) => `${component} (pid ${pid})`).join(', ');
   return list === '' ? 'nothing, because nothing is running' : list;
 }

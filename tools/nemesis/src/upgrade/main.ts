@@ -5,18 +5,18 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
-import { clock } from '../nemesis.ts';
+import { formatClock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
-import { together } from '../workloads/together.ts';
+import { combineWorkloads } from '../workloads/together.ts';
 import type { Violation } from '../workloads/workload.ts';
 import { createFleet } from './fleet.ts';
 import { createLoad } from './load.ts';
 import { members } from './plan.ts';
 import { startServers } from './servers.ts';
 import { runUpgrade } from './upgrade.ts';
-import { defaultStart, migrate, versionIn } from './versions.ts';
+import { findDefaultBaseline, migrate, readVersion } from './versions.ts';
 
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 const repository = resolve(import.meta.dirname, '../../../..');
@@ -25,7 +25,7 @@ const repository = resolve(import.meta.dirname, '../../../..');
 process.exit(await main());
 
 async function main(): Promise<number> {
-  const from = process.argv[2] ?? (await defaultStart(repository));
+  const from = process.argv[2] ?? (await findDefaultBaseline(repository));
   if (!(await isCommit(repository, from))) {
     print(`FROM=${from} is not a tag or commit here. In a shallow clone: git fetch --unshallow`);
     return exitCodes.usage;
@@ -38,9 +38,9 @@ async function main(): Promise<number> {
     return [{ rule: 'failed', subject: from, detail, fields: {} }];
   });
   if (violations.length === 0) return exitCodes.ok;
-  const kept = mkdtempSync(join(tmpdir(), 'windlass-upgrade-logs-'));
-  cpSync(logs, kept, { recursive: true });
-  for (const line of violationLines(violations, kept)) print(line);
+  const savedLogs = mkdtempSync(join(tmpdir(), 'windlass-upgrade-logs-'));
+  cpSync(logs, savedLogs, { recursive: true });
+  for (const line of violationLines(violations, savedLogs)) print(line);
   return exitCodes.violations;
 }
 
@@ -52,7 +52,7 @@ async function upgradeFrom(from: string, data: string, logs: string) {
     installCommit(repository, from, oldFolder),
   ]);
   const { databaseUrl } = servers;
-  const versions = { old: versionIn(oldFolder), new: versionIn(repository) };
+  const versions = { old: readVersion(oldFolder), new: readVersion(repository) };
   const added = versions.new.migrations.filter((name) => !versions.old.migrations.includes(name));
   log(`starting ${from}; migrations since then: ${added.join(', ') || 'none'}`);
   await migrate(versions.old, databaseUrl);
@@ -63,13 +63,13 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
   // After an early end, the summary would be incomplete.
   if (violations.length > 0) return violations;
-  const rows = await together(workloads).summary();
-  for (const line of table(rows.map(({ name, value }) => [name, value]))) print(`  ${line}`);
+  const rows = await combineWorkloads(workloads).summary();
+  for (const line of formatTable(rows.map(({ name, value }) => [name, value]))) print(`  ${line}`);
   return [];
 }
 
 function log(line: string): void {
-  print(`${clock(performance.now())} ${line}`);
+  print(`${formatClock(performance.now())} ${line}`);
 }
 
 function print(line: string): void {

@@ -40,7 +40,7 @@ export async function createRecordsWorkload(servers: StreamServers): Promise<Cou
       writing = produce(kinesis, load, stopping.signal, (records) => void (written = records));
       return Promise.resolve();
     },
-    stir: () => undefined,
+    burst: () => undefined,
     stop: async () => {
       stopping.abort();
       await writing;

@@ -17,20 +17,20 @@ export type Servers = StreamServers & {
 
 /** The servers end with this process. */
 export async function startServers(data: string, logs: string): Promise<Servers> {
-  const place = (name: string) => ({
+  const serverOptions = (name: string) => ({
     dataDir: join(data, name),
     logFile: join(logs, `${name}.log`),
     port: 0,
     durable: false,
   });
   const [postgres, nats, { kubeconfigPath }, kinesis, dynamodb] = await Promise.all([
-    startPostgres(place('postgres')),
-    startNats(place('nats')),
-    startKubernetes(place('kubernetes')),
-    startKinesis(place('kinesis')),
-    startDynamodb({ ...place('dynamodb'), inMemory: true }),
+    startPostgres(serverOptions('postgres')),
+    startNats(serverOptions('nats')),
+    startKubernetes(serverOptions('kubernetes')),
+    startKinesis(serverOptions('kinesis')),
+    startDynamodb({ ...serverOptions('dynamodb'), inMemory: true }),
   ]);
-  await startKubeDbStandIn({ ...place('kubedb'), kubeconfigPath, stepMs: 200 });
+  await startKubeDbStandIn({ ...serverOptions('kubedb'), kubeconfigPath, stepMs: 200 });
   return {
     databaseUrl: postgres.url,
     natsUrl: nats.url,

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settle } from '../nemesis.ts';
 import { queryOnce } from '../workloads/query.ts';
-import { together } from '../workloads/together.ts';
+import { combineWorkloads } from '../workloads/together.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
 import type { Fleet } from './fleet.ts';
@@ -30,7 +30,7 @@ SELECT migration_name AS name FROM _prisma_migrations
 /** Ends at the first step that fails. */
 export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]> {
   const { fleet, log, workloads } = upgrade;
-  const workload = together(workloads);
+  const workload = combineWorkloads(workloads);
   await workload.start();
   for (const step of planSteps()) {
     await act(step, upgrade);

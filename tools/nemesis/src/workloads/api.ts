@@ -84,7 +84,7 @@ export function createApi(baseUrls: readonly string[]): Api {
 }
 
 /** A member of a response body. Undefined if it doesn't exist. */
-export function member(body: unknown, name: string): unknown {
+export function getField(body: unknown, name: string): unknown {
   return typeof body === 'object' && body !== null ? Reflect.get(body, name) : undefined;
 }
 
@@ -110,12 +110,12 @@ export async function listAll(
       body: null,
     };
     const response = await api.once(request, signal);
-    const pageItems = member(response.body, 'items');
+    const pageItems = getField(response.body, 'items');
     if (response.status !== 200 || !Array.isArray(pageItems)) {
       throw new Error(`GET ${path} returned ${response.status}`);
     }
     items.push(...(pageItems as readonly unknown[]));
-    const next = member(response.body, 'nextCursor');
+    const next = getField(response.body, 'nextCursor');
     if (typeof next !== 'string') return items;
     cursor = `&cursor=${encodeURIComponent(next)}`;
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { together } from './together.ts';
+import { combineWorkloads } from './together.ts';
 import type { Violation, Workload } from './workload.ts';
 
 const violation = (subject: string): Violation => ({
@@ -13,7 +13,7 @@ const workload = (name: string, check: Workload['check']): Workload => ({
   name,
   faults: [],
   start: () => Promise.resolve(),
-  stir: () => undefined,
+  burst: () => undefined,
   stop: () => Promise.resolve(),
   progress: () => Promise.resolve('1 done'),
   check,
@@ -24,7 +24,7 @@ const workload = (name: string, check: Workload['check']): Workload => ({
 
 describe('workloads together', () => {
   it('report all violations, even if one of them fails to check', async () => {
-    const both = together([
+    const both = combineWorkloads([
       workload('left', () => Promise.reject(new Error('nobody answers'))),
       workload('right', () => Promise.resolve([violation('x')])),
     ]);
@@ -35,7 +35,7 @@ describe('workloads together', () => {
   });
 
   it('are shown in one line and one table', async () => {
-    const both = together(
+    const both = combineWorkloads(
       ['left', 'right'].map((name) => workload(name, () => Promise.resolve([]))),
     );
     expect(await both.progress()).toBe('left: 1 done; right: 1 done');

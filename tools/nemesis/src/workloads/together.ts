@@ -1,15 +1,15 @@
 /** Combines several workloads into one. */
 import type { Violation, Workload } from './workload.ts';
 
-export function together(workloads: readonly Workload[]): Workload {
+export function combineWorkloads(workloads: readonly Workload[]): Workload {
   return {
     name: workloads.map(({ name }) => name).join(' and '),
     faults: workloads.flatMap(({ faults }) => faults),
     start: async () => {
       for (const { start } of workloads) await start();
     },
-    stir: () => {
-      for (const { stir } of workloads) stir();
+    burst: () => {
+      for (const { burst } of workloads) burst();
     },
     stop: async () => {
       await Promise.all(workloads.map(({ stop }) => stop()));

@@ -26,7 +26,7 @@ export type Workload = {
   readonly faults: readonly Fault[];
   readonly start: () => Promise<void>;
   /** Sends as many calls as possible at once, in the background. */
-  readonly stir: () => void;
+  readonly burst: () => void;
   /** Starts nothing new, and waits for calls in progress, within a deadline. */
   readonly stop: () => Promise<void>;
   /** One line: accepted, succeeded, failed, pending. Never rejects. */

@@ -53,7 +53,7 @@ export class Faults {
     const { fleet, random } = this.#deps;
     fleet.time.after(this.#everyMs * 2 * random.next(), () => {
       if (this.#isOver) return;
-      this.#strike(random.pick(this.#kinds));
+      this.#inject(random.pick(this.#kinds));
       this.start();
     });
   }
@@ -73,7 +73,7 @@ export class Faults {
     fleet.stream.listLacks = 0;
   }
 
-  #strike(kind: FaultKind): void {
+  #inject(kind: FaultKind): void {
     const { count, fleet, note, pods, random } = this.#deps;
     const { running } = pods;
     if (running.length === 0) return;

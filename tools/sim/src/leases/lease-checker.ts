@@ -14,7 +14,7 @@ import {
   isShardEnd,
   type Lease,
 } from '@windlass/stream-model';
-import { InvariantBroken } from '../world/world.ts';
+import { InvariantViolation } from '../world/world.ts';
 
 /** KCL workers write metrics every 30 s, so every worker has noticed them by then. */
 const noticeMs = 40_000;
@@ -26,22 +26,22 @@ export class LeaseChecker {
   readonly #startedMs = new WeakMap<FleetWorker, number>();
   /** `lease owner`: an earlier process with this name gave it away, unaware of the later one. */
   readonly #givenUnknowing = new Set<string>();
-  #broken: InvariantBroken | null = null;
+  #broken: InvariantViolation | null = null;
 
   constructor(fleet: FleetModel) {
     this.#fleet = fleet;
     fleet.tables.changed = (change) => this.#changed(change);
-    fleet.output.stored = (record, place) => this.#stored(record, place);
+    fleet.output.stored = (record, position) => this.#stored(record, position);
   }
 
-  /** @throws InvariantBroken for the first breach */
+  /** @throws InvariantViolation for the first breach */
   check(): void {
     if (this.#broken !== null) throw this.#broken;
   }
 
   /** Reports an error that the code under test can't handle. */
   failed(error: unknown): void {
-    this.#broken ??= new InvariantBroken('no error in the code under test', String(error));
+    this.#broken ??= new InvariantViolation('no error in the code under test', String(error));
   }
 
   started(worker: FleetWorker): void {
@@ -90,7 +90,7 @@ export class LeaseChecker {
    * Called if there are no faults and the worker isn't stopping. It must then complete each
    * handover, even a slow one.
    */
-  lostInPeace(worker: FleetWorker, shardId: string, reason: string): void {
+  lostWithoutFaults(worker: FleetWorker, shardId: string, reason: string): void {
     const isGivenUp = reason === 'its handover took too long';
     this.#mustHold(
       !isGivenUp,
@@ -103,7 +103,8 @@ export class LeaseChecker {
     if (after === null || before === null) return;
     const { leaseKey } = after;
     const owner = currentOwner(before);
-    if (owner !== null && owner !== currentOwner(after)) this.#parted(leaseKey, owner, writer);
+    if (owner !== null && owner !== currentOwner(after))
+      this.#ownerChanged(leaseKey, owner, writer);
     const counters = `${before.counter} to ${after.counter}`;
     // KCL's leader asks the owner for a handover without changing the counter.
     const isRequested = before.checkpointOwner === null && after.checkpointOwner === before.owner;
@@ -120,7 +121,7 @@ export class LeaseChecker {
    * of workers. If that row was deleted and the later process is cut off, only the fencing of the
    * output keeps the later process and the next owner apart.
    */
-  #parted(leaseKey: string, owner: string, writer: string): void {
+  #ownerChanged(leaseKey: string, owner: string, writer: string): void {
     const later = this.#fleet.workers.get(owner)?.number;
     const isByFormer = writer.startsWith(`${owner} `) && writer !== `${owner} ${later}`;
     const hasRow = Number(this.#fleet.tables.workers.get(owner)?.instanceId) === later;
@@ -164,10 +165,10 @@ export class LeaseChecker {
   }
 
   /** Each record is stored once, after the one before it (1, 3) and those of the parents (4). */
-  #stored(record: ConsumedRecord, place: number): void {
+  #stored(record: ConsumedRecord, position: number): void {
     const { sequenceNumber, shardId } = record;
     const { stream } = this.#fleet;
-    const expected = stream.recordsOf(shardId)[place]?.sequenceNumber;
+    const expected = stream.recordsOf(shardId)[position]?.sequenceNumber;
     this.#mustHold(expected === sequenceNumber, '3 once and in order', () => {
       return `${shardId} got ${sequenceNumber} instead of ${expected ?? 'nothing'}`;
     });
@@ -188,7 +189,7 @@ export class LeaseChecker {
 
   #mustHold(holds: boolean, invariant: string, message: () => string): void {
     if (holds || this.#broken !== null) return;
-    this.#broken = new InvariantBroken(invariant, message());
+    this.#broken = new InvariantViolation(invariant, message());
   }
 }
 

@@ -6,7 +6,7 @@
 import type { Random } from '@windlass/base';
 import type { ConsumerEvent, ConsumerSettings, ShardProcessor } from '@windlass/kinesis-consumer';
 import { FleetModel, type FleetWorker, type KclVersion } from '@windlass/kinesis-consumer/testing';
-import type { Bugs, Figures, Scenario, ScenarioOptions } from '../scenario.ts';
+import type { Bugs, Scenario, ScenarioOptions, Stats } from '../scenario.ts';
 import type { World } from '../world/world.ts';
 import { Faults } from './faults.ts';
 import { KclVisitors } from './kcl-visitors.ts';
@@ -78,7 +78,7 @@ class LeaseRun {
       failed: (worker, error) => this.#failed(worker, error),
     });
     this.#fleet.stream.idleMs = shape.pick([200, 500, 1_000]);
-    bend(this.#fleet, bugs);
+    injectBugs(this.#fleet, bugs);
     this.#checker = new LeaseChecker(this.#fleet);
     const note = this.#note.bind(this);
     const count = (what: string) => this.#count(what);
@@ -122,7 +122,7 @@ class LeaseRun {
     return isRequested || this.#isCalm || random.chance(0.6) ? '3.x' : '2.x';
   }
 
-  async run(): Promise<Figures> {
+  async run(): Promise<Stats> {
     const { output, time } = this.#fleet;
     this.#kcl.start();
     this.#pods.run();
@@ -171,7 +171,7 @@ class LeaseRun {
         return this.#count('handovers');
       case 'lease-lost':
         if (this.#isCalm && this.#pods.running.includes(worker)) {
-          this.#checker.lostInPeace(worker, event.shardId, event.reason);
+          this.#checker.lostWithoutFaults(worker, event.shardId, event.reason);
         }
         this.#note(worker.name, 'loses', event.shardId, event.reason);
         return this.#count('losses');
@@ -218,7 +218,7 @@ function drawSettings(shape: Random) {
 }
 
 /** Test-only. */
-function bend({ output, tables }: FleetModel, bugs: Bugs): void {
+function injectBugs({ output, tables }: FleetModel, bugs: Bugs): void {
   output.isUnfenced = bugs.publishUnfenced === true;
   tables.bugs.takeUnseen = bugs.takeUnseen === true;
   tables.bugs.endBeforeChildren = bugs.endBeforeChildren === true;

@@ -30,7 +30,7 @@ export type SettlementDeps = {
   readonly step: () => Promise<void>;
 };
 
-/** @returns how long it took, in virtual milliseconds. @throws InvariantBroken */
+/** @returns how long it took, in virtual milliseconds. @throws InvariantViolation */
 export async function mustSettle(deps: SettlementDeps): Promise<number> {
   const { fleet, step } = deps;
   const startedMs = fleet.time.nowMs;

@@ -31,7 +31,7 @@ export type ClientDeps = {
   readonly connections: Connections;
   readonly history: History;
   /** Places where nodes may run. The name of the service leads to one of them. */
-  readonly places: () => readonly number[];
+  readonly ordinals: () => readonly number[];
 };
 
 export class ClientTransport implements Transport {
@@ -119,7 +119,7 @@ export class ClientTransport implements Transport {
 
   /** The name of the service leads to any node. */
   #resolve(address: string): number {
-    return parseOrdinal(address) || this.#random.pick(this.#deps.places());
+    return parseOrdinal(address) || this.#random.pick(this.#deps.ordinals());
   }
 
   #close(id: number, isLost = false): void {

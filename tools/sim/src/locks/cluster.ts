@@ -19,7 +19,7 @@ export class LockCluster {
   readonly nodes: SimulatedNode[] = [];
   /** Includes old IDs, because entries may have been committed with their disks. */
   readonly #disks = new Map<NodeId, Disk<Image>>();
-  readonly #programs = new Map<NodeId, number>();
+  readonly #versions = new Map<NodeId, number>();
   #settled: Configuration = { voters: [], outgoing: [], learners: [], members: [] };
   #settledAt = 0;
   #ids = firstNewId - 1;
@@ -45,25 +45,25 @@ export class LockCluster {
     return this.#ids;
   }
 
-  readonly at = (place: number): SimulatedNode | undefined => this.nodes[place - 1];
+  readonly at = (ordinal: number): SimulatedNode | undefined => this.nodes[ordinal - 1];
 
   withId(id: NodeId): SimulatedNode | undefined {
     return this.nodes.find((node) => node.id === id);
   }
 
   /** Registers a new ID with its disk and program. */
-  enrol(id: NodeId, disk: Disk<Image>, program: number): void {
+  register(id: NodeId, disk: Disk<Image>, versionMax: number): void {
     this.#disks.set(id, disk);
-    this.#programs.set(id, program);
+    this.#versions.set(id, versionMax);
   }
 
   /** 0 for an unknown ID. */
   getVersionMax(id: NodeId): number {
-    return this.#programs.get(id) ?? 0;
+    return this.#versions.get(id) ?? 0;
   }
 
-  upgraded(id: NodeId, program: number): void {
-    this.#programs.set(id, program);
+  upgraded(id: NodeId, versionMax: number): void {
+    this.#versions.set(id, versionMax);
   }
 
   applied(replica: LockReplica): void {

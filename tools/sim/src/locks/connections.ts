@@ -35,12 +35,12 @@ type Call = {
 
 export class Connections {
   readonly #world: World;
-  readonly #findNode: (place: number) => SimulatedNode | undefined;
+  readonly #findNode: (ordinal: number) => SimulatedNode | undefined;
   readonly #streams = new Map<number, Stream>();
   readonly #calls = new Map<number, Call>();
   #ids = 0;
 
-  constructor(world: World, findNode: (place: number) => SimulatedNode | undefined) {
+  constructor(world: World, findNode: (ordinal: number) => SimulatedNode | undefined) {
     this.#world = world;
     this.#findNode = findNode;
   }
@@ -52,7 +52,7 @@ export class Connections {
     this.#streams.set(id, { id, node, listener });
     const arrive = () => {
       if (this.#streams.has(id) || this.#node(node).isServing) this.#node(node).connect(id);
-      if (!this.#node(node).isServing) this.#refused(id);
+      if (!this.#node(node).isServing) this.#breakRefused(id);
     };
     this.#toNode(id, listener.endpoint, node, arrive);
     return id;
@@ -200,7 +200,7 @@ export class Connections {
     if (stream !== undefined) this.#breakLater(stream);
   }
 
-  #refused(id: number): void {
+  #breakRefused(id: number): void {
     const stream = this.#streams.get(id);
     if (stream !== undefined) this.#breakLater(stream);
   }

@@ -14,8 +14,8 @@ const joinRoundMs = 200;
 /** Timeout of a request to join. It is answered when a quorum has the new learner in its log. */
 const joinDeadlineMs = 5_000;
 
-export function toAddress(place: number): string {
-  return `node-${place}:9090`;
+export function toAddress(ordinal: number): string {
+  return `node-${ordinal}:9090`;
 }
 
 /** 0 if it isn't an address. */
@@ -62,12 +62,12 @@ export class Joining {
 
   #probe(other: SimulatedNode): void {
     const { network } = this.#world;
-    const { place } = this.#node;
-    network.send(place, other.place, () => {
+    const { ordinal } = this.#node;
+    network.send(ordinal, other.ordinal, () => {
       other.host.run(() => {
         const response = other.probe(this.#id);
         if (response === null) return;
-        network.send(other.place, place, () => {
+        network.send(other.ordinal, ordinal, () => {
           this.#node.host.run(() => this.#heard(response));
         });
       });
@@ -85,9 +85,9 @@ export class Joining {
     const { nowMs } = this.#world.scheduler;
     if (target === 0 || nowMs < this.#pendingUntilMs) return;
     this.#pendingUntilMs = nowMs + joinDeadlineMs;
-    const { name, place: own, program } = this.#node;
+    const { name, ordinal: own, versionMax } = this.#node;
     const member = { id: this.#id, name, address: toAddress(own) };
-    this.#connections.join(own, target, member, program, (response) => {
+    this.#connections.join(own, target, member, versionMax, (response) => {
       this.#node.host.run(() => this.#onResponse(response));
     });
   }

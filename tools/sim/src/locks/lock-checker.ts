@@ -68,7 +68,7 @@ export class LockChecker {
   }
 
   /** Called after each turn of a node, before clients get its answers. */
-  turned(node: SimulatedNode, replica: LockReplica, output: ReplicaOutput): void {
+  afterTurn(node: SimulatedNode, replica: LockReplica, output: ReplicaOutput): void {
     this.#checkLeader(node, replica);
     for (const { events, index } of output.events) {
       const known = this.#events.get(index);
@@ -96,7 +96,7 @@ export class LockChecker {
   }
 
   /** Compares the machines of all nodes that have applied the same index. */
-  survey(nodes: readonly SimulatedNode[], keys: readonly string[]): void {
+  compareReplicas(nodes: readonly SimulatedNode[], keys: readonly string[]): void {
     for (const node of nodes) {
       const { machine } = node.replica ?? {};
       // Only entries change a machine, so it is still the same.
@@ -214,7 +214,7 @@ export class LockChecker {
     const before = seen.waiters;
     const stayed = before.filter((waiter) => now.includes(waiter));
     mustHold(
-      stayed.every((waiter, place) => now[place] === waiter),
+      stayed.every((waiter, position) => now[position] === waiter),
       '8: queue order is log order',
       () => `node ${node.id}, ${key}: ${before.join(' ')} became ${now.join(' ')}`,
     );

@@ -126,7 +126,7 @@ export class LockClient {
   #newProcess(): Process {
     const transport = new ClientTransport(this, this.#deps, this.#random);
     const options = {
-      addresses: [serviceAddress, ...this.#deps.places().map(toAddress)],
+      addresses: [serviceAddress, ...this.#deps.ordinals().map(toAddress)],
       clientName: this.name,
       ttlMs: this.#random.pick([1_000, 2_000, 4_000]),
       retryAcquires: this.#random.chance(0.7),

@@ -22,7 +22,7 @@ import type { Connections } from './connections.ts';
 import { Joining } from './joining.ts';
 import type { LockChecker } from './lock-checker.ts';
 import type { ProbeResponse, SimulatedNode } from './node.ts';
-import { emptyMachine, type Image, readImage, restored } from './programs.ts';
+import { emptyMachine, type Image, readImage, restoreMachine } from './programs.ts';
 import { probeVersions } from './version-probes.ts';
 
 const tickMs = 10;
@@ -41,12 +41,12 @@ const versionsIntervalMs = 300;
 
 export type LockNodeDeps = {
   /** Number of the place, from 1. The address is derived from it. */
-  readonly place: number;
+  readonly ordinal: number;
   /** Name of the member that this node is or replaces. */
   readonly name: string;
   readonly id: NodeId;
   /** Newest version of the lock machine that it supports. */
-  readonly program: number;
+  readonly versionMax: number;
   readonly world: World;
   readonly checker: LockChecker;
   readonly connections: Connections;
@@ -63,12 +63,12 @@ export type LockNodeDeps = {
 };
 
 export class LockNode implements SimulatedNode {
-  readonly place: number;
+  readonly ordinal: number;
   readonly name: string;
   readonly host: Host;
   readonly #deps: LockNodeDeps;
   #id: NodeId;
-  #program: number;
+  #versionMax: number;
   #disk: Disk<Image>;
   /** Its disk shows that it belongs to the cluster. */
   #isMember: boolean;
@@ -82,17 +82,17 @@ export class LockNode implements SimulatedNode {
   #received = new Map<number, Image>();
 
   constructor(deps: LockNodeDeps) {
-    const { bugs, configuration, id, name, place, program, world } = deps;
-    this.place = place;
+    const { bugs, configuration, id, name, ordinal, versionMax, world } = deps;
+    this.ordinal = ordinal;
     this.name = name;
     this.#id = id;
-    this.#program = program;
+    this.#versionMax = versionMax;
     this.#deps = deps;
-    this.host = new Host(world.scheduler, world.random.child(`host-${place}`), driftMax);
+    this.host = new Host(world.scheduler, world.random.child(`host-${ordinal}`), driftMax);
     this.#disk = this.#newDisk();
     this.#isMember = configuration !== null;
     if (configuration === null) return;
-    const machine = emptyMachine(program, bugs);
+    const machine = emptyMachine(versionMax, bugs);
     machine.apply({ index: 1, term: 1 }, []);
     const description = { index: 1, term: 1, configuration };
     const image = readImage(machine.snapshot());
@@ -107,8 +107,8 @@ export class LockNode implements SimulatedNode {
     return this.#disk;
   }
 
-  get program(): number {
-    return this.#program;
+  get versionMax(): number {
+    return this.#versionMax;
   }
 
   get isMember(): boolean {
@@ -149,15 +149,15 @@ export class LockNode implements SimulatedNode {
     this.host.crash();
     this.disk.crash();
     this.#replica = null;
-    this.#deps.connections.nodeCrashed(this.place);
+    this.#deps.connections.nodeCrashed(this.ordinal);
   }
 
   /** Stops the node, and changes its program. */
-  upgrade(program: number): void {
+  upgrade(versionMax: number): void {
     this.crash();
-    this.#program = program;
-    this.#deps.cluster.upgraded(this.id, program);
-    this.#deps.world.trace.add('node', this.id, 'gets program', program);
+    this.#versionMax = versionMax;
+    this.#deps.cluster.upgraded(this.id, versionMax);
+    this.#deps.world.trace.add('node', this.id, 'gets program', versionMax);
   }
 
   /** Stops the node, and deletes its disk. The node gets a new ID. */
@@ -200,7 +200,7 @@ export class LockNode implements SimulatedNode {
       const { configuration } = replica;
       const { members } = configuration;
       if (members.some(({ id }) => id === member.id)) {
-        this.#deps.connections.respond(this.place, call, { kind: 'members', configuration });
+        this.#deps.connections.respond(this.ordinal, call, { kind: 'members', configuration });
       } else if (members.some(({ name }) => name === member.name)) {
         replica.call(call, { kind: 'add-member', member, machineVersionMax });
       }
@@ -233,7 +233,7 @@ export class LockNode implements SimulatedNode {
     });
   }
 
-  hear(id: NodeId, work: (replica: LockReplica) => void): void {
+  receive(id: NodeId, work: (replica: LockReplica) => void): void {
     this.#act((replica) => {
       if (this.id === id) work(replica);
     });
@@ -251,7 +251,7 @@ export class LockNode implements SimulatedNode {
       host: this.host,
       onFailedWrite: () => this.crash(),
     });
-    this.#deps.cluster.enrol(this.id, disk, this.program);
+    this.#deps.cluster.register(this.id, disk, this.versionMax);
     return disk;
   }
 
@@ -262,9 +262,9 @@ export class LockNode implements SimulatedNode {
     const { snapshot } = this.disk;
     const machine =
       snapshot === null
-        ? emptyMachine(this.program, bugs)
-        : restored(snapshot.image, this.program, bugs);
-    const settings = drawSettings(this.id, this.program, random);
+        ? emptyMachine(this.versionMax, bugs)
+        : restoreMachine(snapshot.image, this.versionMax, bugs);
+    const settings = drawSettings(this.id, this.versionMax, random);
     this.#replica = new LockReplica(settings, start, machine, this.host.clockMs, bugs);
     this.#snapshotAt = start.applied;
     this.#isTurnDue = false;
@@ -278,8 +278,8 @@ export class LockNode implements SimulatedNode {
   #learnVersions(): void {
     this.host.after(versionsIntervalMs, () => {
       this.#learnVersions();
-      probeVersions(this.#deps, this, (id, program) => {
-        this.#act((replica) => replica.peerVersion(id, program));
+      probeVersions(this.#deps, this, (id, versionMax) => {
+        this.#act((replica) => replica.peerVersion(id, versionMax));
       });
     });
   }
@@ -316,8 +316,8 @@ export class LockNode implements SimulatedNode {
       if (this.#replica !== replica) return;
     }
     this.#deps.cluster.applied(replica);
-    this.#deps.checker.turned(this, replica, output);
-    this.#handOut(output);
+    this.#deps.checker.afterTurn(this, replica, output);
+    this.#deliver(output);
     this.#maySnapshot(replica);
     if (output.nextTurnMs !== null) this.host.after(output.nextTurnMs, () => this.#act(() => {}));
   }
@@ -329,11 +329,11 @@ export class LockNode implements SimulatedNode {
     return image;
   }
 
-  #handOut({ answers, ends, frames, notices }: ReplicaOutput): void {
+  #deliver({ answers, ends, frames, notices }: ReplicaOutput): void {
     const { connections, world } = this.#deps;
-    for (const { frame, stream } of frames) connections.toClient(this.place, stream, frame);
-    for (const end of ends) connections.endedByNode(this.place, end);
-    for (const { answer, call } of answers) connections.respond(this.place, call, answer);
+    for (const { frame, stream } of frames) connections.toClient(this.ordinal, stream, frame);
+    for (const end of ends) connections.endedByNode(this.ordinal, end);
+    for (const { answer, call } of answers) connections.respond(this.ordinal, call, answer);
     for (const notice of notices) {
       if (notice.kind !== 'paused') world.trace.add('node', this.id, JSON.stringify(notice));
     }
@@ -363,8 +363,8 @@ export class LockNode implements SimulatedNode {
       this.#sendSnapshot(target, message);
       return;
     }
-    world.network.send(this.place, target.place, () => {
-      target.hear(message.to, (replica) => replica.receive(message));
+    world.network.send(this.ordinal, target.ordinal, () => {
+      target.receive(message.to, (replica) => replica.receive(message));
     });
   }
 
@@ -383,24 +383,24 @@ export class LockNode implements SimulatedNode {
     if (snapshot?.description.index !== index) return world.scheduler.after(1, () => report(false));
     const arrive = () => {
       if (isDone) return;
-      target.hear(message.to, (replica) => {
+      target.receive(message.to, (replica) => {
         // The previous snapshot isn't written yet. The sender tries again.
         if (replica.awaitsSnapshot) return;
-        const machine = restored(snapshot.image, target.program, bugs);
+        const machine = restoreMachine(snapshot.image, target.versionMax, bugs);
         if (replica.receivedSnapshot({ message, machine })) {
           target.keepImage(index, snapshot.image);
         }
         report(true);
       });
     };
-    world.network.send(this.place, target.place, arrive, 20);
+    world.network.send(this.ordinal, target.ordinal, arrive, 20);
     world.scheduler.after(snapshotDeadlineMs, () => report(false));
   }
 }
 
 function drawSettings(
   id: NodeId,
-  program: number,
+  versionMax: number,
   random: Random,
 ): ConstructorParameters<typeof LockReplica>[0] {
   return {
@@ -424,7 +424,7 @@ function drawSettings(
     turnUnitsMax: random.child('turn').integer(1, 8),
     expiryPace: { unitsMax: 3, unitsPerMs: 1 },
     slowDiskMs: 200,
-    machineVersionMax: program,
+    machineVersionMax: versionMax,
     newSessionId: () => random.integer(1, Number.MAX_SAFE_INTEGER - 1),
   };
 }

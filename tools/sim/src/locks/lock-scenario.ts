@@ -7,7 +7,7 @@
 import { checkLockHistory, explainLockHistory } from '@windlass/linearizability';
 import { loseRegion } from '../regions/lose-region.ts';
 import type { RegionLayout } from '../regions/region-layout.ts';
-import type { Figures, Scenario, ScenarioOptions } from '../scenario.ts';
+import type { Scenario, ScenarioOptions, Stats } from '../scenario.ts';
 import { Nemesis } from '../world/nemesis.ts';
 import { mustHold, type World } from '../world/world.ts';
 import { mustKeepLeader } from './busy-machines.ts';
@@ -86,25 +86,25 @@ export class LockRun {
       random,
       kinds: this.#kinds,
       endpoint: operatorEndpoint,
-      newNode: (program, name) =>
-        this.#addNode({ bugs, program, name, id: this.#cluster.newId(), configuration: null }),
+      newNode: (versionMax, name) =>
+        this.#addNode({ bugs, versionMax, name, id: this.#cluster.newId(), configuration: null }),
     });
     const count = this.#random.pick([3, 3, 5]);
     const voters = [1, 2, 3, 4, 5, 6].slice(0, layout?.count ?? count);
     const members = voters.map((id) => ({ id, name: this.#nameAt(id), address: toAddress(id) }));
     const configuration = { voters, outgoing: [], learners: [], members };
     for (const { id, name } of members) {
-      this.#addNode({ bugs, program: oldProgram, name, id, configuration });
+      this.#addNode({ bugs, versionMax: oldProgram, name, id, configuration });
     }
     this.#clients = Array.from(
       { length: this.#random.integer(2, 6) },
-      (_, place) =>
+      (_, ordinal) =>
         new LockClient({
-          endpoint: firstClient + place,
+          endpoint: firstClient + ordinal,
           world,
           connections: this.#connections,
           history: this.#history,
-          places: () => this.#cluster.present.map(({ place }) => place),
+          ordinals: () => this.#cluster.present.map(({ ordinal }) => ordinal),
         }),
     );
     const plainCount = isSteady === true ? 0 : world.random.child('plain clients').integer(0, 2);
@@ -115,21 +115,21 @@ export class LockRun {
           world,
           connections,
           history: this.#history,
-          places: () => this.#cluster.present.map(({ place }) => place),
+          ordinals: () => this.#cluster.present.map(({ ordinal }) => ordinal),
         }),
       );
     }
   }
 
-  async run(): Promise<Figures> {
+  async run(): Promise<Stats> {
     const { scheduler, trace } = this.#world;
     const nemesis = new Nemesis(this.#world, {
       nodes: this.#cluster.nodes,
       clients: this.#clients.map(({ endpoint }) => endpoint),
-      special: () => this.#special(),
+      special: () => this.#injectScenarioFault(),
     });
     for (const client of this.#clients) client.start();
-    this.#survey();
+    this.#compareReplicas();
     nemesis.begin();
     this.#operations.begin();
     await scheduler.passUntil(this.#ticks);
@@ -149,24 +149,24 @@ export class LockRun {
       expiries,
       leaderships,
       switches: this.#checker.version - oldProgram,
-      ...this.#operations.figures,
+      ...this.#operations.stats,
       ...nemesis.counts,
     };
   }
 
-  #nameAt(place: number): string {
-    return this.#layout?.nameAt(place) ?? toAddress(place);
+  #nameAt(ordinal: number): string {
+    return this.#layout?.nameAt(ordinal) ?? toAddress(ordinal);
   }
 
   /** Adds a node at a new place. By default, it is named after the place. */
   #addNode(
-    deps: Pick<LockNodeDeps, 'bugs' | 'configuration' | 'id' | 'name' | 'program'>,
+    deps: Pick<LockNodeDeps, 'bugs' | 'configuration' | 'id' | 'name' | 'versionMax'>,
   ): LockNode {
-    const place = this.#cluster.nodes.length + 1;
+    const ordinal = this.#cluster.nodes.length + 1;
     const node = new LockNode({
       ...deps,
-      place,
-      name: deps.name || this.#nameAt(place),
+      ordinal,
+      name: deps.name || this.#nameAt(ordinal),
       world: this.#world,
       cluster: this.#cluster,
       checker: this.#checker,
@@ -184,8 +184,8 @@ export class LockRun {
     const { scheduler } = this.#world;
     const before = this.#clients.map(({ completed }) => completed);
     await scheduler.passUntil(scheduler.nowMs + progressMs);
-    this.#clients.forEach(({ completed, name }, place) => {
-      const done = completed - (before[place] ?? 0);
+    this.#clients.forEach(({ completed, name }, ordinal) => {
+      const done = completed - (before[ordinal] ?? 0);
       mustHold(done > 3, 'progress', () => `${name}: ${done} operations in ${progressMs} ms`);
     });
   }
@@ -226,19 +226,19 @@ export class LockRun {
     return check.operations;
   }
 
-  #survey(): void {
+  #compareReplicas(): void {
     this.#world.scheduler.after(surveyEveryMs, () => {
-      this.#checker.survey(this.#cluster.nodes, keys);
-      this.#survey();
+      this.#checker.compareReplicas(this.#cluster.nodes, keys);
+      this.#compareReplicas();
     });
   }
 
   /** Faults only for this scenario: clients that pause or crash, handovers, forced releases. */
-  #special(): void {
+  #injectScenarioFault(): void {
     const random = this.#random;
     if (this.#layout !== null && random.chance(0.5)) {
       const nodes = this.#cluster.nodes.map((node) => {
-        return { name: node.name, endpoint: node.place, node };
+        return { name: node.name, endpoint: node.ordinal, node };
       });
       loseRegion(this.#world, random, this.#layout.drawRegion(random), nodes);
       return;
@@ -276,7 +276,7 @@ export class LockRun {
     if (node === undefined) return;
     // Clients without a stream can't be notified, so some clients lose theirs.
     for (const client of this.#clients) if (this.#random.chance(0.5)) client.loseStream();
-    this.#connections.call(operatorEndpoint, node.place, request, (response) => {
+    this.#connections.call(operatorEndpoint, node.ordinal, request, (response) => {
       if (response.kind !== 'force-released') return;
       isAnswered = true;
       this.#history.returned(record, { kind: 'done' });

@@ -6,7 +6,7 @@
 import { type Random, unreachable } from '@windlass/base';
 import type { CallRequest } from '@windlass/lock-replica';
 import type { Member } from '@windlass/raft';
-import { newMajoritysSide } from '../raft/rival-majorities.ts';
+import { findNewMajoritySide } from '../raft/rival-majorities.ts';
 import type { World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
@@ -17,7 +17,7 @@ import type { SimulatedNode } from './node.ts';
 const votersMin = 3;
 /** Maximum of voters, so that large clusters don't dominate the runs. */
 const votersMax = 5;
-const placesMax = 8;
+const ordinalsMax = 8;
 const againMs = 100;
 /** A removed node still runs for up to this time, like a pod that isn't deleted yet. */
 const retiresAfterMsMax = 2_000;
@@ -88,7 +88,7 @@ export class MembershipOperator {
     this.#onlyReplaces = deps.random.child('only-replaces').chance(0.4);
   }
 
-  get figures(): { readonly added: number; readonly removed: number; readonly replaced: number } {
+  get stats(): { readonly added: number; readonly removed: number; readonly replaced: number } {
     return { added: this.#added, removed: this.#removed, replaced: this.#replaced };
   }
 
@@ -113,7 +113,7 @@ export class MembershipOperator {
     const staying = this.#cluster.present.filter((each) => !this.isLeaving(each));
     const node = this.#random.pick(staying);
     const dice = this.#onlyReplaces ? 1 : this.#random.next();
-    const hasRoom = this.#cluster.nodes.length < placesMax;
+    const hasRoom = this.#cluster.nodes.length < ordinalsMax;
     if (dice < 0.3 && voters.length > votersMin) this.#begin({ kind: 'remove', node });
     else if (dice < 0.6 && voters.length < votersMax && hasRoom) {
       this.#begin({ kind: 'add', node: this.#newNode('') });
@@ -138,7 +138,7 @@ export class MembershipOperator {
       return before.includes(each) !== after.includes(each);
     });
     if (moved.length < 2 || this.#random.chance(0.2)) return;
-    const side = newMajoritysSide(before, after, id, this.#random);
+    const side = findNewMajoritySide(before, after, id, this.#random);
     if (side !== null)
       this.#partition(this.#cluster.nodes.filter((each) => side.includes(each.id)));
   }
@@ -146,12 +146,12 @@ export class MembershipOperator {
   #begin(task: Task): void {
     this.#task = task;
     if (task.kind !== 'add') this.#leaving.add(task.kind === 'remove' ? task.node : task.leaving);
-    this.#world.trace.add('operator', task.kind, toAddress(task.node.place));
+    this.#world.trace.add('operator', task.kind, toAddress(task.node.ordinal));
     if (this.#random.chance(0.3)) {
       const delayMs = this.#random.integer(0, cutAfterMsMax);
       this.#world.scheduler.after(delayMs, () => this.#cutOff(task.node));
     }
-    this.#pursue(task);
+    this.#runTask(task);
   }
 
   /** Cuts off the leader with one other node. The rest may replace the entries that it appends. */
@@ -175,16 +175,16 @@ export class MembershipOperator {
     return this.#cluster.nodes.find(({ replica }) => replica?.isServing === true);
   }
 
-  #pursue(task: Task): void {
+  #runTask(task: Task): void {
     if (this.#isDone(task)) {
       this.#finish(task);
       return;
     }
-    this.#world.scheduler.after(againMs, () => this.#pursue(task));
+    this.#world.scheduler.after(againMs, () => this.#runTask(task));
     const request = this.#requestFor(task);
     const leader = this.#leader;
     if (request === null || leader === undefined) return;
-    this.#connections.call(this.#endpoint, leader.place, request, ({ kind }) => {
+    this.#connections.call(this.#endpoint, leader.ordinal, request, ({ kind }) => {
       if (kind === 'program-too-old' && !task.node.isMember) this.#tooOld(task.node);
     });
   }
@@ -208,11 +208,11 @@ export class MembershipOperator {
         if (member === undefined || !this.#mayRemove()) return null;
         return { kind: 'remove-member', id: member.id };
       case 'add': {
-        const { id, name, place, program } = node;
+        const { id, name, ordinal, versionMax } = node;
         const isEmpty = node.host.isUp && !node.isMember;
         if (member !== undefined || !isEmpty) return null;
-        const added = { id, name, address: toAddress(place) };
-        return { kind: 'add-member', member: added, machineVersionMax: program };
+        const added = { id, name, address: toAddress(ordinal) };
+        return { kind: 'add-member', member: added, machineVersionMax: versionMax };
       }
       case 'replace':
         return null;
@@ -223,7 +223,7 @@ export class MembershipOperator {
 
   #finish(task: Task): void {
     this.#task = null;
-    this.#world.trace.add('operator completed', task.kind, toAddress(task.node.place));
+    this.#world.trace.add('operator completed', task.kind, toAddress(task.node.ordinal));
     if (task.kind === 'add') {
       this.#added += 1;
       return;
@@ -240,6 +240,6 @@ export class MembershipOperator {
   }
 }
 
-function getOrdinal({ place }: SimulatedNode): number {
-  return place;
+function getOrdinal({ ordinal }: SimulatedNode): number {
+  return ordinal;
 }

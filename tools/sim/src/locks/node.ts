@@ -11,14 +11,14 @@ export type ProbeResponse = { readonly listsCaller: boolean; readonly leaderAddr
 
 export type SimulatedNode = {
   /** Number of the place, from 1. The address is derived from it. */
-  readonly place: number;
+  readonly ordinal: number;
   readonly name: string;
   readonly host: Host;
   /** Changes when the disk is lost. */
   readonly id: NodeId;
   readonly disk: Disk<Image>;
   /** Newest version of the lock machine that it supports. */
-  readonly program: number;
+  readonly versionMax: number;
   /** Its disk shows that it belongs to the cluster. */
   readonly isMember: boolean;
   /** True if the node has the cluster's state, either from the start or from a leader. */
@@ -32,7 +32,7 @@ export type SimulatedNode = {
 
   readonly start: () => void;
   readonly crash: () => void;
-  readonly upgrade: (program: number) => void;
+  readonly upgrade: (versionMax: number) => void;
   readonly wipe: () => void;
   readonly retire: () => void;
   readonly handOver: () => void;
@@ -41,7 +41,7 @@ export type SimulatedNode = {
   readonly join: (call: number, member: Member, machineVersionMax: number) => void;
 
   /** A message for the node with this ID. Ignored if the node has another ID now. */
-  readonly hear: (id: NodeId, work: (replica: LockReplica) => void) => void;
+  readonly receive: (id: NodeId, work: (replica: LockReplica) => void) => void;
   /** Keeps the image of a leader's snapshot until the node asks for it. */
   readonly keepImage: (index: number, image: Image) => void;
 

@@ -53,7 +53,7 @@ export class Operations {
   #upgrades = 0;
   #tooOld = 0;
   /** The program of new nodes. */
-  #program = oldProgram;
+  #versionMax = oldProgram;
 
   constructor(deps: {
     readonly world: World;
@@ -62,7 +62,7 @@ export class Operations {
     /** The operator's endpoint. */
     readonly endpoint: number;
     /** Starts an empty node at a new place. With the name '', it is named after its place. */
-    readonly newNode: (program: number, name: string) => SimulatedNode;
+    readonly newNode: (versionMax: number, name: string) => SimulatedNode;
     readonly random: Random;
     readonly kinds: OperationKinds;
   }) {
@@ -72,7 +72,7 @@ export class Operations {
     this.#operator = new MembershipOperator({
       ...rest,
       random: deps.random.child('operator'),
-      newNode: (name) => newNode(this.#program, name),
+      newNode: (name) => newNode(this.#versionMax, name),
       tooOld: (node) => this.tooOld(node),
       mayRemove: () => this.#isReplaced(),
       isWhole: (node) => this.#isReplaced() || !this.#wiped.includes(node),
@@ -85,8 +85,8 @@ export class Operations {
     this.#createsOld = deps.random.child('creates-old').chance(0.5);
   }
 
-  get figures(): Readonly<Record<string, number>> {
-    const { added, removed, replaced } = this.#operator.figures;
+  get stats(): Readonly<Record<string, number>> {
+    const { added, removed, replaced } = this.#operator.stats;
     return {
       'members added': added,
       'members removed': removed,
@@ -104,9 +104,9 @@ export class Operations {
 
   /** The node can't join, and ends. It is then started with the newer program. */
   tooOld(node: SimulatedNode): void {
-    if (node.isRetired || node.program === newProgram) return;
+    if (node.isRetired || node.versionMax === newProgram) return;
     this.#tooOld += 1;
-    this.#program = newProgram;
+    this.#versionMax = newProgram;
     this.#world.trace.add('node', node.id, 'is refused: its program is too old');
     this.#restart(node);
   }
@@ -136,7 +136,7 @@ export class Operations {
       () =>
         `${JSON.stringify(members)}: voters ${voters.join(' ')}, learners ${learners.join(' ')}; nodes ${ids.join(' ')}`,
     );
-    const programs = this.#cluster.present.map(({ program }) => program);
+    const programs = this.#cluster.present.map(({ versionMax }) => versionMax);
     const expected = Math.min(...programs);
     mustHold(
       version === expected && (expected === newProgram || !this.#mustBeNew()),
@@ -193,11 +193,11 @@ export class Operations {
   }
 
   #upgrade(): void {
-    const old = this.#cluster.present.filter(({ program }) => program !== newProgram);
+    const old = this.#cluster.present.filter(({ versionMax }) => versionMax !== newProgram);
     if (old.length === 0 || (old.length === 1 && !this.#finishesUpgrade)) return;
     const members = old.filter(({ isMember }) => isMember);
     const node = this.#random.pick(members.length > 0 ? members : old);
-    if (!this.#createsOld) this.#program = newProgram;
+    if (!this.#createsOld) this.#versionMax = newProgram;
     for (const each of this.#someOfRegion(node)) {
       // As after SIGTERM: the node hands over its leadership before the process ends.
       if (each.replica?.isServing === true) each.handOver();
@@ -207,7 +207,7 @@ export class Operations {
   }
 
   #restart(node: SimulatedNode): void {
-    if (node.program === newProgram) return;
+    if (node.versionMax === newProgram) return;
     this.#upgrades += 1;
     node.upgrade(newProgram);
     this.#startLater(node);
@@ -215,7 +215,7 @@ export class Operations {
 
   #finishUpgrade(): void {
     this.#upgrade();
-    const isDone = this.#cluster.present.every(({ program }) => program === newProgram);
+    const isDone = this.#cluster.present.every(({ versionMax }) => versionMax === newProgram);
     if (!isDone) {
       this.#world.scheduler.after(this.#random.integer(50, 500), () => this.#finishUpgrade());
     }

@@ -7,7 +7,7 @@ import {
   OperationKind,
   type OperationResult,
 } from '@windlass/lock-wire';
-import { InvariantBroken } from '../world/world.ts';
+import { InvariantViolation } from '../world/world.ts';
 
 export function toInput(session: number, operation: Operation): LockInput {
   const { kind, limit, mode, permits, sequence, token } = operation;
@@ -53,7 +53,7 @@ export function toOutput(
     case LockCode.NotLeader:
       return null;
     default:
-      throw new InvariantBroken(
+      throw new InvariantViolation(
         'results',
         `operation ${JSON.stringify(operation)} got code ${result.code} ${result.message}`,
       );

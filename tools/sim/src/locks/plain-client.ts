@@ -55,7 +55,7 @@ export class PlainClient {
   readonly #connections: Connections;
   readonly #history: History;
   readonly #random: Random;
-  readonly #places: () => readonly number[];
+  readonly #ordinals: () => readonly number[];
   /** If false, sessions expire during an operation, like a session that was opened by hand. */
   readonly #renews: boolean;
   #target: number;
@@ -73,7 +73,7 @@ export class PlainClient {
     readonly world: World;
     readonly connections: Connections;
     readonly history: History;
-    readonly places: () => readonly number[];
+    readonly ordinals: () => readonly number[];
   }) {
     this.endpoint = deps.endpoint;
     this.name = `plain client ${deps.endpoint}`;
@@ -82,9 +82,9 @@ export class PlainClient {
     this.#history = deps.history;
     this.#random = deps.world.random.child(this.name);
     this.host = new Host(deps.world.scheduler, this.#random.child('host'), driftMax);
-    this.#places = deps.places;
+    this.#ordinals = deps.ordinals;
     this.#renews = this.#random.chance(0.6);
-    this.#target = this.#random.pick(deps.places());
+    this.#target = this.#random.pick(deps.ordinals());
   }
 
   start(): void {
@@ -239,8 +239,8 @@ export class PlainClient {
         if (!isWaited) return;
         const leader = response?.kind === 'refused' ? parseOrdinal(response.leaderAddress) : 0;
         const isLost = response === null || response.kind === 'refused';
-        if (this.#places().includes(leader)) this.#target = leader;
-        else if (isLost) this.#target = this.#random.pick(this.#places());
+        if (this.#ordinals().includes(leader)) this.#target = leader;
+        else if (isLost) this.#target = this.#random.pick(this.#ordinals());
         onResponse(response, call);
       });
     };

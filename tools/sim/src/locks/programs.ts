@@ -32,8 +32,8 @@ const imagePieceBytes = 1_024;
 /** The pieces of a machine's snapshot. */
 export type Image = readonly Uint8Array[];
 
-export function emptyMachine(program: number, bugs: Bugs): LockMachine {
-  return new LockMachine(machineBugs(bugs), tables.get(program));
+export function emptyMachine(versionMax: number, bugs: Bugs): LockMachine {
+  return new LockMachine(machineBugs(bugs), tables.get(versionMax));
 }
 
 export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
@@ -47,8 +47,8 @@ export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
 }
 
 /** @throws Error if the program doesn't support the version of the image */
-export function restored(image: Image, program: number, bugs: Bugs): LockMachine {
-  const restore = LockMachine.restore(machineBugs(bugs), tables.get(program));
+export function restoreMachine(image: Image, versionMax: number, bugs: Bugs): LockMachine {
+  const restore = LockMachine.restore(machineBugs(bugs), tables.get(versionMax));
   for (const piece of image) restore.push(piece);
   const read = restore.finish();
   if (!read.ok) throw new Error(`a snapshot can't be read: ${JSON.stringify(read.error)}`);

@@ -4,11 +4,11 @@ import type { World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { SimulatedNode } from './node.ts';
 
-/** @param heard runs in the asker's process, unless that has restarted in the meantime */
+/** @param onVersion runs in the asker's process, unless that has restarted in the meantime */
 export function probeVersions(
   { cluster, world }: { readonly cluster: LockCluster; readonly world: World },
   caller: SimulatedNode,
-  heard: (id: NodeId, program: number) => void,
+  onVersion: (id: NodeId, versionMax: number) => void,
 ): void {
   const { network } = world;
   const { replica } = caller;
@@ -19,11 +19,11 @@ export function probeVersions(
     const respond = () => {
       // The node at this place has a new ID now.
       if (other.id !== id) return;
-      const { program } = other;
-      network.send(other.place, caller.place, () => {
-        if (caller.replica === replica) heard(id, program);
+      const { versionMax } = other;
+      network.send(other.ordinal, caller.ordinal, () => {
+        if (caller.replica === replica) onVersion(id, versionMax);
       });
     };
-    network.send(caller.place, other.place, () => other.host.run(respond));
+    network.send(caller.ordinal, other.ordinal, () => other.host.run(respond));
   }
 }

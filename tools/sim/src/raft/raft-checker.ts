@@ -13,7 +13,7 @@ import {
 } from '@windlass/raft';
 import { isQuorum } from '../regions/region-layout.ts';
 import type { Disk } from '../world/disk.ts';
-import { InvariantBroken, mustHold } from '../world/world.ts';
+import { InvariantViolation, mustHold } from '../world/world.ts';
 
 type Applied = {
   readonly entry: Entry;
@@ -178,7 +178,7 @@ export class RaftChecker {
     const key = `${node.id}/${readId}`;
     const least = this.#readsRequested.get(key);
     if (least === undefined)
-      throw new InvariantBroken('reads', `read ${key} was answered, but not requested`);
+      throw new InvariantViolation('reads', `read ${key} was answered, but not requested`);
     this.#readsRequested.delete(key);
     this.readsCompleted += 1;
     mustHold(

@@ -6,12 +6,12 @@
 import { type ConfigurationChange, type Member, type NodeId, RaftRole } from '@windlass/raft';
 import { loseRegion } from '../regions/lose-region.ts';
 import type { RegionLayout } from '../regions/region-layout.ts';
-import type { Figures, Scenario, ScenarioOptions } from '../scenario.ts';
+import type { Scenario, ScenarioOptions, Stats } from '../scenario.ts';
 import { Nemesis } from '../world/nemesis.ts';
 import { mustHold, type World } from '../world/world.ts';
 import { RaftChecker } from './raft-checker.ts';
 import { RaftNode } from './raft-node.ts';
-import { ShortReigns } from './short-reigns.ts';
+import { ShortTerms } from './short-reigns.ts';
 import { SplitChanges } from './split-changes.ts';
 
 const membersMax = 6;
@@ -38,7 +38,7 @@ export class RaftRun {
   readonly #random;
   readonly #changesMembers: boolean;
   readonly #splitChanges: SplitChanges;
-  readonly #shortReigns: ShortReigns;
+  readonly #shortReigns: ShortTerms;
   /** Proposals that their leader hasn't applied yet, and their places in the log. */
   #waiting: { readonly node: number; readonly index: number; readonly term: number }[] = [];
   #proposals = 0;
@@ -62,8 +62,8 @@ export class RaftRun {
       uncommittedBytesMax: 20_000,
     };
     const { bugs } = options;
-    this.#nodes = Array.from({ length: membersMax }, (_, place) => {
-      const id = place + 1;
+    this.#nodes = Array.from({ length: membersMax }, (_, position) => {
+      const id = position + 1;
       return new RaftNode({
         id,
         world,
@@ -76,17 +76,17 @@ export class RaftRun {
       });
     });
     this.#splitChanges = new SplitChanges(world, this.#nodes);
-    this.#shortReigns = new ShortReigns(world, this.#nodes, (node, bytes) => {
+    this.#shortReigns = new ShortTerms(world, this.#nodes, (node, bytes) => {
       if (node.raft?.role === RaftRole.Leader) this.#propose(node, bytes);
     });
   }
 
-  run(): Figures {
+  run(): Stats {
     const { scheduler } = this.#world;
     const nemesis = new Nemesis(this.#world, {
       nodes: this.#nodes,
       clients: [],
-      special: () => this.#special(),
+      special: () => this.#injectScenarioFault(),
     });
     for (const node of this.#nodes) node.start();
     this.#workload();
@@ -223,7 +223,7 @@ export class RaftRun {
   }
 
   /** Faults only for this scenario. */
-  #special(): void {
+  #injectScenarioFault(): void {
     if (this.#layout === null || this.#random.chance(0.3)) this.#changeMembers();
     else this.#loseRegion(this.#layout);
   }

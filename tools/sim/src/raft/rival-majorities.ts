@@ -7,7 +7,7 @@ import type { Random } from '@windlass/base';
 import type { NodeId } from '@windlass/raft';
 
 /** Returns the leader's side, with all new voters. Null if no split gives both sides a majority. */
-export function newMajoritysSide(
+export function findNewMajoritySide(
   before: readonly NodeId[],
   after: readonly NodeId[],
   leader: NodeId,
@@ -16,7 +16,7 @@ export function newMajoritysSide(
   if (!after.includes(leader)) return null;
   const others = after.filter((id) => id !== leader);
   const newcomers = others.filter((id) => !before.includes(id));
-  const kept = inAnyOrder(
+  const kept = shuffle(
     others.filter((id) => before.includes(id)),
     random,
   );
@@ -30,7 +30,7 @@ export function getMajoritySize(ids: readonly NodeId[]): number {
   return Math.floor(ids.length / 2) + 1;
 }
 
-export function inAnyOrder<Item>(items: readonly Item[], random: Random): readonly Item[] {
+export function shuffle<Item>(items: readonly Item[], random: Random): readonly Item[] {
   const drawn = items.map((item) => ({ item, place: random.next() }));
   return drawn.toSorted((left, right) => left.place - right.place).map(({ item }) => item);
 }

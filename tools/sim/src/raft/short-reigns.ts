@@ -13,7 +13,7 @@ import type { Random } from '@windlass/base';
 import { type NodeId, RaftRole, type RaftStatus } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { RaftNode } from './raft-node.ts';
-import { getMajoritySize, inAnyOrder } from './rival-majorities.ts';
+import { getMajoritySize, shuffle } from './rival-majorities.ts';
 
 /** More than fits into a message, and more than may be in flight to one follower. */
 const largeBytes = 12_000;
@@ -26,7 +26,7 @@ const recountMsMax = 600;
 const downMsMin = 1_000;
 const downMsMax = 2_500;
 
-type Reign = {
+type Leadership = {
   readonly leader: RaftNode;
   readonly term: number;
   /** At the start of the reign: the commit index, and the last entry of an earlier term. */
@@ -34,13 +34,13 @@ type Reign = {
   readonly inherited: number;
 };
 
-export class ShortReigns {
+export class ShortTerms {
   readonly #world: World;
   readonly #random: Random;
   readonly #nodes: readonly RaftNode[];
   readonly #propose: (node: RaftNode, bytes: number) => void;
   #isOn = false;
-  #reign: Reign | null = null;
+  #reign: Leadership | null = null;
   #heal: () => void = () => undefined;
   #down: RaftNode | null = null;
   #lastTerm = 0;
@@ -74,13 +74,13 @@ export class ShortReigns {
   readonly watch = (node: RaftNode): void => {
     const { raft } = node;
     if (!this.#isOn || raft?.role !== RaftRole.Leader) return;
-    if (raft.term > this.#lastTerm) this.#crown(node, raft.status());
+    if (raft.term > this.#lastTerm) this.#onElected(node, raft.status());
     else if (this.#reign?.leader === node && this.#reign.term === raft.term) {
-      if (isRecounted(this.#reign, raft.status())) this.#topple(this.#reign);
+      if (isOldEntryOnMajority(this.#reign, raft.status())) this.#isolateAndCrash(this.#reign);
     }
   };
 
-  #crown(leader: RaftNode, { commit, configuration, lastIndex, term }: RaftStatus): void {
+  #onElected(leader: RaftNode, { commit, configuration, lastIndex, term }: RaftStatus): void {
     const { scheduler, trace } = this.#world;
     this.#lastTerm = term;
     this.#reign = null;
@@ -89,20 +89,26 @@ export class ShortReigns {
     if (this.#random.chance(0.1)) return;
     const reign = { leader, term, commit, inherited: lastIndex - 1 };
     this.#reign = reign;
-    const bringsAlong = reign.inherited > commit;
-    trace.add('node', leader.id, bringsAlong ? 'keeps a bare majority' : 'is cut off', 'in', term);
-    this.#leaveWith(leader, bringsAlong ? this.#company(leader, configuration.voters) : []);
-    if (bringsAlong) {
-      scheduler.after(recountMsMax, () => this.#fall(reign));
+    const keepsMajority = reign.inherited > commit;
+    trace.add(
+      'node',
+      leader.id,
+      keepsMajority ? 'keeps a bare majority' : 'is cut off',
+      'in',
+      term,
+    );
+    this.#isolate(leader, keepsMajority ? this.#pickFollowers(leader, configuration.voters) : []);
+    if (keepsMajority) {
+      scheduler.after(recountMsMax, () => this.#crash(reign));
       return;
     }
     scheduler.after(1, () => this.#propose(leader, largeBytes));
-    scheduler.after(this.#random.integer(aloneMsMin, aloneMsMax), () => this.#fall(reign));
+    scheduler.after(this.#random.integer(aloneMsMin, aloneMsMax), () => this.#crash(reign));
   }
 
   /** The nodes with the oldest logs. Nodes with newer entries would reject the leader's. */
-  #company({ id: leader }: RaftNode, voters: readonly NodeId[]): readonly NodeId[] {
-    const others = inAnyOrder(
+  #pickFollowers({ id: leader }: RaftNode, voters: readonly NodeId[]): readonly NodeId[] {
+    const others = shuffle(
       this.#nodes.filter(({ id }) => id !== leader && voters.includes(id)),
       this.#random,
     );
@@ -112,8 +118,8 @@ export class ShortReigns {
       .map(({ id }) => id);
   }
 
-  #leaveWith(leader: RaftNode, company: readonly NodeId[]): void {
-    const side = [leader.id, ...company];
+  #isolate(leader: RaftNode, followers: readonly NodeId[]): void {
+    const side = [leader.id, ...followers];
     const rest = this.#nodes.map(({ id }) => id).filter((id) => !side.includes(id));
     const before = this.#heal;
     const heal = this.#world.network.partition(side, rest);
@@ -124,13 +130,13 @@ export class ShortReigns {
   }
 
   /** The leader knows that a majority has the earlier entries. It is cut off before others know. */
-  #topple(reign: Reign): void {
+  #isolateAndCrash(reign: Leadership): void {
     this.#recounts += 1;
-    this.#leaveWith(reign.leader, []);
-    this.#world.scheduler.after(1, () => this.#fall(reign));
+    this.#isolate(reign.leader, []);
+    this.#world.scheduler.after(1, () => this.#crash(reign));
   }
 
-  #fall(reign: Reign): void {
+  #crash(reign: Leadership): void {
     if (!this.#isOn || this.#reign !== reign) return;
     this.#reign = null;
     this.#heal();
@@ -146,8 +152,8 @@ export class ShortReigns {
   }
 }
 
-function isRecounted(
-  { commit, inherited }: Reign,
+function isOldEntryOnMajority(
+  { commit, inherited }: Leadership,
   { configuration: { voters }, progress }: RaftStatus,
 ): boolean {
   const matches = progress.filter(({ id }) => voters.includes(id)).map(({ match }) => match);

@@ -13,7 +13,7 @@ import {
 } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { RaftNode } from './raft-node.ts';
-import { inAnyOrder, newMajoritysSide } from './rival-majorities.ts';
+import { findNewMajoritySide, shuffle } from './rival-majorities.ts';
 
 const meanMs = 250;
 /** The other side needs time for an election and some entries. */
@@ -63,7 +63,7 @@ export class SplitChanges {
     const configuration = leader?.raft?.status().configuration;
     if (leader === undefined || configuration === undefined) return;
     if (configuration.outgoing.length > 0) return;
-    if (configuration.learners.length > 0) this.#strike(leader, configuration);
+    if (configuration.learners.length > 0) this.#inject(leader, configuration);
     else leader.act((raft) => void raft.proposeConfiguration(this.#newcomers(configuration)));
   }
 
@@ -71,7 +71,7 @@ export class SplitChanges {
   #newcomers({ voters }: Configuration): readonly ConfigurationChange[] {
     const nonVoters = this.#nodes.filter(({ id }) => !voters.includes(id));
     const count = this.#random.integer(1, 2);
-    return inAnyOrder(nonVoters, this.#random)
+    return shuffle(nonVoters, this.#random)
       .slice(0, count)
       .map(({ id }) => ({
         kind: 'add-learner',
@@ -79,7 +79,7 @@ export class SplitChanges {
       }));
   }
 
-  #strike(leader: RaftNode, configuration: Configuration): void {
+  #inject(leader: RaftNode, configuration: Configuration): void {
     const strike = this.#draw(leader.id, configuration);
     if (strike === null) return;
     const { network, scheduler, trace } = this.#world;
@@ -102,7 +102,7 @@ export class SplitChanges {
       const removed = voters.filter((id) => id !== leader && this.#random.chance(0.4));
       const after = [...voters.filter((id) => !removed.includes(id)), ...learners];
       if (after.length < votersMin || after.length > votersMax) continue;
-      const side = newMajoritysSide(voters, after, leader, this.#random);
+      const side = findNewMajoritySide(voters, after, leader, this.#random);
       if (side === null) continue;
       const changes = [
         ...learners.map((id) => ({ kind: 'promote', id }) as const),

@@ -16,7 +16,7 @@ export type RegionLayout = {
   /** Number of nodes at the start. Their places are 1 to this number. */
   readonly count: number;
   /** Name of the node at a place, such as `r0/node-1`. More nodes can be added later. */
-  readonly nameAt: (place: number) => string;
+  readonly nameAt: (ordinal: number) => string;
   readonly drawRegion: (random: Random) => string;
 };
 
@@ -25,7 +25,7 @@ export function drawLayout(random: Random): RegionLayout {
   const regions = sizes.flatMap((size, region) => Array.from({ length: size }, () => region));
   return {
     count: regions.length,
-    nameAt: (place) => `r${regions[place - 1] ?? place % sizes.length}/node-${place}`,
+    nameAt: (ordinal) => `r${regions[ordinal - 1] ?? ordinal % sizes.length}/node-${ordinal}`,
     drawRegion: (from) => `r${from.integer(0, sizes.length - 1)}`,
   };
 }

@@ -137,7 +137,7 @@ export class Disk<Image> {
     const applied = description?.index ?? 0;
     const entries = this.#entries.filter(({ index }) => index > applied);
     assert(
-      entries.every(({ index }, place) => index === applied + 1 + place),
+      entries.every(({ index }, position) => index === applied + 1 + position),
       'a log has no gaps',
     );
     const lastIndex = applied + entries.length;

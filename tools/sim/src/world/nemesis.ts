@@ -72,7 +72,7 @@ export class Nemesis {
     const delayMs = this.#random.integer(1, 2 * this.#meanMs);
     this.#world.scheduler.after(delayMs, () => {
       if (this.#isOver) return;
-      this.#strike(this.#random.pick(this.#kinds));
+      this.#inject(this.#random.pick(this.#kinds));
       this.begin();
     });
   }
@@ -89,7 +89,7 @@ export class Nemesis {
     }
   }
 
-  #strike(kind: FaultKind): void {
+  #inject(kind: FaultKind): void {
     const { network } = this.#world;
     const { nodes, special } = this.#victims;
     const endpoints = listEndpoints(nodes);

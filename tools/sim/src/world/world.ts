@@ -25,7 +25,7 @@ export function newWorld(scenario: string, seed: number): World {
 }
 
 /** An invariant is broken. */
-export class InvariantBroken extends Error {
+export class InvariantViolation extends Error {
   override readonly name = 'InvariantBroken';
   readonly invariant: string;
 
@@ -36,5 +36,5 @@ export class InvariantBroken extends Error {
 }
 
 export function mustHold(condition: boolean, invariant: string, message: () => string): void {
-  if (!condition) throw new InvariantBroken(invariant, message());
+  if (!condition) throw new InvariantViolation(invariant, message());
 }

@@ -1,6 +1,6 @@
 /** The addresses that `make run` prints at the end. */
 import { relative } from 'node:path';
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import { acceptsAnyUser, localAdmin } from '../components/environment.ts';
 import { exampleTeams } from '../components/example-teams.ts';
 import { lockManagerAddresses } from '../components/lock-managers.ts';
@@ -46,7 +46,7 @@ export function addressLines(folder: StackFolder, state: StackState): string[] {
   const api = getApiUrl(state);
   const named = (choice: typeof plan.postgres, own: string | null) =>
     choice.kind === 'external' ? choice.shown : (own ?? 'not up');
-  return table([
+  return formatTable([
     ['console', `${api}/console/`],
     ['command line', `${windlassCommand(folder.stack)} status`],
     ['API', `${api}/api/v1`],

@@ -3,7 +3,7 @@
  */
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
-import { good } from '../print.ts';
+import { printSuccess } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { stop } from './stop.ts';
 
@@ -11,6 +11,6 @@ export async function clean(folder: StackFolder): Promise<number> {
   const exitCode = await stop(folder);
   if (exitCode !== 0) return exitCode;
   rmSync(folder.path, { recursive: true, force: true });
-  good(`removed ${relative(repositoryDir, folder.path)}`);
+  printSuccess(`removed ${relative(repositoryDir, folder.path)}`);
   return 0;
 }

@@ -21,11 +21,11 @@ export function deployedScript(command: string): string | null {
 /** Resolves with the script's exit code. */
 export async function runDeployedScript(script: string): Promise<number> {
   const { KUBE_CONTEXT: context = '', NAMESPACE: namespace = '' } = process.env;
-  const place = [`--namespace=${namespace}`, ...(context === '' ? [] : [`--context=${context}`])];
+  const target = [`--namespace=${namespace}`, ...(context === '' ? [] : [`--context=${context}`])];
   // The services of deploy/kubernetes/aws.
   const connections = [
-    connect([...place, 'service/kinesis', ':4567']),
-    connect([...place, 'service/dynamodb', ':8000']),
+    connect([...target, 'service/kinesis', ':4567']),
+    connect([...target, 'service/dynamodb', ':8000']),
   ] as const;
   try {
     const [kinesis, dynamodb] = await Promise.all([connections[0].port, connections[1].port]);

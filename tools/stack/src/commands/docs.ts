@@ -1,7 +1,7 @@
 /** `make docs`: lists the documentation. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import { makeCommand, print } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
@@ -34,7 +34,7 @@ const documentPaths = [
 
 export function docs(folder: StackFolder): number {
   const present = documentPaths.filter(([path]) => existsSync(join(repositoryDir, path)));
-  for (const line of table(present)) print(line);
+  for (const line of formatTable(present)) print(line);
   const state = runningState(folder);
   print();
   const start = makeCommand(folder.stack, 'run');

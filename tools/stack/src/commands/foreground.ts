@@ -15,13 +15,13 @@ export type ForegroundOptions = {
   readonly folder: StackFolder;
   readonly app: AppName;
   /** Name of the app's hold. */
-  readonly place: string;
+  readonly holdName: string;
   readonly environment: Omit<EnvironmentInput, 'base' | 'folder'>;
 };
 
 /** Resolves with the app's exit code. */
 export function runInForeground(options: ForegroundOptions): Promise<number> {
-  const { folder, app, place } = options;
+  const { folder, app, holdName } = options;
   const base = { ...process.env };
   const environment = appEnvironment({ base, folder: folder.path, ...options.environment });
   // In a terminal, the app chooses the log format itself.
@@ -29,7 +29,7 @@ export function runInForeground(options: ForegroundOptions): Promise<number> {
   return inTerminal(appMainFile(app), environment, (pid) => {
     // From now on, the hold names the app. It stays valid even if this command is killed.
     const identity = identify(pid);
-    if (identity !== null) writeHold(folder.holds, place, identity);
+    if (identity !== null) writeHold(folder.holds, holdName, identity);
   });
 }
 

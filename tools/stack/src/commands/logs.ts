@@ -7,7 +7,7 @@ import { renderLine } from '../logs/render.ts';
 import { tailOfFile } from '../logs/tail.ts';
 import { print } from '../print.ts';
 import type { StackFolder } from '../state/folder.ts';
-import { appOfComponent, type PartName, partNames } from '../state/plan.ts';
+import { getComponentApp, type PartName, partNames } from '../state/plan.ts';
 import { readKnownState } from '../state/state-file.ts';
 import { logBytesMax, noteMark, supervisorName } from '../supervisor/log-files.ts';
 import { CommandFailure } from './failure.ts';
@@ -31,7 +31,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
   const isShown = (name: string, text: string) =>
     part === null
       ? component !== null || !isRepeated(name, text)
-      : appOfComponent(name) === 'app' && text.includes(`"part":"${part}"`);
+      : getComponentApp(name) === 'app' && text.includes(`"part":"${part}"`);
   const names = logNames(folder, component);
   const prefix = prefixer(names, component === null && part === null);
   const offsets = new Map<string, number>();

@@ -1,10 +1,10 @@
 /** `make restart APP=worker`: stops one supervised app, and waits until the next one is ready. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalProcess } from '@windlass/testkit';
-import { good, makeCommand, print } from '../print.ts';
+import { makeCommand, print, printSuccess } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
-import { appNames, appOfComponent, partNames } from '../state/plan.ts';
+import { appNames, getComponentApp, partNames } from '../state/plan.ts';
 import { runningState } from '../state/stack.ts';
 import { CommandFailure } from './failure.ts';
 import { waitUntilReady } from './wait-ready.ts';
@@ -20,7 +20,7 @@ export async function restartApp(
 ): Promise<number> {
   const state = runningState(folder);
   const names = state?.components.map(({ name }) => name) ?? appNames;
-  const known = names.filter((name) => appOfComponent(name) !== null);
+  const known = names.filter((name) => getComponentApp(name) !== null);
   const app = resolveComponent(known, requested);
   if (!known.includes(app)) {
     throw new CommandFailure(`APP=${requested} is not an app; choose one of ${known.join(', ')}`);
@@ -38,7 +38,7 @@ export async function restartApp(
   }
   const { readyDeadlineMs: deadlineMs } = settings;
   await waitUntilReady(folder, { deadlineMs, only: (name) => name === app });
-  good(`${app} has restarted`);
+  printSuccess(`${app} has restarted`);
   return 0;
 }
 

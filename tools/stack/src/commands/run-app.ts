@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownIdentity } from '@windlass/testkit';
-import { specialEnvironment } from '../components/apps.ts';
+import { componentEnvironment } from '../components/apps.ts';
 import { makeCommand, print } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import { makeStackFolder, type StackFolder } from '../state/folder.ts';
@@ -13,7 +13,7 @@ import { readHold, removeHold, writeHold } from '../state/holds.ts';
 import {
   type AppName,
   appNames,
-  appOfComponent,
+  getComponentApp,
   httpPortName,
   needsCluster,
   partNames,
@@ -23,7 +23,7 @@ import { ComponentState, type StackState } from '../state/state-file.ts';
 import { CommandFailure } from './failure.ts';
 import { runInForeground } from './foreground.ts';
 import { bringUp } from './run.ts';
-import { runLoneLockManager } from './run-lone-lock-manager.ts';
+import { runStandaloneLockManager } from './run-lone-lock-manager.ts';
 import { waitForStart } from './wait-for-start.ts';
 import { wakeSupervisor } from './wake.ts';
 
@@ -37,7 +37,8 @@ export async function runApp(
   settings: StackSettings,
   app: AppName,
 ): Promise<number> {
-  if (app === 'lockmgr' && !hasLockManagers(folder)) return runLoneLockManager(folder, settings);
+  if (app === 'lockmgr' && !hasLockManagers(folder))
+    return runStandaloneLockManager(folder, settings);
   const running = runningState(folder)?.components;
   if (app === 'app' && running?.some(({ name }) => name === app) === false) {
     const see = makeCommand(folder.stack, 'status');
@@ -56,11 +57,11 @@ export async function runApp(
     await bringUp(folder, { ...settings, split }, 'infrastructure');
     wakeSupervisor(folder);
     const isNeeded = (name: string) =>
-      appOfComponent(name) === null && (needsCluster(app) || !needsCluster(name));
+      getComponentApp(name) === null && (needsCluster(app) || !needsCluster(name));
     const state = await waitForStart(folder, settings, isNeeded);
     await untilHandedOver(folder, app);
     const environment = foregroundEnvironment(folder, state, app);
-    return await runInForeground({ folder, app, place: app, environment });
+    return await runInForeground({ folder, app, holdName: app, environment });
   } finally {
     removeHold(folder.holds, app);
     wakeSupervisor(folder);
@@ -91,7 +92,7 @@ function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppN
     : '. The other apps restart now and after Ctrl-C, so the API may not answer for some seconds';
   print(`${app} on 127.0.0.1:${plan.ports[app]}; Ctrl-C stops it${others}`);
   const port = plan.ports[httpPortName(app)] ?? null;
-  return { connections, port, special: specialEnvironment(folder, plan, app) };
+  return { connections, port, special: componentEnvironment(folder, plan, app) };
 }
 
 /** True if the supervisor runs lock managers, so that one of them can be replaced. */
@@ -101,6 +102,6 @@ function hasLockManagers(folder: StackFolder): boolean {
 }
 
 /** The app of a command such as run-worker. Null for other commands. */
-export function appOfCommand(command: string): AppName | null {
+export function getCommandApp(command: string): AppName | null {
   return appNames.find((name) => command === `run-${name}`) ?? null;
 }

@@ -5,9 +5,9 @@
  */
 
 import { ownIdentity } from '@windlass/testkit';
-import { loneEnvironment, loneLockManager } from '../components/lock-managers.ts';
+import { standaloneEnvironment, standaloneLockManager } from '../components/lock-managers.ts';
 import { describePortProblem } from '../planning.ts';
-import { choosePorts, type PortWish } from '../ports/choose.ts';
+import { choosePorts, type PortRequest } from '../ports/choose.ts';
 import { anyFreePort, isPortFree } from '../ports/probe.ts';
 import { print } from '../print.ts';
 import { preferredPorts, type StackSettings } from '../settings.ts';
@@ -19,33 +19,38 @@ import { runInForeground } from './foreground.ts';
 const noServers = { databaseUrl: null, natsUrl: null, kubeconfig: null };
 
 /** Resolves with its exit code. */
-export async function runLoneLockManager(
+export async function runStandaloneLockManager(
   folder: StackFolder,
   settings: StackSettings,
 ): Promise<number> {
   makeStackFolder(folder);
-  const holder = readHold(folder.holds, loneLockManager);
+  const holder = readHold(folder.holds, standaloneLockManager);
   if (holder !== null) {
     throw new CommandFailure(`a lock manager is already running in a terminal, pid ${holder.pid}`);
   }
-  writeHold(folder.holds, loneLockManager, ownIdentity());
+  writeHold(folder.holds, standaloneLockManager, ownIdentity());
   try {
     const { grpc, http } = await ports(settings);
     print(`lockmgr, a cluster of one, on 127.0.0.1:${grpc}; Ctrl-C stops it`);
-    const special = loneEnvironment(folder, grpc);
+    const special = standaloneEnvironment(folder, grpc);
     const environment = { connections: noServers, port: http, special };
-    return await runInForeground({ folder, app: 'lockmgr', place: loneLockManager, environment });
+    return await runInForeground({
+      folder,
+      app: 'lockmgr',
+      holdName: standaloneLockManager,
+      environment,
+    });
   } finally {
-    removeHold(folder.holds, loneLockManager);
+    removeHold(folder.holds, standaloneLockManager);
   }
 }
 
 async function ports(settings: StackSettings): Promise<{ grpc: number; http: number }> {
-  const wishes = [
-    wish('lockmgr', settings.lockmgrPort, 'LOCKMGR_PORT'),
-    wish('lockmgr-http', settings.lockmgrHttpPort, 'LOCKMGR_HTTP_PORT'),
+  const requests = [
+    request('lockmgr', settings.lockmgrPort, 'LOCKMGR_PORT'),
+    request('lockmgr-http', settings.lockmgrHttpPort, 'LOCKMGR_HTTP_PORT'),
   ];
-  const chosen = await choosePorts(wishes, {}, isPortFree, anyFreePort);
+  const chosen = await choosePorts(requests, {}, isPortFree, anyFreePort);
   if (!chosen.ok) {
     const problems = chosen.error.map((each) => describePortProblem(each, settings.stack));
     throw new CommandFailure(problems.join('\n'));
@@ -54,6 +59,10 @@ async function ports(settings: StackSettings): Promise<{ grpc: number; http: num
   return { grpc: getPort('lockmgr'), http: getPort('lockmgr-http') };
 }
 
-function wish(name: 'lockmgr' | 'lockmgr-http', set: number | null, variable: string): PortWish {
+function request(
+  name: 'lockmgr' | 'lockmgr-http',
+  set: number | null,
+  variable: string,
+): PortRequest {
   return { name, preferred: set ?? preferredPorts[name], explicit: set !== null, variable };
 }

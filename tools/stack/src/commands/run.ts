@@ -18,19 +18,24 @@ import {
 import { BuildError, ensureParts } from '@windlass/tool-infra';
 import { toLockCluster } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
-import { describePortProblem, lockClusterProblem, makePlan, portWishes } from '../planning.ts';
+import {
+  describePortProblem,
+  listPortRequests,
+  lockClusterProblem,
+  makePlan,
+} from '../planning.ts';
 import { describeOtherServers } from '../ports/other-servers.ts';
 import { acceptsConnections } from '../ports/probe.ts';
-import { good, makeCommand, print, warn } from '../print.ts';
+import { makeCommand, print, printSuccess, warn } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
 import { getLogFile, makeStackFolder, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { setInfrastructureOnly } from '../state/holds.ts';
 import { readLockCluster, writeLockCluster } from '../state/lock-cluster.ts';
-import { portsOfOthers } from '../state/other-stacks.ts';
+import { readOtherStacksPorts } from '../state/other-stacks.ts';
 import {
   appComponentNames,
-  appOfComponent,
+  getComponentApp,
   type OperatorName,
   type StackPlan,
 } from '../state/plan.ts';
@@ -65,7 +70,7 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
   });
   const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
   const readyAfter = formatDuration(performance.now() - startedMs);
-  if (isNew) good(`everything is ready after ${readyAfter}`);
+  if (isNew) printSuccess(`everything is ready after ${readyAfter}`);
   else print('everything is ready');
   if (settings.tour && isNew) {
     printAddresses(folder, state);
@@ -92,7 +97,7 @@ export async function bringUp(
   what: 'everything' | 'infrastructure',
 ): Promise<boolean> {
   makeStackFolder(folder);
-  const supervisor = await untilNobodyStarts(folder);
+  const supervisor = await waitForOtherStart(folder);
   if (supervisor !== null) {
     if (what === 'everything') {
       print(`stack ${folder.stack} is already running (supervisor ${supervisor.pid})`);
@@ -103,7 +108,7 @@ export async function bringUp(
     return false;
   }
   try {
-    await startAnew(folder, settings, what);
+    await startStack(folder, settings, what);
     return true;
   } finally {
     releaseLock(folder.startLockFile, ownIdentity());
@@ -114,7 +119,7 @@ export async function bringUp(
  * The running supervisor. Null if there is none: this command then holds the start lock, and must
  * start one.
  */
-async function untilNobodyStarts(folder: StackFolder): Promise<ProcessIdentity | null> {
+async function waitForOtherStart(folder: StackFolder): Promise<ProcessIdentity | null> {
   let isReported = false;
   for (;;) {
     const other = takeLock(folder.startLockFile, ownIdentity());
@@ -131,7 +136,7 @@ async function untilNobodyStarts(folder: StackFolder): Promise<ProcessIdentity |
   }
 }
 
-async function startAnew(
+async function startStack(
   folder: StackFolder,
   settings: StackSettings,
   what: 'everything' | 'infrastructure',
@@ -144,8 +149,9 @@ async function startAnew(
   await ensurePrograms(settings, operator);
   const plan = await planStart(folder, { ...settings, operator }, last);
   announce(plan);
-  const ofStacks = portsOfOthers(folder);
-  const hasServer = async (port: number) => !ofStacks.has(port) && (await acceptsConnections(port));
+  const otherStacksPorts = readOtherStacksPorts(folder);
+  const hasServer = async (port: number) =>
+    !otherStacksPorts.has(port) && (await acceptsConnections(port));
   for (const line of await describeOtherServers(settings, hasServer)) print(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
   startSupervisor(folder, plan);
@@ -163,7 +169,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   if (state === null) return;
   const { plan } = state;
   const restart = makeCommand(folder.stack, 'restart');
-  for (const { explicit, name, preferred, variable } of portWishes(settings)) {
+  for (const { explicit, name, preferred, variable } of listPortRequests(settings)) {
     if (!explicit || plan.ports[name] === preferred) continue;
     warn(`${variable}=${preferred} needs a restart: run ${restart} with the same settings`);
   }
@@ -181,7 +187,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   if (settings.kubeconfig !== null && plan.kubernetes.kind === 'own') {
     warn(`the stack uses its own cluster; ${restart} switches to yours (KUBECONFIG)`);
   }
-  const running = appComponentNames(plan).map(appOfComponent);
+  const running = appComponentNames(plan).map(getComponentApp);
   if (settings.split !== plan.split) {
     const form = settings.split ? 'one process' : 'separate processes';
     warn(`the stack runs as ${form}; ${restart} with the same settings changes this`);
@@ -254,7 +260,7 @@ async function planStart(
   const cluster =
     settings.kubeconfig === null ? null : await describeUserCluster(settings, settings.kubeconfig);
   const remembered = last?.plan.ports ?? {};
-  const avoided = portsOfOthers(folder);
+  const avoided = readOtherStacksPorts(folder);
   const plan = await makePlan(settings, remembered, cluster, lockCluster, avoided);
   if (!plan.ok)
     throw new CommandFailure(

@@ -1,6 +1,6 @@
 /** `make status`: shows each component. The exit code is 0 only if all of them work. */
 
-import { table } from '@windlass/base';
+import { formatTable } from '@windlass/base';
 import { isAlive } from '@windlass/testkit';
 import { getConsumersFile } from '../components/streams.ts';
 import { loopbackHost } from '../ports/probe.ts';
@@ -21,7 +21,7 @@ export function status(folder: StackFolder): number {
   for (const line of view.lines) print(line);
   // Without the supervisor, this list may be out of date.
   if (isAlive(state.supervisor)) for (const line of consumerLines(folder)) print(line);
-  return view.allWell ? 0 : 1;
+  return view.allHealthy ? 0 : 1;
 }
 
 /** The lease consumers, one per pod, as the component `streams` recorded them. */
@@ -35,5 +35,5 @@ function consumerLines(folder: StackFolder): string[] {
     `http://${loopbackHost}:${port}`,
     String(restarts),
   ]);
-  return ['', ...table([['POD', 'CONSUMER', 'PID', 'ADDRESS', 'RESTARTS'], ...cells])];
+  return ['', ...formatTable([['POD', 'CONSUMER', 'PID', 'ADDRESS', 'RESTARTS'], ...cells])];
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
-import { bad, good, print, warn } from '../print.ts';
+import { print, printError, printSuccess, warn } from '../print.ts';
 import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';
@@ -23,7 +23,10 @@ export async function stop(folder: StackFolder): Promise<number> {
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
   if (supervisor === null && cleaned.ended === 0) print(`stack ${folder.stack} is not running`);
-  else good(`stack ${folder.stack} is stopped (${formatDuration(performance.now() - startedMs)})`);
+  else
+    printSuccess(
+      `stack ${folder.stack} is stopped (${formatDuration(performance.now() - startedMs)})`,
+    );
   return 0;
 }
 
@@ -41,7 +44,7 @@ export async function cleanUp(
     warn(`stopping process ${pid} (${name}), ${inTerminal ? 'in a terminal' : 'left behind'}`);
   }
   const survivors = await stopLeftovers(folder, leftovers);
-  for (const { pid, name } of survivors) bad(`process ${pid} (${name}) can't be stopped`);
+  for (const { pid, name } of survivors) printError(`process ${pid} (${name}) can't be stopped`);
   return { ended: leftovers.length - survivors.length, survivors: survivors.length };
 }
 

@@ -11,7 +11,7 @@ import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { needsCluster } from '../state/plan.ts';
 import type { ComponentStatus, StackState } from '../state/state-file.ts';
-import { isWell } from '../state/view.ts';
+import { isHealthy } from '../state/view.ts';
 import { windlassCommand } from './addresses.ts';
 import { waitUntilReady } from './wait-ready.ts';
 
@@ -33,14 +33,14 @@ export async function waitForStart(
   const early = (name: string) => only(name) && !needsCluster(name);
   const state = await waitUntilReady(folder, { deadlineMs, shown, only: early });
   if (only(buildName) && state.components.some((each) => isBuilding(each))) {
-    for (const line of invitation(folder.stack, state)) print(line);
+    for (const line of describeEarlyAccess(folder.stack, state)) print(line);
     await untilBuilt(folder, shown);
   }
   return waitUntilReady(folder, { deadlineMs, shown, only });
 }
 
 function isBuilding(status: ComponentStatus): boolean {
-  return status.name === buildName && !isWell(status);
+  return status.name === buildName && !isHealthy(status);
 }
 
 async function untilBuilt(folder: StackFolder, shown: Set<string>): Promise<void> {
@@ -58,7 +58,7 @@ async function untilBuilt(folder: StackFolder, shown: Set<string>): Promise<void
 }
 
 /** Explains what already works without a cluster, with a command for each. */
-function invitation(stack: string, state: StackState): string[] {
+function describeEarlyAccess(stack: string, state: StackState): string[] {
   const { lockmgr } = state.plan.ports;
   const hasKubernetes = locateServers().has('kubernetes');
   const hint = hasKubernetes ? null : describeFasterStart(condaFile, process.env);

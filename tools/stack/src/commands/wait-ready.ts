@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { kubernetesComponents, liveHolder } from '@windlass/testkit';
 import { tailOfFile } from '../logs/tail.ts';
-import { good, makeCommand, warn } from '../print.ts';
+import { makeCommand, printSuccess, warn } from '../print.ts';
 import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { ComponentState, type ComponentStatus, type StackState } from '../state/state-file.ts';
-import { isWell } from '../state/view.ts';
+import { isHealthy } from '../state/view.ts';
 import { supervisorName } from '../supervisor/log-files.ts';
 import { CommandFailure } from './failure.ts';
 
@@ -50,11 +50,11 @@ export async function waitUntilReady(folder: StackFolder, wait: ReadyWait): Prom
     showFailures(components, failures);
     if (state !== null && components.every(isSettled)) return state;
     const stuck = components.find(({ startFailures }) => startFailures >= startFailuresMax);
-    if (stuck !== undefined) throw notStarting(folder, stuck, 'does not start');
+    if (stuck !== undefined) throw toStartFailure(folder, stuck, 'does not start');
     if (elapsedMs > deadlineMs) {
       const late = components.find((each) => !isSettled(each) && each.state !== 'waiting');
       const why = `is not ready after ${formatDuration(deadlineMs)} (READY_DEADLINE_MS)`;
-      if (late !== undefined) throw notStarting(folder, late, why);
+      if (late !== undefined) throw toStartFailure(folder, late, why);
       throw new CommandFailure(`the stack ${why}`);
     }
     whileWaiting?.(components);
@@ -63,7 +63,7 @@ export async function waitUntilReady(folder: StackFolder, wait: ReadyWait): Prom
 }
 
 function isSettled(status: ComponentStatus): boolean {
-  return isWell(status) || status.state === ComponentState.Off;
+  return isHealthy(status) || status.state === ComponentState.Off;
 }
 
 function checkSupervisor(folder: StackFolder, elapsedMs: number): void {
@@ -81,9 +81,9 @@ function showReady(components: readonly ComponentStatus[], shown: Set<string>): 
     .map((each) => ({ name: each.name, members: [each] }));
   if (parts.length > 0) groups.push({ name: 'kubernetes', members: parts });
   for (const { name, members } of groups) {
-    if (shown.has(name) || !members.every(isWell)) continue;
+    if (shown.has(name) || !members.every(isHealthy)) continue;
     shown.add(name);
-    good(readyLine(name, members));
+    printSuccess(readyLine(name, members));
   }
 }
 
@@ -106,7 +106,7 @@ function showFailures(components: readonly ComponentStatus[], failures: Map<stri
   }
 }
 
-function notStarting(folder: StackFolder, status: ComponentStatus, why: string): CommandFailure {
+function toStartFailure(folder: StackFolder, status: ComponentStatus, why: string): CommandFailure {
   const { name, reason, logFile } = status;
   const { stack } = folder;
   const hint = [

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { stackFolder } from '../state/folder.ts';
 import { needsCluster, type StackPlan } from '../state/plan.ts';
 import { getPort } from '../testing/port-of.ts';
-import { appComponents, specialEnvironment } from './apps.ts';
+import { appComponents, componentEnvironment } from './apps.ts';
 
 function createPlan(apiPort: number): StackPlan {
   const apps = { app: 0, api: apiPort, worker: 2, 'worker-2': 3, watcher: 4, reconciler: 5 };
@@ -61,7 +61,7 @@ it('starts the API and the lock managers without a cluster, and nothing else', (
 
 it("connects the API to the stack's lock managers, or to the user's", () => {
   const addressFor = (plan: StackPlan, name: string) =>
-    specialEnvironment(stackFolder('default'), plan, name)['LOCKS_ADDRESS'];
+    componentEnvironment(stackFolder('default'), plan, name)['LOCKS_ADDRESS'];
   const lockmgr = { kind: 'external', shown: 'locks:9090' } as const;
   expect(addressFor(createPlan(1), 'api')).toBe('127.0.0.1:6');
   expect(addressFor({ ...createPlan(1), lockmgr }, 'app')).toBe('locks:9090');

@@ -5,7 +5,7 @@ import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts'
 import {
   type AppName,
   appComponentNames,
-  appOfComponent,
+  getComponentApp,
   httpPortName,
   type OperatorName,
   partNames,
@@ -49,7 +49,7 @@ export function appComponents(context: AppContext): Component[] {
   // The parts only run while one of them is in a terminal: see supervisor/hold-of.ts.
   const parts = plan.split ? [] : partNames;
   const apps = [...appComponentNames(plan), ...parts].flatMap((name) => {
-    const app = appOfComponent(name);
+    const app = getComponentApp(name);
     return app === null ? [] : [appComponent(name, app, context)];
   });
   return [migrations(context), ...operator(context), ...apps];
@@ -104,12 +104,12 @@ function migrations(context: AppContext): Component {
 }
 
 /** Environment variables that only this component gets. */
-export function specialEnvironment(
+export function componentEnvironment(
   folder: StackFolder,
   plan: StackPlan,
   name: string,
 ): Readonly<Record<string, string>> {
-  const app = appOfComponent(name);
+  const app = getComponentApp(name);
   if (app === 'lockmgr') return memberEnvironment(folder, plan, name);
   // Identifies the process when it is the leader. In a pod, Kubernetes sets this variable.
   const own = { HOSTNAME: name };
@@ -121,7 +121,7 @@ function nodeComponent(
   file: string,
   port: number | null,
   context: AppContext,
-  special = specialEnvironment(context.folder, context.plan, name),
+  special = componentEnvironment(context.folder, context.plan, name),
 ) {
   const logFile = getLogFile(context.folder, name);
   return {

@@ -24,19 +24,19 @@ export type EnvironmentInput = {
 export const appGraceMs = 8_000;
 
 /** Settings for the user's own servers. They must not reach the stack's servers. */
-const ofTheirDatabase = /^DATABASE_(?:URL.*|TLS_.*)$/;
-const ofTheirNats = /^NATS_(?:URL|TLS_.*|CREDENTIALS_FILE|TOKEN.*)$/;
+const userDatabaseSettings = /^DATABASE_(?:URL.*|TLS_.*)$/;
+const userNatsSettings = /^NATS_(?:URL|TLS_.*|CREDENTIALS_FILE|TOKEN.*)$/;
 /** A credential that no app needs. */
-const ofTheTour = /^TOUR_TOKEN/;
-const ofTheirCluster = /^(?:KUBECONFIG|KUBE_CONTEXT)$/;
+const tourSettings = /^TOUR_TOKEN/;
+const userClusterSettings = /^(?:KUBECONFIG|KUBE_CONTEXT)$/;
 
 /** The admin of a stack in which anybody can call as any user. */
 export const localAdmin = 'admin';
 
 /** False with a real proxy or identity provider, whose users must get no rights by a default. */
 export function acceptsAnyUser(base: EnvironmentInput['base']): boolean {
-  const ofAProxy = ['TRUSTED_PROXIES', 'PROXY_SHARED_SECRET', 'PROXY_SHARED_SECRET_FILE'];
-  return base['AUTH_MODE'] !== 'jwt' && ofAProxy.every((name) => (base[name] ?? '') === '');
+  const proxySettings = ['TRUSTED_PROXIES', 'PROXY_SHARED_SECRET', 'PROXY_SHARED_SECRET_FILE'];
+  return base['AUTH_MODE'] !== 'jwt' && proxySettings.every((name) => (base[name] ?? '') === '');
 }
 
 /**
@@ -45,10 +45,10 @@ export function acceptsAnyUser(base: EnvironmentInput['base']): boolean {
  */
 export function appEnvironment(input: EnvironmentInput): Record<string, string> {
   const { base, connections, folder, port } = input;
-  const dropped: RegExp[] = [ofTheTour];
-  if (connections.databaseUrl !== null) dropped.push(ofTheirDatabase);
-  if (connections.natsUrl !== null) dropped.push(ofTheirNats);
-  if (connections.kubeconfig !== null) dropped.push(ofTheirCluster);
+  const dropped: RegExp[] = [tourSettings];
+  if (connections.databaseUrl !== null) dropped.push(userDatabaseSettings);
+  if (connections.natsUrl !== null) dropped.push(userNatsSettings);
+  if (connections.kubeconfig !== null) dropped.push(userClusterSettings);
 
   const environment: Record<string, string> = {
     LOG_FORMAT: 'json',

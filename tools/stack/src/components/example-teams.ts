@@ -34,7 +34,7 @@ export function exampleTeamsComponent(
 
 /** Leaves existing namespaces alone, so that the user's changes survive a restart. */
 async function createMissing(kubeconfig: string): Promise<void> {
-  const { run, create } = kubectl({ isTheirs: false, kubeconfig, context: null });
+  const { run, create } = kubectl({ isExternal: false, kubeconfig, context: null });
   const present = (await run('get', 'namespaces', '--output=name')).split('\n');
   for (const team of exampleTeams) {
     if (present.includes(`namespace/${team.name}`)) continue;

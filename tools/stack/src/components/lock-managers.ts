@@ -5,7 +5,7 @@ import type { StackFolder } from '../state/folder.ts';
 import type { LockCluster } from '../state/lock-cluster.ts';
 import {
   appComponentNames,
-  appOfComponent,
+  getComponentApp,
   regionPortName,
   type StackPlan,
 } from '../state/plan.ts';
@@ -13,7 +13,7 @@ import type { StackState } from '../state/state-file.ts';
 
 /** The lock managers in the plan. */
 export function lockManagerNames(plan: Pick<StackPlan, 'ports' | 'split'>): string[] {
-  return appComponentNames(plan).filter((name) => appOfComponent(name) === 'lockmgr');
+  return appComponentNames(plan).filter((name) => getComponentApp(name) === 'lockmgr');
 }
 
 /** The lock managers by region. Other regions connect to the first one of each region. */
@@ -87,10 +87,13 @@ export function memberEnvironment(
 }
 
 /** A single node with its own data, for `make run-lockmgr` if no stack runs. */
-export const loneLockManager = 'lockmgr-alone';
+export const standaloneLockManager = 'lockmgr-alone';
 
-export function loneEnvironment(folder: StackFolder, grpcPort: number): Record<string, string> {
-  return nodeEnvironment(folder, loneLockManager, grpcPort, []);
+export function standaloneEnvironment(
+  folder: StackFolder,
+  grpcPort: number,
+): Record<string, string> {
+  return nodeEnvironment(folder, standaloneLockManager, grpcPort, []);
 }
 
 function nodeEnvironment(

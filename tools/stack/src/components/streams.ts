@@ -26,7 +26,7 @@ const killMarginMs = 2_000;
  * The stand-in for Kinesis needs about 5 ms of CPU per call. If 30 shards were read 5 times a
  * second, as Kinesis allows, that would use up a core.
  */
-const gentleReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '3000' };
+const throttledReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '3000' };
 
 export type StreamsContext = {
   readonly folder: StackFolder;
@@ -99,7 +99,7 @@ export function streamsEnvironment(
 ): Record<string, string> {
   const withAws = plan.aws.kind === 'own' ? withStandIns(base, plan.ports) : base;
   return appEnvironment({
-    base: { ...gentleReads, ...withAws },
+    base: { ...throttledReads, ...withAws },
     connections,
     folder: folder.path,
     port: plan.ports.streams,

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { choosePorts, type PortWish } from './choose.ts';
+import { choosePorts, type PortRequest } from './choose.ts';
 
-const wish = (name: string, preferred: number, explicit = false): PortWish => ({
+const request = (name: string, preferred: number, explicit = false): PortRequest => ({
   name,
   preferred,
   explicit,
   variable: `${name.toUpperCase()}_PORT`,
 });
 
-const choose = (wishes: PortWish[], busy: number[] = [], remembered = {}, any = [40_000]) => {
+const choose = (requests: PortRequest[], busy: number[] = [], remembered = {}, any = [40_000]) => {
   const given = [...any];
   return choosePorts(
-    wishes,
+    requests,
     remembered,
     (port) => Promise.resolve(!busy.includes(port)),
     () => Promise.resolve(given.shift() ?? 0),
@@ -20,7 +20,7 @@ const choose = (wishes: PortWish[], busy: number[] = [], remembered = {}, any = 
 
 describe('choosePorts', () => {
   it('takes the preferred ports when they are free', async () => {
-    const result = await choose([wish('api', 8000), wish('nats', 4222)]);
+    const result = await choose([request('api', 8000), request('nats', 4222)]);
     expect(result).toEqual({
       ok: true,
       value: { api: { port: 8000, insteadOf: null }, nats: { port: 4222, insteadOf: null } },
@@ -28,34 +28,38 @@ describe('choosePorts', () => {
   });
 
   it('chooses a port near one in use, and reports the original one', async () => {
-    const result = await choose([wish('api', 8000)], [8000, 8010]);
+    const result = await choose([request('api', 8000)], [8000, 8010]);
     expect(result).toEqual({ ok: true, value: { api: { port: 8020, insteadOf: 8000 } } });
   });
 
   it('lets the system choose if all near ports are in use', async () => {
     const busy = Array.from({ length: 11 }, (_, step) => 8000 + step * 10);
-    const result = await choose([wish('api', 8000)], busy, {}, [8000, 40_001]);
+    const result = await choose([request('api', 8000)], busy, {}, [8000, 40_001]);
     expect(result).toEqual({ ok: true, value: { api: { port: 40_001, insteadOf: 8000 } } });
   });
 
   it('reuses the port of the last start without a message', async () => {
-    const result = await choose([wish('api', 8000)], [], { api: 8020 });
+    const result = await choose([request('api', 8000)], [], { api: 8020 });
     expect(result).toEqual({ ok: true, value: { api: { port: 8020, insteadOf: null } } });
   });
 
   it("doesn't reuse the port of the last start if it is in use", async () => {
-    const result = await choose([wish('api', 8000)], [8020], { api: 8020 });
+    const result = await choose([request('api', 8000)], [8020], { api: 8020 });
     expect(result).toEqual({ ok: true, value: { api: { port: 8000, insteadOf: null } } });
   });
 
   it('ignores 0 as the port of the last start', async () => {
-    const result = await choose([wish('nats', 4222)], [], { nats: 0 });
+    const result = await choose([request('nats', 4222)], [], { nats: 0 });
     expect(result).toEqual({ ok: true, value: { nats: { port: 4222, insteadOf: null } } });
   });
 
   it('reports all ports of the user that are in use or repeated at once', async () => {
-    const wishes = [wish('api', 9000, true), wish('worker', 9001, true), wish('nats', 9001, true)];
-    const result = await choose(wishes, [9000]);
+    const requests = [
+      request('api', 9000, true),
+      request('worker', 9001, true),
+      request('nats', 9001, true),
+    ];
+    const result = await choose(requests, [9000]);
     expect(result).toEqual({
       ok: false,
       error: [
@@ -66,7 +70,7 @@ describe('choosePorts', () => {
   });
 
   it('prefers what the user set to what was used last time', async () => {
-    const result = await choose([wish('api', 9000, true)], [], { api: 8020 });
+    const result = await choose([request('api', 9000, true)], [], { api: 8020 });
     expect(result).toEqual({ ok: true, value: { api: { port: 9000, insteadOf: null } } });
   });
 
@@ -74,20 +78,24 @@ describe('choosePorts', () => {
     const avoided = new Set([8000, 8010]);
     const free = () => Promise.resolve(true);
     const choice = (explicit: boolean) =>
-      choosePorts([wish('api', 8000, explicit)], { api: 8010 }, free, async () => 0, avoided);
+      choosePorts([request('api', 8000, explicit)], { api: 8010 }, free, async () => 0, avoided);
     expect(await choice(false)).toMatchObject({ value: { api: { port: 8020 } } });
     expect(await choice(true)).toMatchObject({ value: { api: { port: 8000 } } });
   });
 
   it('never gives two listeners the same port', async () => {
-    const result = await choose([wish('api', 8081), wish('worker', 8081), wish('x', 8000, true)]);
+    const result = await choose([
+      request('api', 8081),
+      request('worker', 8081),
+      request('x', 8000, true),
+    ]);
     expect(result.ok && Object.values(result.value).map((each) => each.port)).toEqual([
       8000, 8081, 8091,
     ]);
   });
 
   it("doesn't give a port that the user set to an earlier listener", async () => {
-    const result = await choose([wish('api', 8081), wish('worker', 8081, true)]);
+    const result = await choose([request('api', 8081), request('worker', 8081, true)]);
     expect(result.ok && result.value['api']).toEqual({ port: 8091, insteadOf: 8081 });
   });
 });

@@ -4,14 +4,14 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 
-export type PortWish = {
+export type PortRequest = {
   /** Name of the listener, such as `api`. Unique among the wishes. */
   readonly name: string;
   readonly preferred: number;
   /** The user set this port: use it or fail. */
   readonly explicit: boolean;
   /** Other processes know the listener by this port, so it can't change any more. */
-  readonly isKept?: boolean;
+  readonly isFixed?: boolean;
   /** The variable that sets the port, for error messages. */
   readonly variable: string;
 };
@@ -51,7 +51,7 @@ const stepsMax = 10;
  *   choose them
  */
 export async function choosePorts(
-  wishes: readonly PortWish[],
+  requests: readonly PortRequest[],
   remembered: Readonly<Record<string, number>>,
   isFree: (port: number) => Promise<boolean>,
   anyFree: () => Promise<number>,
@@ -64,25 +64,25 @@ export async function choosePorts(
     !taken.has(port) && !avoided.has(port) && (await isFree(port));
 
   // Ports that the user set come first, so that no other listener gets them.
-  for (const wish of wishes.filter((each) => each.explicit)) {
-    const { name, preferred: port, variable } = wish;
+  for (const request of requests.filter((each) => each.explicit)) {
+    const { name, preferred: port, variable } = request;
     if (taken.has(port)) problems.push({ name, port, variable, reason: 'repeated' });
     else if (!(await isFree(port))) {
-      problems.push({ name, port, variable, reason: wish.isKept === true ? 'kept' : 'taken' });
+      problems.push({ name, port, variable, reason: request.isFixed === true ? 'kept' : 'taken' });
     }
     taken.add(port);
     chosen[name] = { port, insteadOf: null };
   }
   if (problems.length > 0) return fail(problems);
 
-  for (const wish of wishes.filter((each) => !each.explicit)) {
-    const last = remembered[wish.name];
+  for (const request of requests.filter((each) => !each.explicit)) {
+    const last = remembered[request.name];
     const choice =
       last !== undefined && last > 0 && (await usable(last))
         ? { port: last, insteadOf: null }
-        : await nearest(wish.preferred, usable, anyFree);
+        : await nearest(request.preferred, usable, anyFree);
     taken.add(choice.port);
-    chosen[wish.name] = choice;
+    chosen[request.name] = choice;
   }
   return ok(chosen);
 }

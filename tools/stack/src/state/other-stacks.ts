@@ -16,7 +16,7 @@ import { readKnownState } from './state-file.ts';
  * lock managers with data, which need the same ports again. If this stack used such a port, the
  * other one could not start.
  */
-export function portsOfOthers(
+export function readOtherStacksPorts(
   { path }: StackFolder,
   list: string = join(cacheDir(), 'stacks'),
 ): ReadonlySet<number> {

@@ -78,7 +78,7 @@ export type StackPlan = {
  * Name of a component's port for probes and metrics. Lock managers have a separate port for gRPC.
  */
 export function httpPortName(component: string): string {
-  return appOfComponent(component) === 'lockmgr' ? `${component}-http` : component;
+  return getComponentApp(component) === 'lockmgr' ? `${component}-http` : component;
 }
 
 /** Name of the port on which other regions reach the region that begins with this lock manager. */
@@ -87,7 +87,7 @@ export function regionPortName(component: string): string {
 }
 
 /** The app of a component, such as worker for `worker-2`. Null if the component isn't an app. */
-export function appOfComponent(name: string): AppName | null {
+export function getComponentApp(name: string): AppName | null {
   const [, app, number] = /^([a-z]+)(?:-([2-9]))?$/.exec(name) ?? [];
   const known = appNames.find((each) => each === app) ?? null;
   const isAlone = known === 'api' || known === 'reconciler';
@@ -97,10 +97,10 @@ export function appOfComponent(name: string): AppName | null {
 /** The components of the plan that are apps, including copies. */
 export function appComponentNames({ ports, split }: Pick<StackPlan, 'ports' | 'split'>): string[] {
   const planned = Object.entries(ports).flatMap(([name, port]) =>
-    port > 0 && appOfComponent(name) !== null ? [name] : [],
+    port > 0 && getComponentApp(name) !== null ? [name] : [],
   );
   const apps = appNames.filter((app) => app === 'lockmgr' || split === (app !== 'app'));
-  return apps.flatMap((app) => planned.filter((name) => appOfComponent(name) === app).sort());
+  return apps.flatMap((app) => planned.filter((name) => getComponentApp(name) === app).sort());
 }
 
 /** The name of an app's copy. The first one has the number 1. */
@@ -120,7 +120,7 @@ const withoutCluster: ReadonlySet<string> = new Set([
 
 /** True if a component is part of the cluster, or can't work without it. */
 export function needsCluster(name: string): boolean {
-  const app = appOfComponent(name);
+  const app = getComponentApp(name);
   if (app === null) return !withoutCluster.has(name);
   return app === 'worker' || app === 'watcher' || app === 'reconciler';
 }

@@ -12,7 +12,7 @@ import {
   writeHold,
 } from './holds.ts';
 import { readLockCluster, writeLockCluster } from './lock-cluster.ts';
-import { portsOfOthers } from './other-stacks.ts';
+import { readOtherStacksPorts } from './other-stacks.ts';
 import {
   parseState,
   readKnownState,
@@ -88,21 +88,21 @@ describe('the ports of other stacks', () => {
     const [a, b] = [createStack('a'), createStack('b')];
     const list = join(folder, 'list');
     writeLockCluster(a, { lockmgr: 9090 });
-    expect(portsOfOthers(a, list)).toEqual(new Set());
-    expect(portsOfOthers(b, list)).toEqual(new Set([9090]));
+    expect(readOtherStacksPorts(a, list)).toEqual(new Set());
+    expect(readOtherStacksPorts(b, list)).toEqual(new Set([9090]));
     writeState(a.stateFile, state);
-    expect(portsOfOthers(b, list)).toEqual(new Set([9090]));
+    expect(readOtherStacksPorts(b, list)).toEqual(new Set([9090]));
     takeLock(a.lockFile, own);
-    expect(portsOfOthers(b, list)).toContain(state.plan.ports.postgres);
+    expect(readOtherStacksPorts(b, list)).toContain(state.plan.ports.postgres);
   });
 
   it('are forgotten with their checkout', () => {
     const [a, b] = [createStack('a'), createStack('b')];
     const list = join(folder, 'list');
     writeLockCluster(a, { lockmgr: 9090 });
-    portsOfOthers(a, list);
+    readOtherStacksPorts(a, list);
     rmSync(join(folder, 'a'), { recursive: true });
-    expect(portsOfOthers(b, list)).toEqual(new Set());
+    expect(readOtherStacksPorts(b, list)).toEqual(new Set());
     expect(readdirSync(list)).toHaveLength(1);
   });
 });

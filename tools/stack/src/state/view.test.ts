@@ -25,7 +25,7 @@ const view = (components: ComponentStatus[], alivePids = [10, 100]) => {
 
 describe('the status table', () => {
   it('shows every component, aligned', () => {
-    const { lines, allWell } = view([
+    const { lines, allHealthy } = view([
       status('api', {}),
       status('migrations', { state: ComponentState.Done, process: null, port: null }),
       status('worker', {
@@ -43,26 +43,26 @@ describe('the status table', () => {
       migrations  done         -    -     -       0         -
       worker      backing-off  -    8081  -       3         exit code 1"
     `);
-    expect(allWell).toBe(false);
+    expect(allHealthy).toBe(false);
   });
 
   it("is well when everything runs, is done, is the user's or in a terminal", () => {
     const { Done, External, Foreground, Running } = ComponentState;
-    const well = [Running, Done, External, Foreground].map((state) => status(state, { state }));
-    expect(view(well).allWell).toBe(true);
+    const healthy = [Running, Done, External, Foreground].map((state) => status(state, { state }));
+    expect(view(healthy).allHealthy).toBe(true);
   });
 
   it('is not well while one component is in any other state', () => {
     const { Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped } = ComponentState;
     for (const state of [Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped]) {
-      expect(view([status('api', {}), status('x', { state })]).allWell).toBe(false);
+      expect(view([status('api', {}), status('x', { state })]).allHealthy).toBe(false);
     }
   });
 
   it('ignores the states of a dead supervisor', () => {
     const all = [status('api', {}), status('worker', { process: { pid: 101, startTime: 'c' } })];
-    const { lines, allWell } = view(all, [100]);
-    expect(allWell).toBe(false);
+    const { lines, allHealthy } = view(all, [100]);
+    expect(allHealthy).toBe(false);
     expect(lines[1]).toMatch(/^api +left behind +100/);
     expect(lines[2]).toMatch(/^worker +stopped +-/);
     expect(lines.at(-1)).toBe('the supervisor is not running; 1 processes are left behind');

@@ -2,7 +2,7 @@
  * The output of `make status`, from the state file and the processes that are really alive. Pure.
  */
 
-import { formatDuration, table } from '@windlass/base';
+import { formatDuration, formatTable } from '@windlass/base';
 import type { ProcessIdentity } from '@windlass/testkit';
 import { ComponentState, type ComponentStatus, type StackState } from './state-file.ts';
 
@@ -14,14 +14,14 @@ const goodStates: ReadonlySet<ComponentState> = new Set([
   ComponentState.Foreground,
 ]);
 
-export function isWell(status: ComponentStatus): boolean {
+export function isHealthy(status: ComponentStatus): boolean {
   return goodStates.has(status.state);
 }
 
 export type StatusView = {
   readonly lines: readonly string[];
   /** True if the supervisor lives and every component is well. */
-  readonly allWell: boolean;
+  readonly allHealthy: boolean;
 };
 
 /** @param alive whether a recorded process still runs */
@@ -34,12 +34,12 @@ export function statusView(
   const rows = state.components.map((status) => row(status, nowMs, supervised, alive));
   const header = ['COMPONENT', 'STATE', 'PID', 'PORT', 'UPTIME', 'RESTARTS', 'LAST REASON'];
   const orphans = state.components.filter(({ process }) => process !== null && alive(process));
-  const lines = table([header, ...rows]);
+  const lines = formatTable([header, ...rows]);
   if (!supervised) {
     const left = orphans.length > 0 ? `; ${orphans.length} processes are left behind` : '';
     lines.push('', `the supervisor is not running${left}`);
   }
-  return { lines, allWell: supervised && state.components.every(isWell) };
+  return { lines, allHealthy: supervised && state.components.every(isHealthy) };
 }
 
 function row(

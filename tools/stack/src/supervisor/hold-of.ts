@@ -8,7 +8,7 @@ import { streamsName } from '../components/streams.ts';
 import { makeCommand } from '../print.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { isInfrastructureOnly, readHold } from '../state/holds.ts';
-import { appOfComponent, partNames, type StackPlan } from '../state/plan.ts';
+import { getComponentApp, partNames, type StackPlan } from '../state/plan.ts';
 import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
 import type { Hold } from './options.ts';
 
@@ -23,7 +23,7 @@ export function findHold(
   { holds, stack }: Pick<StackFolder, 'holds' | 'stack'>,
   statuses: readonly Pick<ComponentStatus, 'name' | 'process'>[],
 ): Hold | null {
-  if (appOfComponent(name) === null && name !== streamsName) return null;
+  if (getComponentApp(name) === null && name !== streamsName) return null;
   if (isPodOrPart(name)) {
     const isUsed = usedApps(plan, holds);
     if (!isUsed(name)) return { state: ComponentState.Off, reason: 'not used at the moment' };
@@ -48,11 +48,11 @@ export function usedApps(
   holds: string,
 ): (name: string) => boolean {
   const areSeparate = split || partNames.some((part) => readHold(holds, part) !== null);
-  return (name) => !isPodOrPart(name) || areSeparate !== (appOfComponent(name) === 'app');
+  return (name) => !isPodOrPart(name) || areSeparate !== (getComponentApp(name) === 'app');
 }
 
 /** Including copies, such as app-2 and worker-2. */
 function isPodOrPart(name: string): boolean {
-  const app = appOfComponent(name);
+  const app = getComponentApp(name);
   return app !== null && app !== 'lockmgr';
 }

@@ -35,7 +35,7 @@ type RunOutcome =
   | { readonly kind: 'failed'; readonly reason: string; readonly readyForMs: number | null };
 
 /** Keeps the component running until the supervisor stops. Resolves when the component is gone. */
-export async function keep(component: Component, context: KeepContext): Promise<void> {
+export async function keepRunning(component: Component, context: KeepContext): Promise<void> {
   const { changes, isStopping, findHold, update, note, policy, random } = context;
   let history = noFailures;
   let starts = 0;
@@ -149,7 +149,7 @@ async function runOnce(
   const readyMs = clock.monotonicMs();
   const failure = await watch(component, exit, context, halted);
   if (failure === null) return halt(instance, context);
-  if (failure.isDeaf === true) await instance.stop();
+  if (failure.isNotListening === true) await instance.stop();
   return { kind: 'failed', reason: failure.reason, readyForMs: clock.monotonicMs() - readyMs };
 }
 
@@ -205,7 +205,7 @@ async function untilReady(
 }
 
 /** Deaf: its process lives, but nothing listens on its port any more. */
-type Failure = Exit & { readonly isDeaf?: true };
+type Failure = Exit & { readonly isNotListening?: true };
 
 /**
  * Probes the running component. Returns how it ended, or null if it has to stop. If its port
@@ -218,17 +218,17 @@ async function watch(
   halted: () => boolean,
 ): Promise<Failure | null> {
   const good = component.external ? ComponentState.External : ComponentState.Running;
-  const { clock, deafMsMax } = context;
+  const { clock, notListeningMsMax } = context;
   const probing = async (signal: AbortSignal): Promise<Failure | null> => {
     let shown: string | null = null;
-    let heardMs = clock.monotonicMs();
+    let lastListeningMs = clock.monotonicMs();
     while (!signal.aborted) {
       await sleep(context.probeIntervalMs, undefined, { signal });
       const reason = await component.probe(signal);
       if (component.external || reason?.endsWith(connectionRefused) !== true) {
-        heardMs = clock.monotonicMs();
-      } else if (clock.monotonicMs() - heardMs >= deafMsMax) {
-        return { clean: false, reason, isDeaf: true };
+        lastListeningMs = clock.monotonicMs();
+      } else if (clock.monotonicMs() - lastListeningMs >= notListeningMsMax) {
+        return { clean: false, reason, isNotListening: true };
       }
       if (signal.aborted || reason === shown) continue;
       shown = reason;

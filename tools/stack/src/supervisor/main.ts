@@ -34,7 +34,7 @@ const sweepProbeIntervalMs = 2_000;
  * every 10 s, and consumers may have read this data already. So it gets time to save it before a
  * restart.
  */
-const deafMsMax = 30_000;
+const notListeningMsMax = 30_000;
 /**
  * If an app in a terminal disappears without notice, the supervisor replaces it after at most this
  * long.
@@ -74,7 +74,7 @@ const supervision = supervise({
   components,
   policy: restartPolicy,
   probeIntervalMs: sweepProbeIntervalMs,
-  deafMsMax,
+  notListeningMsMax,
   clock: systemClock,
   random: systemRandom,
   findHold: (name) => findHold(name, plan, folder, statuses),
@@ -112,17 +112,17 @@ async function shutDown(why: string, exitCode: number): Promise<void> {
   for (const timer of timers) clearInterval(timer);
   // If something still runs after the deadline, this process exits anyway. The keepers then stop
   // the servers, and the command that waits for this process stops the apps.
-  setTimeout(() => leave('stopping took too long', 1), stopDeadlineMs);
+  setTimeout(() => exit('stopping took too long', 1), stopDeadlineMs);
   try {
     await supervision.stop();
     await servers.close();
-    leave(why, exitCode);
+    exit(why, exitCode);
   } catch (error) {
-    leave(`stopping failed: ${errorMessage(error)}`, 1);
+    exit(`stopping failed: ${errorMessage(error)}`, 1);
   }
 }
 
-function leave(why: string, exitCode: number): never {
+function exit(why: string, exitCode: number): never {
   log(`supervisor ${own.pid} ends: ${why}`);
   releaseLock(folder.lockFile, own);
   process.exit(exitCode);

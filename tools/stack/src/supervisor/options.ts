@@ -19,7 +19,7 @@ export type SuperviseOptions = {
    * If a component's port refuses connections for this long, although it was ready, it is
    * restarted.
    */
-  readonly deafMsMax: number;
+  readonly notListeningMsMax: number;
   readonly clock: Clock;
   readonly random: Pick<Random, 'next'>;
   /** Whether something else is responsible for the component. Called again after each `wake`. */

@@ -59,7 +59,7 @@ function start(components: Component[]) {
     components,
     policy: { initialMs: 20, maxMs: 40, stableMs: 60_000 },
     probeIntervalMs: 50,
-    deafMsMax: 60_000,
+    notListeningMsMax: 60_000,
     clock: systemClock,
     random: seededRandom(1),
     findHold: () => null,

@@ -58,7 +58,7 @@ function start(components: Component[], findHold: (name: string) => Hold | null 
     components,
     policy: { initialMs: 1, maxMs: 4, stableMs: 60_000 },
     probeIntervalMs: 5,
-    deafMsMax: 20,
+    notListeningMsMax: 20,
     clock: systemClock,
     random: seededRandom(1),
     findHold,

@@ -8,7 +8,7 @@
 import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
 import { createChanges } from './changes.ts';
 import type { Component } from './component.ts';
-import { keep } from './keep.ts';
+import { keepRunning } from './keep.ts';
 import type { SuperviseOptions } from './options.ts';
 
 export type Supervision = {
@@ -38,7 +38,7 @@ export function supervise(options: SuperviseOptions): Supervision {
   };
   const loops = components.map(async (component) => {
     const dependents = components.filter((each) => each.after.includes(component.name));
-    await keep(component, {
+    await keepRunning(component, {
       ...options,
       changes,
       isStopping: () => stopping,

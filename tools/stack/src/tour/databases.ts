@@ -24,15 +24,15 @@ const name = 'tour-orders';
 const clientIdentifier = 'tour-orders-app';
 
 export async function tourDatabases(context: TourContext, show: Show): Promise<void> {
-  await show(clearEarlier(context));
+  await show(deleteLeftovers(context));
   await show(create(context));
   await show(use(context));
-  await show(repaired(context));
-  await show(deployed(context));
+  await show(driftAndRepair(context));
+  await show(deployClient(context));
   await show(remove(context));
 }
 
-async function clearEarlier(context: TourContext): Promise<string | null> {
+async function deleteLeftovers(context: TourContext): Promise<string | null> {
   if ((await find(context)) === null) return null;
   await remove(context);
   return 'deleted what an earlier tour had left behind';
@@ -42,7 +42,7 @@ async function create({ api, namespace, ...context }: TourContext): Promise<stri
   const body = { name, engine: 'postgres', namespace, storage: '1Gi' } as const;
   const { operation } = await bodyOf(api.POST('/api/v1/databases', { body }));
   await waitForOperation({ api, namespace, ...context }, operation.id);
-  const { spec, operator } = await required({ api, namespace, ...context });
+  const { spec, operator } = await getDatabase({ api, namespace, ...context });
   return `created ${name}: PostgreSQL ${spec.version} on ${operator}, healthy`;
 }
 
@@ -76,7 +76,7 @@ async function use(context: TourContext): Promise<string> {
  * cluster are all on this machine.
  */
 async function findPrimaryAddress(context: TourContext): Promise<string> {
-  const { operator, resourceName } = await required(context);
+  const { operator, resourceName } = await getDatabase(context);
   if (operator === 'kubedb') {
     throw new TourFailure('no server is left for another database: delete one of yours');
   }
@@ -87,8 +87,8 @@ async function findPrimaryAddress(context: TourContext): Promise<string> {
 }
 
 /** Changes the database with kubectl, and waits for the repair. */
-async function repaired(context: TourContext): Promise<string> {
-  const { operator, resourceName, spec } = await required(context);
+async function driftAndRepair(context: TourContext): Promise<string> {
+  const { operator, resourceName, spec } = await getDatabase(context);
   const { api, cluster, namespace } = context;
   const instances = replicaFields[operator ?? ''];
   if (instances === undefined) throw new TourFailure(`unknown operator: ${operator}`);
@@ -105,7 +105,7 @@ async function repaired(context: TourContext): Promise<string> {
   return `changed its replicas with kubectl: Windlass repaired this with the operation ${found?.type}`;
 }
 
-async function deployed({ api, namespace, ...context }: TourContext): Promise<string> {
+async function deployClient({ api, namespace, ...context }: TourContext): Promise<string> {
   const params = { path: { id: name } };
   const { host, secret } = await bodyOf(api.GET('/api/v1/databases/{id}/connection', { params }));
   const { request } = await api.createRequest({
@@ -146,7 +146,7 @@ async function find({ api }: TourContext): Promise<Database | null> {
   }
 }
 
-async function required(context: TourContext): Promise<Database> {
+async function getDatabase(context: TourContext): Promise<Database> {
   const database = await find(context);
   if (database === null) throw new TourFailure('the API does not show the database');
   return database;

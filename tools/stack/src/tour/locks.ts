@@ -44,7 +44,7 @@ export async function tourLocks(tour: LocksTour): Promise<void> {
 
   const releasedMs = performance.now();
   const handover = first.release().then(() => waiting);
-  await show(handover.then(({ token }) => handedOver(first.token, token, releasedMs)));
+  await show(handover.then(({ token }) => describeHandover(first.token, token, releasedMs)));
   const second = await handover;
 
   const guard = createFencingGuard();
@@ -72,7 +72,7 @@ async function untilQueued(client: LockClient): Promise<string> {
   }
 }
 
-function handedOver(before: number, after: number, releasedMs: number): string {
+function describeHandover(before: number, after: number, releasedMs: number): string {
   if (after <= before) throw new TourFailure(`token ${after} was granted after ${before}`);
   const took = Math.round(performance.now() - releasedMs);
   return `released, and handed over in ${took} ms: bob holds it, with token ${after}`;

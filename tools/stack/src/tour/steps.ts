@@ -20,7 +20,7 @@ const replicasScaled = 3;
 const pollMs = 50;
 
 /** Deletes what an interrupted tour left behind. Returns the line to show, or null. */
-export async function clearEarlier(context: TourContext): Promise<string | null> {
+export async function deleteLeftovers(context: TourContext): Promise<string | null> {
   const query = { identifier: tourIdentifier };
   const open: string[] = [];
   for await (const found of context.api.list('/api/v1/deployments/requests', { query })) {
@@ -40,18 +40,18 @@ export async function request(context: TourContext): Promise<{ id: string; line:
   };
 }
 
-export async function applied(context: TourContext, id: string): Promise<string> {
+export async function waitUntilApplied(context: TourContext, id: string): Promise<string> {
   await untilSuccess(context, id);
   return 'the request is SUCCESS: applied to the cluster';
 }
 
-export async function rolledOut(context: TourContext): Promise<string> {
+export async function waitForRollout(context: TourContext): Promise<string> {
   await untilReady(context, 1);
   const image = await clusterField(context, '{.spec.template.spec.containers[0].image}');
   return `rolled out: the API says Healthy, 1 of 1 ready; the cluster runs ${image}`;
 }
 
-export async function scaled(context: TourContext): Promise<string> {
+export async function scale(context: TourContext): Promise<string> {
   await context.api.POST('/api/v1/deployments/{id}/scale', {
     params: { path: { id: tourIdentifier } },
     body: { replicas: replicasScaled },
@@ -64,7 +64,7 @@ export async function scaled(context: TourContext): Promise<string> {
   return `scaled: ${ready} of ${replicasScaled} ready, in the API and on the cluster`;
 }
 
-export async function deleted(context: TourContext, id: string): Promise<string> {
+export async function deleteDeployment(context: TourContext, id: string): Promise<string> {
   await removeRequest(context, id, tourIdentifier);
   return 'deleted: gone from the cluster and from the API';
 }

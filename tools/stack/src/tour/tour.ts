@@ -15,7 +15,7 @@ import { CommandFailure } from '../commands/failure.ts';
 import { runStreamsTour } from '../commands/streams.ts';
 import { getLockAddresses, hasRegions } from '../components/lock-managers.ts';
 import { kubectl } from '../kubectl.ts';
-import { good, makeCommand, print, warn } from '../print.ts';
+import { makeCommand, print, printSuccess, warn } from '../print.ts';
 import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
@@ -25,20 +25,20 @@ import { createTourApi, TourFailure } from './api.ts';
 import { tourDatabases } from './databases.ts';
 import { tourLocks } from './locks.ts';
 import {
-  applied,
-  clearEarlier,
-  deleted,
+  deleteDeployment,
+  deleteLeftovers,
   request,
-  rolledOut,
-  scaled,
+  scale,
   type TourContext,
+  waitForRollout,
+  waitUntilApplied,
 } from './steps.ts';
 
 /** In the user's own cluster, the tour creates this namespace and deletes it at the end. */
 const tourNamespace = 'windlass-tour';
 /** In the local cluster, pods need no image and no node. */
 const tourStepDeadlineMs = 60_000;
-const stepDeadlineTheirsMs = 300_000;
+const externalStepDeadlineMs = 300_000;
 
 /** @throws CommandFailure if the platform doesn't do what it should */
 export async function runTour(
@@ -46,13 +46,13 @@ export async function runTour(
   state: StackState,
   settings: StackSettings,
 ): Promise<void> {
-  const context = await tourOfDeployments(state, settings);
-  if (context !== null && state.plan.ports.operator > 0) await tourOfDatabases(context, settings);
-  await tourOfLocks(state, settings);
-  if (state.plan.streams) await tourOfStreams(folder, state);
+  const context = await showDeploymentsTour(state, settings);
+  if (context !== null && state.plan.ports.operator > 0) await showDatabasesTour(context, settings);
+  await showLocksTour(state, settings);
+  if (state.plan.streams) await showStreamsTour(folder, state);
 }
 
-async function tourOfStreams(folder: StackFolder, state: StackState): Promise<void> {
+async function showStreamsTour(folder: StackFolder, state: StackState): Promise<void> {
   print();
   print('The tour, streams:');
   if ((await runStreamsTour(folder, state)) === 0) return;
@@ -60,7 +60,7 @@ async function tourOfStreams(folder: StackFolder, state: StackState): Promise<vo
   throw new CommandFailure(`the tour of streams failed; see ${see.join(', ')}`);
 }
 
-async function tourOfLocks(state: StackState, settings: StackSettings): Promise<void> {
+async function showLocksTour(state: StackState, settings: StackSettings): Promise<void> {
   const { lockmgrAddress, lockmgrTlsCaFile } = settings;
   const own = getLockAddresses(state);
   print();
@@ -73,22 +73,22 @@ async function tourOfLocks(state: StackState, settings: StackSettings): Promise<
       show,
     });
   } catch (error) {
-    throw failedTour('the tour of locks', error, settings.stack);
+    throw toTourFailure('the tour of locks', error, settings.stack);
   }
 }
 
-async function tourOfDatabases(context: TourContext, { stack }: StackSettings): Promise<void> {
+async function showDatabasesTour(context: TourContext, { stack }: StackSettings): Promise<void> {
   print();
   print('The tour, databases:');
   try {
     await tourDatabases(context, show);
   } catch (error) {
-    throw failedTour('the tour of databases', error, stack);
+    throw toTourFailure('the tour of databases', error, stack);
   }
 }
 
 /** Returns the context, for the parts that follow. Null without credentials. */
-async function tourOfDeployments(
+async function showDeploymentsTour(
   state: StackState,
   settings: StackSettings,
 ): Promise<TourContext | null> {
@@ -97,46 +97,46 @@ async function tourOfDeployments(
     warn(access.message);
     return null;
   }
-  const theirs = state.plan.kubernetes.kind === 'external';
-  const kubeconfig = theirs ? settings.kubeconfig : state.connections.kubeconfig;
+  const isExternal = state.plan.kubernetes.kind === 'external';
+  const kubeconfig = isExternal ? settings.kubeconfig : state.connections.kubeconfig;
   const cluster = kubectl({
-    isTheirs: theirs,
+    isExternal: isExternal,
     kubeconfig,
-    context: theirs ? settings.kubeContext : null,
+    context: isExternal ? settings.kubeContext : null,
   });
   const context: TourContext = {
     api: createTourApi(getApiUrl(state), access.credentials),
     cluster,
-    namespace: theirs ? tourNamespace : 'default',
-    stepDeadlineMs: theirs ? stepDeadlineTheirsMs : tourStepDeadlineMs,
+    namespace: isExternal ? tourNamespace : 'default',
+    stepDeadlineMs: isExternal ? externalStepDeadlineMs : tourStepDeadlineMs,
   };
   print();
-  const where = theirs ? `${state.plan.kubernetes.shown}, namespace ${tourNamespace}` : '';
+  const where = isExternal ? `${state.plan.kubernetes.shown}, namespace ${tourNamespace}` : '';
   const title = 'The tour, deployments';
-  print(theirs ? `${title}, on ${where} (TOUR=0 skips it):` : `${title}:`);
+  print(isExternal ? `${title}, on ${where} (TOUR=0 skips it):` : `${title}:`);
   try {
-    if (theirs) await ensureNamespace(context);
-    await walk(context);
+    if (isExternal) await ensureNamespace(context);
+    await runDeploymentSteps(context);
   } catch (error) {
     await cleanUpAfterFailure(context);
-    throw failedTour('the tour', error, settings.stack);
+    throw toTourFailure('the tour', error, settings.stack);
   } finally {
-    if (theirs) {
+    if (isExternal) {
       await cluster.run('delete', 'namespace', tourNamespace, '--ignore-not-found', '--wait=false');
     }
   }
   return context;
 }
 
-async function walk(context: TourContext): Promise<void> {
-  await show(clearEarlier(context));
+async function runDeploymentSteps(context: TourContext): Promise<void> {
+  await show(deleteLeftovers(context));
   const requested = request(context);
   await show(requested.then(({ line }) => line));
   const { id } = await requested;
-  await show(applied(context, id));
-  await show(rolledOut(context));
-  await show(scaled(context));
-  await show(deleted(context, id));
+  await show(waitUntilApplied(context, id));
+  await show(waitForRollout(context));
+  await show(scale(context));
+  await show(deleteDeployment(context, id));
 }
 
 /** Waits for a step, and shows its line and duration. */
@@ -144,13 +144,13 @@ async function show(step: Promise<string | null>): Promise<void> {
   const startedMs = performance.now();
   const line = await step;
   const took = formatDuration(performance.now() - startedMs).padStart(7);
-  if (line !== null) good(`${took}  ${line}`);
+  if (line !== null) printSuccess(`${took}  ${line}`);
 }
 
 /** Cleans up after a failure, as far as the platform still works. */
 async function cleanUpAfterFailure(context: TourContext): Promise<void> {
   try {
-    await clearEarlier({ ...context, stepDeadlineMs: 10_000 });
+    await deleteLeftovers({ ...context, stepDeadlineMs: 10_000 });
   } catch (error) {
     warn(`the tour may have left objects behind: ${describe(error)}; the next tour deletes them`);
   }
@@ -161,7 +161,7 @@ async function ensureNamespace({ cluster, namespace }: TourContext): Promise<voi
   if (found === '') await cluster.run('create', 'namespace', namespace);
 }
 
-function failedTour(what: string, error: unknown, stack: string): CommandFailure {
+function toTourFailure(what: string, error: unknown, stack: string): CommandFailure {
   const see = makeCommand(stack, 'logs');
   return new CommandFailure(`${what} failed: ${describe(error)}; see ${see}`);
 }

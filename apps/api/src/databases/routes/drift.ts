@@ -19,7 +19,7 @@ import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { databasesPath } from '../answer.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { findRunning } from '../find.ts';
+import { requireRunning } from '../find.ts';
 import { adviseRecreate } from '../refusals.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 
@@ -43,7 +43,7 @@ function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { database, driver } = await findRunning(deps, request, request.params.id);
+      const { database, driver } = await requireRunning(deps, request, request.params.id);
       const { namespace, resourceName: name, spec, driftPolicy } = database;
       const kube = requireKube(deps.kube);
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };

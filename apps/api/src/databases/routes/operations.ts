@@ -179,7 +179,7 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
         case 'not-found':
           throw noOperation(params.id);
         case 'too-late':
-          throw new WindlassError('conflict', tooLate(outcome.operation));
+          throw new WindlassError('conflict', describeTooLate(outcome.operation));
         default:
           return outcome satisfies never;
       }
@@ -261,7 +261,7 @@ async function offersFor({ kube }: DatabaseDeps, database: DatabaseRecord) {
   return (await findOffer(kube, database))?.offers ?? null;
 }
 
-function tooLate({ status, step, type }: DatabaseOperation): string {
+function describeTooLate({ status, step, type }: DatabaseOperation): string {
   return step === 'ended'
     ? `The operation has ended: ${status}.`
     : `The operator has already started this operation (${type}), so it can't be cancelled.`;

@@ -1,5 +1,5 @@
 /** Operations: the body that starts one, and the response for a row. */
-import { driverFor, OperationType, toRequestName } from '@windlass/database-model';
+import { getDriver, OperationType, toRequestName } from '@windlass/database-model';
 import {
   type DatabaseOperation,
   OperationOrigin,
@@ -119,7 +119,7 @@ function isCancellable({ type, step, isCancelled }: DatabaseOperation): boolean 
 function requestNameIn(record: DatabaseOperation): string | null {
   const { id, resourceName, engine, operator, type, startedAt } = record;
   if (startedAt === null || operator === null) return null;
-  const isRequest = driverFor(engine, operator).getMethod(type) === 'request';
+  const isRequest = getDriver(engine, operator).getMethod(type) === 'request';
   return isRequest ? toRequestName(resourceName, id) : null;
 }
 

@@ -8,7 +8,7 @@ import { requestsPath } from '../answer.ts';
 import { type Change, carryOutChange } from '../change.ts';
 import { fillVariables } from '../database-variables.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { patchedSpec } from '../patched-spec.ts';
+import { applyPatch } from '../patched-spec.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
 import { patchBodyReference } from '../schemas/request.ts';
 import { changeResponses } from '../schemas/responses.ts';
@@ -44,7 +44,7 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
     handler: async (request, reply) => {
       const { body } = request;
       const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
-      const isShapedRight = request.compileValidationSchema(mergedSpecSchema, 'body');
+      const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
       return carryOutChange(deps, request, reply, request.query, {
         target: { request: request.params.id },
         operation: Operation.Update,
@@ -54,7 +54,7 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
         plan: (current, _rollbackSpec, admit) => {
           const rejection = checkNamespace(current.namespace);
           return rejection === null
-            ? patchedSpec(current, filled, isShapedRight, admit)
+            ? applyPatch(current, filled, validateSpec, admit)
             : fail(rejection);
         },
       });

@@ -122,7 +122,7 @@ function toPlan(operate: (spec: DeploymentSpec) => SpecChange): Change['plan'] {
 }
 
 /** The type that Fastify gives a body. */
-type Sent<Body> = [Body] extends [undefined] ? unknown : Body;
+type ValidatedBody<Body> = [Body] extends [undefined] ? unknown : Body;
 
 type OperationRoute<Body> = {
   readonly operation: Extract<Operation, 'SCALE' | 'RESTART' | 'PAUSE' | 'RESUME' | 'ROLLBACK'>;
@@ -131,7 +131,7 @@ type OperationRoute<Body> = {
   readonly body: TUnsafe<Body>;
   /** The change that a call makes. Missing fields are null. */
   readonly change: (
-    body: Sent<Body>,
+    body: ValidatedBody<Body>,
   ) => Pick<Change, 'plan'> & Partial<Pick<Change, 'body' | 'rollbackTo' | 'secretsIn'>>;
 };
 

@@ -1,5 +1,5 @@
 /** The responses in the OpenAPI document: a named schema, headers, and the errors. */
-import { type ErrorCode, errorEntry, problemMediaType } from '@windlass/errors';
+import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { Type } from 'typebox';
 
 export const problemSchema = Type.Object(
@@ -89,14 +89,14 @@ const common: readonly ErrorCode[] = [
 export function problemResponses(...codes: readonly ErrorCode[]) {
   const byStatus = new Map<number, ErrorCode[]>();
   for (const code of new Set([...common, ...codes])) {
-    const { status } = errorEntry(code);
+    const { status } = getErrorEntry(code);
     byStatus.set(status, [...(byStatus.get(status) ?? []), code]);
   }
   return Object.fromEntries(
     [...byStatus].map(([status, statusCodes]) => [
       status,
       {
-        description: statusCodes.map((code) => `${code}: ${errorEntry(code).title}.`).join(' '),
+        description: statusCodes.map((code) => `${code}: ${getErrorEntry(code).title}.`).join(' '),
         content: { [problemMediaType]: { schema: { $ref: 'Problem#' } } },
       },
     ]),

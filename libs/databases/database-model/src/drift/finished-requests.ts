@@ -6,7 +6,7 @@ import type { FinishedRequest } from './plan-database.ts';
 
 /** The successful requests by the name of their resource, oldest first. */
 export function finishedRequests(
-  { read, getTargetName, changeIn }: RequestDriver,
+  { read, getTargetName, getChange }: RequestDriver,
   requests: readonly ClusterObject[],
 ): ReadonlyMap<string, readonly FinishedRequest[]> {
   const byTarget = new Map<string, FinishedRequest[]>();
@@ -19,7 +19,7 @@ export function finishedRequests(
     others.push({
       name: request.metadata.name ?? '',
       isOurs: isManaged(request.metadata),
-      change: changeIn(request),
+      change: getChange(request),
     });
     byTarget.set(target, others);
   }

@@ -5,7 +5,7 @@ export const repairsPerHourMax = 5;
 /** Pause before the second repair. It doubles after each repair. */
 const firstPauseMs = 30_000;
 
-export function isHeldBack(
+export function isRepairThrottled(
   { fixes, lastFixAt }: { readonly fixes: number; readonly lastFixAt: Date | null },
   nowMs: number,
 ): boolean {

@@ -1,6 +1,6 @@
 /** Compares a database with its spec, and decides what to do about each difference. Pure. */
 export { finishedRequests } from './finished-requests.ts';
-export { isHeldBack, repairsPerHourMax } from './hold-back.ts';
+export { isRepairThrottled, repairsPerHourMax } from './hold-back.ts';
 export {
   adoptedChange,
   type Difference,

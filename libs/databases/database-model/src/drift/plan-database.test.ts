@@ -1,6 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { type ComparedField, type DatabaseSpec, usualSpec } from '../spec/index.ts';
+import { type ComparedField, type DatabaseSpec, defaultSpec } from '../spec/index.ts';
 import {
   adoptedChange,
   type Difference,
@@ -9,7 +9,7 @@ import {
   planDatabase,
 } from './plan-database.ts';
 
-const desired: DatabaseSpec = { ...usualSpec, version: '17.2', replicas: 3 };
+const desired: DatabaseSpec = { ...defaultSpec, version: '17.2', replicas: 3 };
 
 describe('planDatabase', () => {
   it('ignores quantities that are only written differently', () => {

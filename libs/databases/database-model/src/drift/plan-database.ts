@@ -7,11 +7,11 @@ import {
   type ComparedField,
   comparedFields,
   type DatabaseSpec,
+  getOperationType,
   isLarger,
   isOlder,
   isSameValue,
   type OperationType,
-  operationFor,
   parseVersion,
   type SpecChange,
 } from '../spec/index.ts';
@@ -56,12 +56,12 @@ export function planDatabase(
   return comparedFields
     .filter((field) => !isSameValue(field, desired[field], found[field]))
     .map((field) => {
-      const { action, reason } = judge(field, desired, found, policy, requests);
+      const { action, reason } = chooseAction(field, desired, found, policy, requests);
       return { field, wanted: desired[field], found: found[field], action, reason };
     });
 }
 
-function judge(
+function chooseAction(
   field: ComparedField,
   desired: DatabaseSpec,
   found: Pick<DatabaseSpec, ComparedField>,
@@ -74,7 +74,7 @@ function judge(
   }
   if (desired[field] === null) return { action: 'adopt', reason: 'the cluster chose it' };
   const action = policy[field] ?? DriftAction.Fix;
-  const problem = wayBackProblem(field, desired, found);
+  const problem = findRevertProblem(field, desired, found);
   if (problem !== null) {
     const reason = `the resource was edited, and ${problem}`;
     return { action: action === DriftAction.Fix ? DriftAction.Report : action, reason };
@@ -83,7 +83,7 @@ function judge(
 }
 
 /** Why an edit can't be undone; null if it can. */
-function wayBackProblem(
+function findRevertProblem(
   field: ComparedField,
   desired: DatabaseSpec,
   found: Pick<DatabaseSpec, ComparedField>,
@@ -105,7 +105,7 @@ export function nextFix(differences: readonly Difference[]): Fix | null {
   const fixes = differences
     .filter(({ action }) => action === DriftAction.Fix)
     .map(({ field, wanted }) => ({
-      type: operationFor(field, { [field]: wanted }),
+      type: getOperationType(field, { [field]: wanted }),
       field,
       wanted,
     }));

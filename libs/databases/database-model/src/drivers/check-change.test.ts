@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { SpecChange } from '../spec/operations.ts';
 import type { Engine, Operator } from '../spec/types.ts';
-import { usualSpec } from '../spec/usual-spec.ts';
+import { defaultSpec } from '../spec/usual-spec.ts';
 import { checkChange } from './check-change.ts';
-import { driverFor } from './registry.ts';
+import { getDriver } from './registry.ts';
 
 it.each<[Engine, Operator, SpecChange, readonly string[]]>([
   ['postgres', 'kubedb', { config: { max_connections: '200' } }, []],
@@ -20,13 +20,13 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
   ['postgres', 'cloudnative-pg', { backupSchedule: '0 3 * * *' }, ['backupSchedule']],
   ['postgres', 'cloudnative-pg', { backupSchedule: null }, []],
 ])('%s on %s: %o has problems in %o', (engine, operator, change, fields) => {
-  const problems = checkChange(driverFor(engine, operator), usualSpec, change);
+  const problems = checkChange(getDriver(engine, operator), defaultSpec, change);
   expect(problems.map(({ field }) => field)).toEqual(fields);
 });
 
 it('lets a database keep the parameters that it has', () => {
-  const spec = { ...usualSpec, config: { include: '/etc/extra.conf' } };
-  const driver = driverFor('redis', 'kubedb');
+  const spec = { ...defaultSpec, config: { include: '/etc/extra.conf' } };
+  const driver = getDriver('redis', 'kubedb');
   const change = (include: string) => ({ config: { include, maxclients: '50' } });
   expect(checkChange(driver, spec, change('/etc/extra.conf'))).toEqual([]);
   expect(checkChange(driver, spec, change('/etc/other.conf'))).toHaveLength(1);

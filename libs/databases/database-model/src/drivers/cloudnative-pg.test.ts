@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { OperationType, SpecChange } from '../spec/operations.ts';
 import type { ClusterObject, DatabaseSpec } from '../spec/types.ts';
-import { usualSpec } from '../spec/usual-spec.ts';
+import { defaultSpec } from '../spec/usual-spec.ts';
 import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
 import type { ChangeProgress, LiveState } from './driver.ts';
 
@@ -13,7 +13,7 @@ const identity = {
   userLabel: 'alice',
 };
 const spec: DatabaseSpec = {
-  ...usualSpec,
+  ...defaultSpec,
   version: '17-postgresql-standard',
   replicas: 2,
   config: { max_connections: '200' },
@@ -39,7 +39,7 @@ const pod = (change: DatabaseSpec, annotations = {}): ClusterObject => {
 const getImage = (major: number) => `images.example.com/postgresql:${major}`;
 const catalogue = {
   metadata: { name: 'postgresql-standard' },
-  spec: { images: [17, 18].map((major) => ({ major, image: getImage(major) })) },
+  spec: { snapshotQueue: [17, 18].map((major) => ({ major, image: getImage(major) })) },
 };
 const claim = (storage: string) => ({ metadata: {}, status: { capacity: { storage } } });
 

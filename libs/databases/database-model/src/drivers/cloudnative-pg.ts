@@ -24,7 +24,7 @@ import type {
   LiveState,
   PatchOperation,
 } from './driver.ts';
-import { asString, field, itemNamed } from './fields.ts';
+import { asString, field, findByName } from './fields.ts';
 import { postgresOwnParameters } from './own-parameters.ts';
 import { resources } from './resources.ts';
 import { type Marker, readServerLog } from './server-log.ts';
@@ -124,7 +124,7 @@ function image(version: string | null): Readonly<Record<string, unknown>> {
   return { imageCatalogRef: reference };
 }
 
-function versionIn({ spec, status }: ClusterObject): string {
+function getVersion({ spec, status }: ClusterObject): string {
   const reference = field(spec, 'imageCatalogRef');
   if (reference !== undefined) {
     return `${asString(field(reference, 'major'))}-${asString(field(reference, 'name'))}`;
@@ -156,7 +156,7 @@ function read(object: ClusterObject): Reading {
     reason: health === DatabaseHealth.Halted ? 'Hibernated' : phase || 'Provisioning',
     message: phase === healthyPhase ? '' : asString(field(status, 'phaseReason')),
     spec: {
-      version: versionIn(object),
+      version: getVersion(object),
       replicas,
       cpu: asString(field(requests, 'cpu')),
       memory: asString(field(requests, 'memory')),
@@ -345,7 +345,7 @@ function runsWith(
       const reference = field(spec, 'imageCatalogRef');
       const major = field(reference, 'major');
       const isNewMajor = field(status, 'pgDataImageInfo', 'majorVersion') === major;
-      const image = imageIn(catalogue, reference) ?? field(spec, 'imageName');
+      const image = findImage(catalogue, reference) ?? field(spec, 'imageName');
       return (
         (reference === undefined || isNewMajor) &&
         pods.every((pod) => field(findContainer(pod), 'image') === image)
@@ -368,7 +368,7 @@ function runsWith(
 }
 
 /** The image that a reference stands for. Undefined if the catalogue has none. */
-function imageIn(catalogue: LiveState['catalogue'], reference: unknown): unknown {
+function findImage(catalogue: LiveState['catalogue'], reference: unknown): unknown {
   const found = catalogue.find(({ metadata }) => metadata.name === field(reference, 'name'));
   const images = field(found?.spec, 'images');
   const isMeant = (image: unknown) => field(image, 'major') === field(reference, 'major');
@@ -376,5 +376,5 @@ function imageIn(catalogue: LiveState['catalogue'], reference: unknown): unknown
 }
 
 function findContainer({ spec }: ClusterObject): unknown {
-  return itemNamed(field(spec, 'containers'), container);
+  return findByName(field(spec, 'containers'), container);
 }

@@ -43,7 +43,7 @@ export type Driver = {
   readonly backups: BackupDriver | null;
 
   readonly connection: (
-    place: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
+    identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
   ) => ConnectionInfo;
 };
 
@@ -56,7 +56,7 @@ export type RequestDriver = {
   /** Name of the resource that a request changes. */
   readonly getTargetName: (request: ClusterObject) => string;
   /** What a successful request has changed. The request may come from somebody else. */
-  readonly changeIn: (request: ClusterObject) => SpecChange;
+  readonly getChange: (request: ClusterObject) => SpecChange;
 };
 
 /** How to change the resource itself, and how to check that the operator has applied the change. */

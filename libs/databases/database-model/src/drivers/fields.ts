@@ -11,7 +11,7 @@ export function field(value: unknown, ...path: readonly string[]): unknown {
 }
 
 /** The list item with this name. */
-export function itemNamed(list: unknown, name: string): unknown {
+export function findByName(list: unknown, name: string): unknown {
   if (!Array.isArray(list)) return undefined;
   return list.find((item: unknown) => field(item, 'name') === name);
 }

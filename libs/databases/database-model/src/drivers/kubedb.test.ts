@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { usualSpec } from '../spec/usual-spec.ts';
-import { driverFor } from './registry.ts';
+import { defaultSpec } from '../spec/usual-spec.ts';
+import { getDriver } from './registry.ts';
 
-const driver = driverFor('postgres', 'kubedb');
-const spec = { ...usualSpec, version: '17.2' };
+const driver = getDriver('postgres', 'kubedb');
+const spec = { ...defaultSpec, version: '17.2' };
 
 it('counts a database as created even if somebody has halted it in the meantime', () => {
   const input = {
@@ -44,7 +44,7 @@ it.each([
   const identity = { name: 'a', resourceName: 'a', namespace: 'a', userId: 'a', userLabel: 'a' };
   const config = { init_connect: value };
   const inline = { 'my-config.cnf': `[mysqld]\ninit_connect = ${written}\n` };
-  expect(driverFor('mysql', 'kubedb').toResource(identity, { ...spec, config })).toMatchObject({
+  expect(getDriver('mysql', 'kubedb').toResource(identity, { ...spec, config })).toMatchObject({
     spec: { configuration: { inline } },
   });
 });

@@ -21,7 +21,7 @@ import {
   RequestPhase,
 } from '../spec/types.ts';
 import type { ChangeInput, ChangeProgress, Driver, LiveState, RequestInput } from './driver.ts';
-import { asString, field, itemNamed } from './fields.ts';
+import { asString, field, findByName } from './fields.ts';
 import { kubeStashBackups } from './kubestash.ts';
 import { resources } from './resources.ts';
 
@@ -97,7 +97,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
         message: lastMessage(object),
       }),
       getTargetName: ({ spec }) => asString(field(spec, 'databaseRef', 'name')),
-      changeIn: (object) => changeIn(engine, object),
+      getChange: (object) => getChange(engine, object),
     },
     changes: {
       make: ({ change }) => ({
@@ -187,7 +187,7 @@ function read({ container }: KubeDbEngine, object: ClusterObject): Reading {
   // False if there is no status yet, or if it belongs to an older version of the resource.
   const isCurrent = typeof phase === 'string' && observed >= (object.metadata.generation ?? 0);
   const requests = field(
-    itemNamed(field(spec, 'podTemplate', 'spec', 'containers'), container),
+    findByName(field(spec, 'podTemplate', 'spec', 'containers'), container),
     'resources',
     'requests',
   );
@@ -369,7 +369,7 @@ function requestBody(
 }
 
 /** The fields of the spec that a request changes. The reverse of `requestBody`. */
-function changeIn({ container }: KubeDbEngine, { spec }: ClusterObject): SpecChange {
+function getChange({ container }: KubeDbEngine, { spec }: ClusterObject): SpecChange {
   const requests = field(spec, 'verticalScaling', container, 'resources', 'requests');
   const scaling = field(spec, 'horizontalScaling');
   const replicas = field(scaling, 'replicas') ?? field(scaling, 'member');

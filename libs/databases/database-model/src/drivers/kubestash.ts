@@ -61,7 +61,7 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
         message: lastMessage(status),
       }),
       getTargetName: ({ spec }) => asString(field(spec, 'invoker', 'name')),
-      changeIn: () => ({}),
+      getChange: () => ({}),
     },
     getObjectKinds: ({ type, spec }) => {
       switch (type) {

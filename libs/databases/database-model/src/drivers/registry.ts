@@ -64,7 +64,7 @@ export const drivers: readonly Driver[] = [
   cloudNativePgDriver,
 ];
 
-export function driverFor(engine: Engine, operator: Operator): Driver {
+export function getDriver(engine: Engine, operator: Operator): Driver {
   const driver = drivers.find((each) => each.engine === engine && each.operator === operator);
   return required(driver, `a driver for ${engine} on ${operator}`);
 }

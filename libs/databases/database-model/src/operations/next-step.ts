@@ -98,17 +98,17 @@ export function nextStep(observation: Observation): Step {
   const { method } = observation;
   switch (method.kind) {
     case 'request':
-      return nextOfRequest(observation, method.request);
+      return nextRequestStep(observation, method.request);
     case 'change':
-      return nextOfChange(observation, method);
+      return nextChangeStep(observation, method);
     case 'deletion':
-      return nextOfDeletion(observation, method.hasDataLeft);
+      return nextDeletionStep(observation, method.hasDataLeft);
     default:
       return unreachable(method);
   }
 }
 
-function nextOfRequest(observation: Observation, request: RequestReading | null): Step {
+function nextRequestStep(observation: Observation, request: RequestReading | null): Step {
   if (observation.resource !== 'present') return missing;
   if (request === null) {
     if (observation.wasSubmitted) {
@@ -141,7 +141,7 @@ function nextOfRequest(observation: Observation, request: RequestReading | null)
   }
 }
 
-function nextOfChange(
+function nextChangeStep(
   observation: Observation,
   { creates, isWritten, failure, rejection }: Extract<Method, { readonly kind: 'change' }>,
 ): Step {
@@ -164,7 +164,7 @@ function nextOfChange(
 }
 
 /** Once a deletion has started, it can't be cancelled, and always continues to the end. */
-function nextOfDeletion(observation: Observation, hasDataLeft: boolean): Step {
+function nextDeletionStep(observation: Observation, hasDataLeft: boolean): Step {
   if (observation.isCancelled && !observation.wasSubmitted) return cancelled;
   switch (observation.resource) {
     case 'present':

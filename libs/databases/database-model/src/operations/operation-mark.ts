@@ -90,6 +90,6 @@ export function readMarkedSpec(
     ...found,
     // Empty until the operator has chosen one.
     ...(version !== '' && { version }),
-    ...(isRunning && request !== null && getRequestDriver(driver, type).changeIn(request)),
+    ...(isRunning && request !== null && getRequestDriver(driver, type).getChange(request)),
   };
 }

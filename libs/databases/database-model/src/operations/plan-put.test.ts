@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type DatabaseSpec, type Offer, type SpecChange, usualSpec } from '../spec/index.ts';
+import { type DatabaseSpec, defaultSpec, type Offer, type SpecChange } from '../spec/index.ts';
 import { type PutRequest, type PutTarget, planPut } from './plan-put.ts';
 
 const offers: readonly Offer[] = [
@@ -9,7 +9,7 @@ const offers: readonly Offer[] = [
   { name: 'timescaledb-16', version: '16.4', flavour: 'TimescaleDB' },
   { name: 'timescaledb-17', version: '17.2', flavour: 'TimescaleDB' },
 ];
-const spec: DatabaseSpec = { ...usualSpec, version: '17.2', config: { a: '1', b: '2' } };
+const spec: DatabaseSpec = { ...defaultSpec, version: '17.2', config: { a: '1', b: '2' } };
 const running: PutTarget = {
   engine: 'postgres',
   operator: 'kubedb',

@@ -7,6 +7,7 @@ import { checkChange, drivers } from '../drivers/index.ts';
 import {
   type DatabaseSpec,
   type Engine,
+  getOperationType,
   hasVersion,
   isCreation,
   isLarger,
@@ -14,7 +15,6 @@ import {
   type Offer,
   OperationType,
   type Operator,
-  operationFor,
   resolveVersion,
   type SpecChange,
   versionProblem,
@@ -69,11 +69,11 @@ export function planPut(
   offers: readonly Offer[] | null,
 ): Result<PutPlan, PutRejection> {
   const spec = target.open.reduce((sum, { change }) => ({ ...sum, ...change }), target.spec);
-  const creation = creationFor(target);
+  const creation = planCreation(target);
   // The values of a failed creation may be the reason why it failed.
   const startsOver = creation === OperationType.Create && hasNoResource(target);
   const isEmpty = startsOver && spec.restoredFrom === null;
-  const change = differences(isEmpty ? { ...spec, version: null } : spec, request.spec, offers);
+  const change = diffSpec(isEmpty ? { ...spec, version: null } : spec, request.spec, offers);
   const compared = isEmpty ? { ...spec, ...change, version: null, config: spec.config } : spec;
   const problems = [
     ...identityProblems(target, request),
@@ -84,10 +84,10 @@ export function planPut(
     // Only an operation can update existing data, or expand its volumes.
     const later = isEmpty ? {} : pick(change, (field) => ['version', 'storage'].includes(field));
     const first = { ...pick(change, (field) => !(field in later)), halted: false };
-    const operations = [{ type: creation, change: first }, ...operationsFor(spec, later)];
+    const operations = [{ type: creation, change: first }, ...planOperations(spec, later)];
     return ok({ spec: { ...spec, ...first }, operations });
   }
-  const operations = operationsFor(spec, change);
+  const operations = planOperations(spec, change);
   if (operations.length > 0 && spec.halted) return fail({ kind: 'halted' });
   if ('backupSchedule' in change && target.operator === null) return fail({ kind: 'no-operator' });
   const first = creation === null ? [] : [{ type: creation, change: {} }];
@@ -95,7 +95,7 @@ export function planPut(
 }
 
 /** Unlike `create`, `recreate` fails if the volumes are lost. So no empty database replaces a lost one. */
-function creationFor({ open, wasCreated, isDeleted, isMissing }: PutTarget): OperationType | null {
+function planCreation({ open, wasCreated, isDeleted, isMissing }: PutTarget): OperationType | null {
   if (isDeleted) return OperationType.Recreate;
   if (open.some(({ type }) => isCreation(type))) return null;
   if (!wasCreated) return OperationType.Create;
@@ -106,7 +106,7 @@ function hasNoResource({ isMissing, open }: PutTarget): boolean {
   return isMissing && open.length === 0;
 }
 
-function differences(
+function diffSpec(
   spec: DatabaseSpec,
   requested: SpecChange,
   offers: readonly Offer[] | null,
@@ -167,16 +167,16 @@ function unchangeable(field: string, value: string): SpecProblem {
  * late, so that they start with all other changes.
  */
 const { Grow, Resize, Update, Reconfigure, Scale, ScheduleBackups } = OperationType;
-const usualOrder = [Grow, Resize, Update, Reconfigure, Scale, ScheduleBackups];
+const defaultOrder = [Grow, Resize, Update, Reconfigure, Scale, ScheduleBackups];
 /** The old parameters may not fit into less memory. */
 const orderForLessMemory = [Grow, Update, Reconfigure, Resize, Scale, ScheduleBackups];
 
-function operationsFor(spec: DatabaseSpec, change: SpecChange): readonly Operation[] {
+function planOperations(spec: DatabaseSpec, change: SpecChange): readonly Operation[] {
   const hasLessMemory = isLarger(spec.memory, change.memory ?? spec.memory);
-  return (hasLessMemory ? orderForLessMemory : usualOrder)
+  return (hasLessMemory ? orderForLessMemory : defaultOrder)
     .map((type) => ({
       type,
-      change: pick(change, (field) => operationFor(field, change) === type),
+      change: pick(change, (field) => getOperationType(field, change) === type),
     }))
     .filter((operation) => Object.keys(operation.change).length > 0);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeSchedule, nextRun } from './backup-schedule.ts';
-import { missedBackups, missedBackupsMax } from './missed-backups.ts';
+import { countMissedBackups, missedBackupsMax } from './missed-backups.ts';
 
 /** A Tuesday. */
 const after = new Date('2026-12-22T02:30:00Z');
@@ -97,7 +97,7 @@ describe('describeSchedule', () => {
   });
 });
 
-describe('missedBackups', () => {
+describe('countMissedBackups', () => {
   it.each([
     ['before the next time', '0 3 * * *', '2026-12-23T02:59', 0],
     ['while a backup may still run', '0 3 * * *', '2026-12-23T03:59', 0],
@@ -108,6 +108,6 @@ describe('missedBackups', () => {
     ['nothing for an invalid schedule', '0 3 30 2 *', '2036-01-01T00:00', 0],
   ])('counts %s', (_what, schedule, now, missed) => {
     const sinceMs = Date.parse('2026-12-22T03:00:00Z');
-    expect(missedBackups({ schedule, sinceMs, nowMs: Date.parse(`${now}:00Z`) })).toBe(missed);
+    expect(countMissedBackups({ schedule, sinceMs, nowMs: Date.parse(`${now}:00Z`) })).toBe(missed);
   });
 });

@@ -45,7 +45,7 @@ const daysAheadMax = 5 * 366;
 export function nextRun(schedule: string, after: Date): Result<Date, string> {
   const [, interval] = /^@every ((?:\d{1,6}(?:\.\d+)?[hms])+)$/.exec(schedule) ?? [];
   if (interval !== undefined) return afterInterval(interval, after);
-  const texts = fieldTexts(schedule);
+  const texts = splitFields(schedule);
   if (texts.length !== fields.length) {
     return fail('must be a cron schedule with five fields, such as 0 3 * * *');
   }
@@ -76,7 +76,7 @@ export function nextRun(schedule: string, after: Date): Result<Date, string> {
 /** Such as `daily at 03:00 UTC`. Unusual schedules are returned as they are. */
 export function describeSchedule(schedule: string): string {
   if (schedule.startsWith('@every ')) return schedule.slice(1);
-  const texts = fieldTexts(schedule);
+  const texts = splitFields(schedule);
   const [minutes = [], hours = [], days = [], , weekdays = []] = fields.map(
     (field, index) => parseValues(texts[index] ?? '', field) ?? [],
   );
@@ -104,7 +104,7 @@ function describeRepeat(values: readonly number[], period: number, unit: string)
   return step === 1 ? `every ${unit}` : `every ${step} ${unit}s`;
 }
 
-function fieldTexts(schedule: string): readonly string[] {
+function splitFields(schedule: string): readonly string[] {
   return (descriptors.get(schedule) ?? schedule).split(/[ \t]+/).filter(Boolean);
 }
 

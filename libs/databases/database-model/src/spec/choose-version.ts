@@ -70,7 +70,7 @@ export function parseVersion(name: string): string | null {
 /** `18` stands for any 18.x, so it is neither older nor newer than 18.7. */
 export function isOlder(version: string, other: string): boolean {
   if (startsWith(version, other) || startsWith(other, version)) return false;
-  return versionOrder(version, other) < 0;
+  return compareVersions(version, other) < 0;
 }
 
 /**
@@ -130,12 +130,12 @@ export function versionAt(
 }
 
 function compareOffers(left: Offer, right: Offer): number {
-  return versionOrder(left.version, right.version) || (left.name < right.name ? -1 : 1);
+  return compareVersions(left.version, right.version) || (left.name < right.name ? -1 : 1);
 }
 
 /** Compares number by number, so 9.6 is older than 17.2. Negative if the left version is older. */
-function versionOrder(left: string, right: string): number {
-  const [ours, theirs] = [numbers(left), numbers(right)];
+function compareVersions(left: string, right: string): number {
+  const [ours, theirs] = [parseNumbers(left), parseNumbers(right)];
   for (let index = 0; index < Math.max(ours.length, theirs.length); index += 1) {
     const difference = (ours[index] ?? 0) - (theirs[index] ?? 0);
     if (difference !== 0) return difference;
@@ -143,6 +143,6 @@ function versionOrder(left: string, right: string): number {
   return 0;
 }
 
-function numbers(version: string): readonly number[] {
+function parseNumbers(version: string): readonly number[] {
   return (version.match(/\d+/g) ?? []).map(Number);
 }

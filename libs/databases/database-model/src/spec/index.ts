@@ -10,22 +10,22 @@ export {
   versionAt,
   versionProblem,
 } from './choose-version.ts';
-export { missedBackups, missedBackupsMax } from './missed-backups.ts';
+export { countMissedBackups, missedBackupsMax } from './missed-backups.ts';
 export {
   nameLengthMax,
+  parseResourceName,
   possibleResourceNames,
   reservedNames,
-  resourceNameIn,
   toRequestName,
   toResourceName,
 } from './names.ts';
 export {
+  getOperationType,
   isAppliedTo,
   isCreation,
   isLarger,
   isSameValue,
   OperationType,
-  operationFor,
   type SpecChange,
   storageBytes,
 } from './operations.ts';
@@ -37,4 +37,4 @@ export {
   sizeFormProblem,
 } from './sizes.ts';
 export * from './types.ts';
-export { usualSpec } from './usual-spec.ts';
+export { defaultSpec } from './usual-spec.ts';

@@ -16,7 +16,7 @@ type MissedBackupsInput = {
 };
 
 /** How many scheduled times have passed without a backup: 0 to `missedBackupsMax`. */
-export function missedBackups({ schedule, sinceMs, nowMs }: MissedBackupsInput): number {
+export function countMissedBackups({ schedule, sinceMs, nowMs }: MissedBackupsInput): number {
   let after = new Date(sinceMs);
   for (let missed = 0; missed < missedBackupsMax; missed += 1) {
     const run = nextRun(schedule, after);

@@ -34,7 +34,7 @@ export function toRequestName(resourceName: string, operationId: string): string
 }
 
 /** Name of the database's resource. @param objectName the resource itself, or one of our requests for it */
-export function resourceNameIn(objectName: string): string {
+export function parseResourceName(objectName: string): string {
   return objectName.replace(/(?<=-[a-z0-9]{5})-[0-9a-f]{12}$/, '');
 }
 

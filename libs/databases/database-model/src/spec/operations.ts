@@ -1,5 +1,5 @@
 /** The operations on a database, and their rules. */
-import { quantityNanos } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/base';
 import { type ComparedField, comparedFields, type DatabaseSpec } from './types.ts';
 
 export const OperationType = {
@@ -47,7 +47,7 @@ const changedBy: Readonly<Record<keyof DatabaseSpec, OperationType>> = {
 };
 
 /** The type of operation that changes a field. */
-export function operationFor(field: keyof DatabaseSpec, change: SpecChange): OperationType {
+export function getOperationType(field: keyof DatabaseSpec, change: SpecChange): OperationType {
   if (field === 'halted' && change.halted === false) return OperationType.Resume;
   return changedBy[field];
 }
@@ -67,12 +67,12 @@ export function isAppliedTo(change: SpecChange, found: Pick<DatabaseSpec, Compar
 
 /** The storage that counts towards the user's quota, in bytes. */
 export function storageBytes({ replicas, storage }: DatabaseSpec): number {
-  return replicas * Number((quantityNanos(storage) ?? 0n) / 1_000_000_000n);
+  return replicas * Number((parseQuantityNanos(storage) ?? 0n) / 1_000_000_000n);
 }
 
 /** Whether a volume is larger than another one. */
 export function isLarger(left: string, right: string): boolean {
-  return (quantityNanos(left) ?? 0n) > (quantityNanos(right) ?? 0n);
+  return (parseQuantityNanos(left) ?? 0n) > (parseQuantityNanos(right) ?? 0n);
 }
 
 const quantityFields: ReadonlySet<string> = new Set(['cpu', 'memory', 'storage']);
@@ -82,6 +82,6 @@ export function isSameValue(field: string, left: unknown, right: unknown): boole
   if (left === right) return true;
   if (!quantityFields.has(field) || typeof left !== 'string' || typeof right !== 'string')
     return false;
-  const nanos = quantityNanos(left);
-  return nanos !== null && nanos === quantityNanos(right);
+  const nanos = parseQuantityNanos(left);
+  return nanos !== null && nanos === parseQuantityNanos(right);
 }

@@ -1,7 +1,7 @@
 import type { DatabaseSpec } from './types.ts';
 
 /** The defaults for a new database. */
-export const usualSpec: DatabaseSpec = {
+export const defaultSpec: DatabaseSpec = {
   version: null,
   replicas: 1,
   cpu: '500m',

@@ -8,7 +8,7 @@
  * Nobody owns a removed field. So a field also counts if it has changed since the last revision was
  * written. What a webhook did to that write is no such change.
  */
-import { canonicalJson, isObject, quantityNanos } from '@windlass/base';
+import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
 import {
   annotationNames,
   applyMergePatch,
@@ -108,7 +108,7 @@ const quantityPath = /\.resources\.(?:requests|limits)\.|\.sizeLimit$/;
 function textAt(manifest: object, path: string): string {
   const value = valueAt(manifest, `.${path}`);
   const isQuantity = typeof value === 'string' && quantityPath.test(path);
-  return isQuantity ? String(quantityNanos(value)) : canonicalJson(value);
+  return isQuantity ? String(parseQuantityNanos(value)) : canonicalJson(value);
 }
 
 /** @param path of members and list items, such as `.ports[containerPort=80,protocol=TCP].name` */

@@ -18,7 +18,7 @@ import type { PodProblem } from './trouble.ts';
 const startingReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 
 /** The first exit is ignored, because many programs exit once if a dependency isn't ready yet. */
-const exitsForgiven = 1;
+const exitsIgnored = 1;
 
 /** Most programs are ready after this time. Until then, it is normal not to be. */
 const startingMs = 60_000;
@@ -112,7 +112,7 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
   const { restartCount, state } = status;
   const exits = restartCount + (state?.terminated === undefined ? 0 : 1);
   const isBackOff = state?.waiting?.reason === 'CrashLoopBackOff';
-  const isRepeated = isBackOff || (exits > exitsForgiven && getRunMs(exit) < longRunMs);
+  const isRepeated = isBackOff || (exits > exitsIgnored && getRunMs(exit) < longRunMs);
   const restarts = `${restartCount} restart${restartCount === 1 ? '' : 's'}`;
   const { reason = 'Error', exitCode } = exit;
   // The next attempt would fail in the same way.

@@ -113,6 +113,6 @@ export function getProbeCycleMs({ spec: { livenessProbe } }: Container): number 
  */
 export function findWatchEnd(container: Container, nowMs: number): number | null {
   const { readinessProbe, livenessProbe } = container.spec;
-  const isSilent = livenessProbe !== undefined && readinessProbe === undefined;
-  return isSilent ? findPeriodEnd(getStartMs(container), longRunMs, nowMs) : null;
+  const isUnobserved = livenessProbe !== undefined && readinessProbe === undefined;
+  return isUnobserved ? findPeriodEnd(getStartMs(container), longRunMs, nowMs) : null;
 }

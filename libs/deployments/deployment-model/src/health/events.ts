@@ -4,7 +4,7 @@ import { compareText } from './newest-pods.ts';
 export type Warning = { readonly reason: string; readonly message: string };
 
 /** The latest warning about an object whose reason passes the filter; null if there is none. */
-export function newestWarning(
+export function findNewestWarning(
   about: KubeObject,
   events: readonly KubeEvent[],
   isMatch: (reason: string) => boolean = () => true,

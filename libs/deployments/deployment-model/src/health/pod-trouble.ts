@@ -1,7 +1,7 @@
 import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findWatchEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-trouble.ts';
-import { newestWarning } from './events.ts';
+import { findNewestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
 import { getProblemRank, type PodProblem } from './trouble.ts';
 
@@ -15,8 +15,12 @@ export function findPodProblem(
   nowMs: number,
 ): PodProblem | null {
   const containers = getContainers(pod, events).map((each) => findContainerProblem(each, nowMs));
-  if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, worst(containers));
-  return worst([...listConditionProblems(pod), ...containers, ...listStartProblems(pod, events)]);
+  if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, findWorst(containers));
+  return findWorst([
+    ...listConditionProblems(pod),
+    ...containers,
+    ...listStartProblems(pod, events),
+  ]);
 }
 
 /** The pods whose events can change the health, those with the worst problems first. */
@@ -47,7 +51,7 @@ export function isTerminated({ status }: Pod): boolean {
 }
 
 /** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
-export function evictionLoop(pods: readonly Pod[], nowMs: number): PodProblem | null {
+export function findEvictionLoop(pods: readonly Pod[], nowMs: number): PodProblem | null {
   const [newest, before] = pods
     .filter(
       ({ status }) => status?.reason === 'Evicted' && /exceed.* limit/.test(status.message ?? ''),
@@ -107,9 +111,9 @@ function listStartProblems(pod: Pod, events: readonly KubeEvent[]): readonly Pod
   );
   if (isMounted) return [];
   const missing = events.filter(({ message = '' }) => missingSource.test(message));
-  const mount = newestWarning(pod, missing, (reason) => reason === 'FailedMount');
+  const mount = findNewestWarning(pod, missing, (reason) => reason === 'FailedMount');
   if (mount !== null) return [{ ...mount, stuck: true }];
-  const warning = newestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
+  const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
   return warning === null ? [] : [{ ...warning, stuck: false }];
 }
 
@@ -117,7 +121,7 @@ function condition(pod: Pod, type: string): ObjectCondition | undefined {
   return pod.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
-function worst(problems: readonly (PodProblem | null)[]): PodProblem | null {
+function findWorst(problems: readonly (PodProblem | null)[]): PodProblem | null {
   const found = problems.filter((problem) => problem !== null);
   const worstFirst = found.toSorted(
     (left, right) =>

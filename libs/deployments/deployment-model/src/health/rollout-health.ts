@@ -23,11 +23,11 @@
  * applies it to rollouts. After a complete one, it counts from when too few pods are available.
  */
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
-import { newestWarning } from './events.ts';
+import { findNewestWarning } from './events.ts';
 import { getName, type NewestPods, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
-import { evictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-trouble.ts';
-import { getPatienceEndMs, getProblemRank, type PodProblem } from './trouble.ts';
+import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-trouble.ts';
+import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './trouble.ts';
 import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
@@ -44,21 +44,21 @@ const progressDeadlineSecondsDefault = 600;
 export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth {
   const { deployment } = input;
   if (deployment === null) return missing;
-  const settled = settledHealth(deployment);
+  const settled = getHealthWithoutPods(deployment);
   if (settled !== null) return settled;
   const newest = newestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   const pastDeadline = findExceededDeadline(newest, deployment);
   const problem =
-    creationFailure(deployment) ??
-    replicaFailure(deployment) ??
-    evictionLoop(newest.pods, nowMs) ??
-    worstPod(newest.pods, input.events, nowMs) ??
-    missingPods(deployment, newest, input.events);
+    findCreationFailure(deployment) ??
+    findReplicaFailure(deployment) ??
+    findEvictionLoop(newest.pods, nowMs) ??
+    findWorstPodProblem(newest.pods, input.events, nowMs) ??
+    explainMissingPods(deployment, newest, input.events);
   const isOutage = isLongUnavailable(deployment, newest, nowMs);
   if (problem !== null) return toHealth(problem, pastDeadline !== null || isOutage, nowMs);
   if (pastDeadline !== null) {
-    const message = bounded(pastDeadline.message ?? 'no progress within the deadline');
+    const message = truncate(pastDeadline.message ?? 'no progress within the deadline');
     return { health: Health.Degraded, reason: 'ProgressDeadlineExceeded', message };
   }
   const rollout = progress(deployment);
@@ -70,7 +70,7 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
  * and the lists can be empty.
  */
 export function needsPods(deployment: Deployment | null): boolean {
-  return deployment !== null && settledHealth(deployment) === null;
+  return deployment !== null && getHealthWithoutPods(deployment) === null;
 }
 
 const missing: RolloutHealth = {
@@ -80,18 +80,18 @@ const missing: RolloutHealth = {
 };
 
 /** The health, if the Deployment alone determines it; null if the pods are needed too. */
-function settledHealth(deployment: Deployment): RolloutHealth | null {
+function getHealthWithoutPods(deployment: Deployment): RolloutHealth | null {
   const { metadata, spec } = deployment;
   if (metadata?.deletionTimestamp !== undefined) {
     const { finalizers = [] } = metadata;
     const held = finalizers.length === 0 ? '' : `; finalizers block this: ${finalizers.join(', ')}`;
-    const message = bounded(`the deployment is being deleted${held}`);
+    const message = truncate(`the deployment is being deleted${held}`);
     return { health: Health.Deleting, reason: 'Terminating', message };
   }
   if (spec?.paused === true) {
     return { health: Health.Suspended, reason: 'Paused', message: 'the rollout is paused' };
   }
-  if (creationFailure(deployment) !== null) return null;
+  if (findCreationFailure(deployment) !== null) return null;
   if (!isObserved(deployment)) {
     const message = `the deployment controller hasn't processed generation ${metadata?.generation} yet`;
     return { health: Health.Progressing, reason: 'NotObserved', message };
@@ -118,7 +118,7 @@ function completeHealth(
   nowMs: number,
 ): RolloutHealth {
   const live = pods.filter((pod) => !isTerminated(pod));
-  const problem = evictionLoop(pods, nowMs) ?? worstPod(live, events, nowMs);
+  const problem = findEvictionLoop(pods, nowMs) ?? findWorstPodProblem(live, events, nowMs);
   if (problem !== null) return toHealth(problem, false, nowMs);
   const { desired, ready } = getReplicaCounts(deployment);
   return {
@@ -130,14 +130,14 @@ function completeHealth(
 }
 
 function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): RolloutHealth {
-  const patienceEndMs = getPatienceEndMs(problem);
-  const isDegraded = isPastDeadline || patienceEndMs <= nowMs;
-  const isWaiting = !isDegraded && Number.isFinite(patienceEndMs);
+  const gracePeriodEndMs = getGracePeriodEndMs(problem);
+  const isDegraded = isPastDeadline || gracePeriodEndMs <= nowMs;
+  const isWaiting = !isDegraded && Number.isFinite(gracePeriodEndMs);
   return {
     health: isDegraded ? Health.Degraded : Health.Progressing,
     reason: problem.reason,
-    message: bounded(problem.message),
-    recheckAtMs: isWaiting ? patienceEndMs : problem.untilMs,
+    message: truncate(problem.message),
+    recheckAtMs: isWaiting ? gracePeriodEndMs : problem.untilMs,
   };
 }
 
@@ -183,14 +183,17 @@ function deadlineCondition(deployment: Deployment): ObjectCondition | null {
 /** The passed deadline of the newest replica set. */
 function findExceededDeadline(newest: NewestPods, deployment: Deployment): ObjectCondition | null {
   const past = deadlineCondition(deployment);
-  return isAboutOlder(past, newest) ? null : past;
+  return isAboutOlderReplicaSet(past, newest) ? null : past;
 }
 
 /**
  * After a rollback to an existing replica set, the condition is still about the replaced one for a moment. Only the
  * message says so: `ReplicaSet "web-1" has timed out progressing.`
  */
-function isAboutOlder(progressing: ObjectCondition | null, { replicaSet }: NewestPods): boolean {
+function isAboutOlderReplicaSet(
+  progressing: ObjectCondition | null,
+  { replicaSet }: NewestPods,
+): boolean {
   const about = /^ReplicaSet "([^"]+)"/.exec(progressing?.message ?? '')?.[1];
   return about !== undefined && replicaSet !== null && about !== getName(replicaSet);
 }
@@ -205,7 +208,9 @@ function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: nu
   const available = condition(deployment, 'Available');
   // A rollback doesn't reset the time of the condition either, so its pods get their own deadline.
   const created = newest.pods
-    .filter(({ status }) => isAboutOlder(progressing, newest) && status?.phase !== 'Failed')
+    .filter(
+      ({ status }) => isAboutOlderReplicaSet(progressing, newest) && status?.phase !== 'Failed',
+    )
     .map(({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '') || 0);
   const sinceMs = Math.max(
     Date.parse(available?.lastTransitionTime ?? ''),
@@ -216,13 +221,13 @@ function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: nu
 }
 
 /** This failure leaves observedGeneration as it was. If the generation was observed, the condition is outdated. */
-function creationFailure(deployment: Deployment): PodProblem | null {
+function findCreationFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'Progressing');
   const failed = failure?.status === 'False' && failure.reason === 'ReplicaSetCreateError';
   return failed && !isObserved(deployment) ? toProblem(failure) : null;
 }
 
-function replicaFailure(deployment: Deployment): PodProblem | null {
+function findReplicaFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'ReplicaFailure');
   return failure?.status === 'True' ? toProblem(failure) : null;
 }
@@ -238,12 +243,12 @@ function condition(deployment: Deployment, type: string): ObjectCondition | unde
 }
 
 /** The worst problem of the new pods. If several pods have it, it names the first one. */
-function worstPod(
+function findWorstPodProblem(
   pods: readonly Pod[],
   events: readonly KubeEvent[],
   nowMs: number,
 ): PodProblem | null {
-  const isPatient = (problem: PodProblem) => Number(nowMs < getPatienceEndMs(problem));
+  const isInGracePeriod = (problem: PodProblem) => Number(nowMs < getGracePeriodEndMs(problem));
   const unhealthy = pods
     .flatMap((pod) => {
       const problem = findPodProblem(pod, events, nowMs);
@@ -255,7 +260,7 @@ function worstPod(
     // The sort is stable, so pods with the same rank stay sorted by name.
     .toSorted(
       (left, right) =>
-        isPatient(left.trouble) - isPatient(right.trouble) ||
+        isInGracePeriod(left.trouble) - isInGracePeriod(right.trouble) ||
         getProblemRank(left.trouble) - getProblemRank(right.trouble),
     );
   const first = unhealthy[0];
@@ -271,20 +276,20 @@ function worstPod(
 }
 
 /** If new pods are missing: the newest warning about the replica set or the deployment. */
-function missingPods(
+function explainMissingPods(
   deployment: Deployment,
   newest: NewestPods,
   events: readonly KubeEvent[],
 ): PodProblem | null {
   if (newest.pods.length >= getReplicaCounts(deployment).desired) return null;
   const warning =
-    (newest.replicaSet === null ? null : newestWarning(newest.replicaSet, events)) ??
-    newestWarning(deployment, events);
+    (newest.replicaSet === null ? null : findNewestWarning(newest.replicaSet, events)) ??
+    findNewestWarning(deployment, events);
   return warning === null ? null : { ...warning, stuck: false };
 }
 
 /** Shortens a message to the limit, without cutting a character in half. */
-function bounded(message: string): string {
+function truncate(message: string): string {
   if (message.length <= messageLengthMax) return message;
   return `${message.slice(0, messageLengthMax - 1).toWellFormed()}…`;
 }

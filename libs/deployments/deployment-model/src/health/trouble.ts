@@ -18,7 +18,7 @@ export type PodProblem = {
  * The grace period of each reason, in seconds. An autoscaler needs minutes to add a node, a Secret may be created after
  * its deployment, and many programs exit until their dependencies are ready. All other reasons have no grace period.
  */
-const patienceSeconds: Readonly<Record<string, number>> = {
+const gracePeriodSeconds: Readonly<Record<string, number>> = {
   Unschedulable: 180,
   FailedCreate: 30,
   ReplicaSetCreateError: 30,
@@ -34,9 +34,9 @@ const patienceSeconds: Readonly<Record<string, number>> = {
 };
 
 /** When the grace period ends. Never, for a problem that may go away by itself. */
-export function getPatienceEndMs({ stuck, reason, since, runningSinceMs }: PodProblem): number {
+export function getGracePeriodEndMs({ stuck, reason, since, runningSinceMs }: PodProblem): number {
   if (!stuck) return Number.POSITIVE_INFINITY;
-  const endMs = (Date.parse(since ?? '') || 0) + (patienceSeconds[reason] ?? 0) * 1_000;
+  const endMs = (Date.parse(since ?? '') || 0) + (gracePeriodSeconds[reason] ?? 0) * 1_000;
   return runningSinceMs !== undefined && runningSinceMs < endMs ? Number.POSITIVE_INFINITY : endMs;
 }
 

@@ -1,4 +1,4 @@
-import { canonicalJson, quantityNanos } from '@windlass/base';
+import { canonicalJson, parseQuantityNanos } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
 import { toDeployment } from './deployment-manifest.ts';
 import { readRunningFields } from './running-fields.ts';
@@ -57,7 +57,7 @@ function withAmounts<Fields extends Sized>(fields: Fields): Fields {
 function amountsOf(quantities: Quantities = {}) {
   const amounts = Object.entries(quantities).map(([name, text]) => [
     name,
-    String(quantityNanos(text)),
+    String(parseQuantityNanos(text)),
   ]);
   return Object.fromEntries(amounts);
 }

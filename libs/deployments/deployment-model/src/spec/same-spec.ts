@@ -1,5 +1,5 @@
 /** Compares specs by their meaning: Kubernetes fills in defaults, and writes 0.5 as 500m. */
-import { canonicalJson, isObject, quantityNanos } from '@windlass/base';
+import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
 import type { DeploymentSpec } from './types.ts';
 
 /**
@@ -43,7 +43,7 @@ export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean
 function normalize(value: unknown, name = '', parent = ''): unknown {
   if (Array.isArray(value)) return value.map((item) => normalize(item));
   const isQuantity = name === 'sizeLimit' || parent === 'requests' || parent === 'limits';
-  if (isQuantity) return String(quantityNanos(String(value)));
+  if (isQuantity) return String(parseQuantityNanos(String(value)));
   if (!isObject(value) || textMaps.has(name)) return value;
   const members = Object.entries(value)
     .filter(([key, member]) => !defaults.get(key)?.includes(member))

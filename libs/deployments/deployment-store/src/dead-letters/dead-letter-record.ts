@@ -46,7 +46,7 @@ export const waitingLetters: ScopedList = {
 export type DeadLetterRow = Omit<DeadLetterRecord, 'revision' | 'replayedRevision'> &
   Pick<Model.DeadLetter, 'revision' | 'replayedRevision'>;
 
-export function deadLetterRecord(row: DeadLetterRow): DeadLetterRecord {
+export function toDeadLetterRecord(row: DeadLetterRow): DeadLetterRecord {
   return {
     ...row,
     revision: row.revision === null ? null : Number(row.revision),

@@ -5,8 +5,8 @@ import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import {
   type DeadLetterRow,
   deadLetterColumns,
-  deadLetterRecord,
   lettersWithNamespace,
+  toDeadLetterRecord,
 } from './dead-letter-record.ts';
 import type { DeadLetterRecord } from './dead-letters.ts';
 
@@ -17,7 +17,7 @@ export async function getDeadLetter(
 ): Promise<DeadLetterRecord | null> {
   if (!isUuid(id)) return null;
   const row = await queryOne<DeadLetterRow>(prisma, letterStatement, ...scopeValues(scope), id);
-  return row === null ? null : deadLetterRecord(row);
+  return row === null ? null : toDeadLetterRecord(row);
 }
 
 const letterStatement = `

@@ -4,7 +4,7 @@ import { afterUuid, listInScope, toPage } from '@windlass/postgres/sql';
 import {
   canBeReplayed,
   type DeadLetterRow,
-  deadLetterRecord,
+  toDeadLetterRecord,
   waitingLetters,
 } from './dead-letter-record.ts';
 import type { DeadLetterFilter, DeadLetterRecord } from './dead-letters.ts';
@@ -21,5 +21,5 @@ export async function listDeadLetters(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return toPage(rows, page, deadLetterRecord, ({ id }) => id);
+  return toPage(rows, page, toDeadLetterRecord, ({ id }) => id);
 }

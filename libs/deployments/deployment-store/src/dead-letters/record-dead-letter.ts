@@ -1,7 +1,7 @@
 /** Stores a message that was given up, if no revision could be read from it. */
 import { newUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { boundedMessage } from '@windlass/postgres/sql';
+import { truncateMessage } from '@windlass/postgres/sql';
 import type { DeadLetterInput } from './dead-letters.ts';
 
 export async function recordDeadLetter(
@@ -10,7 +10,7 @@ export async function recordDeadLetter(
 ): Promise<void> {
   const { deduplicationId, stream, subject, attempts } = letter;
   const payload = new Uint8Array(letter.payload);
-  const reason = boundedMessage(letter.reason);
+  const reason = truncateMessage(letter.reason);
   await prisma.deadLetter.createMany({
     data: { id: newUuid(), deduplicationId, stream, subject, payload, reason, attempts },
     skipDuplicates: true,

@@ -2,14 +2,14 @@
 import type { Postgres } from '@windlass/postgres';
 import { isKnownRequest, queryOne } from '@windlass/postgres/sql';
 import { isOurs } from './installation.ts';
-import type { ObservedRevision, Standing } from './observed.ts';
+import type { ObservedRevision, RevisionComparison } from './observed.ts';
 
 export async function compareRevision(
   { prisma }: Postgres,
   { identifier, namespace, revision, installation, requestId }: ObservedRevision,
-): Promise<Standing> {
+): Promise<RevisionComparison> {
   const values = [identifier, namespace, revision, installation, requestId];
-  type Row = { readonly kind: Standing['kind']; readonly newest: bigint };
+  type Row = { readonly kind: RevisionComparison['kind']; readonly newest: bigint };
   const row = await queryOne<Row>(prisma, compareStatement, ...values);
   if (row?.kind === 'older') return { kind: row.kind, finishedRevision: Number(row.newest) };
   return { kind: row?.kind ?? 'expected' };

@@ -46,7 +46,7 @@ export type ObservedStore = {
    * A revision is written to the cluster before it ends. So only a reading made after this call can
    * confirm that the object is `older`.
    */
-  readonly compareRevision: (observed: ObservedRevision) => Promise<Standing>;
+  readonly compareRevision: (observed: ObservedRevision) => Promise<RevisionComparison>;
   /** Makes what runs the newest revision. False if the records aren't behind, or the claim is lost. */
   readonly catchUp: (newer: NewerObject) => Promise<boolean>;
   /**
@@ -90,7 +90,7 @@ export type ObservedRevision = Pick<
 >;
 
 /** How an object relates to the records of its identifier. */
-export type Standing =
+export type RevisionComparison =
   /** The newest revision has ended in SUCCESS, and the object has an earlier one. */
   | { readonly kind: 'older'; readonly finishedRevision: number }
   /** PostgreSQL has lost the object's revision (`newer`), or its whole request (`unknown`). */

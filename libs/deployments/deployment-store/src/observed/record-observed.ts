@@ -5,7 +5,7 @@
 import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { createStatementBatcher, fewItems, ownJson } from '@windlass/postgres/sql';
+import { createStatementBatcher, fewItems, toSanitizedJson } from '@windlass/postgres/sql';
 import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
@@ -31,7 +31,7 @@ async function recordItems(
   const newest = newestOfEach(items);
   const rows = await hotPath.$queryRawUnsafe<ObjectName[]>(
     observedStatement,
-    ownJson([...newest.values()].map(inputRow)),
+    toSanitizedJson([...newest.values()].map(toInputRow)),
   );
   const written = new Set(rows.map(toObjectKey));
   return items.map(
@@ -64,7 +64,7 @@ function isOlder(one: ObservedDeployment, other: ObservedDeployment): boolean {
   return BigInt(one.healthVersion) < BigInt(other.healthVersion);
 }
 
-function inputRow(observed: ObservedDeployment) {
+function toInputRow(observed: ObservedDeployment) {
   return {
     identifier: observed.identifier,
     namespace: observed.namespace,

@@ -11,13 +11,13 @@ import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
-  callersJson,
   createStatementBatcher,
   fewItems,
   lockUsers,
   type Model,
   type RawQueryable,
   retryRaces,
+  toStrictJson,
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
 import { selectAdopter, selectCreator } from './adopted.ts';
@@ -41,13 +41,13 @@ export function createAcceptRequest(postgres: Postgres) {
     run: (items) => acceptItems(postgres, items),
   });
   return async (input: AcceptInput): Promise<AcceptOutcome> => {
-    const item = { input, json: callersJson(inputRow(input)) };
+    const item = { input, json: toStrictJson(toInputRow(input)) };
     for (let round = 1; round <= roundsMax; round += 1) {
       const accepted = await (input.spec.ingress === undefined
         ? batcher.add(item)
         : retryRaces(() => acceptWithIngress(postgres, item)));
       if (accepted !== null) {
-        return { kind: 'accepted', request: acceptedRecord(input, accepted) };
+        return { kind: 'accepted', request: toAcceptedRecord(input, accepted) };
       }
       const rejection = await explainRejection(postgres.prisma, input);
       if (rejection !== null) return rejection;
@@ -63,7 +63,7 @@ async function acceptItems(
   postgres: Postgres,
   items: readonly Item[],
 ): Promise<readonly Accepted[]> {
-  const firsts = firstOfEach(items);
+  const firsts = withoutDuplicates(items);
   const json = `[${firsts.map((item) => item.json).join(',')}]`;
   const limitedUsers = firsts
     .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
@@ -98,7 +98,7 @@ function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise
 }
 
 /** Leaves out items that repeat a key, an identifier or an object of an earlier item. */
-function firstOfEach(items: readonly Item[]): readonly Item[] {
+function withoutDuplicates(items: readonly Item[]): readonly Item[] {
   const taken = new Set<string>();
   return items.filter(({ input }) => {
     const names = [
@@ -115,7 +115,7 @@ function firstOfEach(items: readonly Item[]): readonly Item[] {
 
 type InputRow = QuotaColumns & Readonly<Record<string, unknown>>;
 
-function inputRow(input: AcceptInput): InputRow {
+function toInputRow(input: AcceptInput): InputRow {
   return {
     id: input.id,
     key: input.requestId,
@@ -137,7 +137,7 @@ function inputRow(input: AcceptInput): InputRow {
   };
 }
 
-function acceptedRecord(
+function toAcceptedRecord(
   input: AcceptInput,
   { revision, createdAt }: NonNullable<Accepted>,
 ): RequestRecord {

@@ -2,11 +2,11 @@
 import type { Adopted } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
-  callersJson,
   fromJson,
   type Model,
   type Queryable,
   queryOne,
+  toStrictJson,
 } from '@windlass/postgres/sql';
 import type { ObjectHolder } from './requests.ts';
 
@@ -49,7 +49,7 @@ export async function replaceAdopted(
   identifier: string,
   adopted: Adopted,
 ): Promise<void> {
-  const data = { adopted: JSON.parse(callersJson(adopted)) };
+  const data = { adopted: JSON.parse(toStrictJson(adopted)) };
   await client.identifier.update({ where: { identifier }, data });
 }
 

@@ -42,7 +42,7 @@ export const shownHealth = `
        WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
        ELSE d.health END`;
 
-export function deploymentRecord(row: DeploymentRow): DeploymentRecord {
+export function toDeploymentRecord(row: DeploymentRow): DeploymentRecord {
   return {
     identifier: row.identifier,
     namespace: row.namespace,

@@ -4,7 +4,7 @@ import { fromJson, queryOne } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
 import { findKey } from './change-request.ts';
 import { readSeen } from './read-seen.ts';
-import { type ListedRevisionRow, listedRevision, listedRevisionColumns } from './records.ts';
+import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ChangeInput, RequestRecord, RequestStore } from './requests.ts';
 
 /** A reading from before a repair can be recorded just after it. That must not fail a wait. */
@@ -24,7 +24,7 @@ export async function getAwaited(
   ]);
   if (row === null) return null;
   const seen = await readSeen(prisma, { identifier, adopted }, request.revision, lateReadingMs);
-  return { ...listedRevision(row), patch: fromJson(row.patch), seen };
+  return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 
 const revisionStatement = `

@@ -2,7 +2,7 @@
 
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import { queryOne } from '@windlass/postgres/sql';
-import { type DeploymentRow, deploymentColumns, deploymentRecord } from './deployment-record.ts';
+import { type DeploymentRow, deploymentColumns, toDeploymentRecord } from './deployment-record.ts';
 import type { DeploymentRecord } from './requests.ts';
 
 export async function getDeployment(
@@ -12,7 +12,7 @@ export async function getDeployment(
 ): Promise<DeploymentRecord | null> {
   const row = await queryOne<DeploymentRow>(postgres.prisma, deploymentStatement, identifier);
   if (row === null || !isInScope(scope, row)) return null;
-  return deploymentRecord(row);
+  return toDeploymentRecord(row);
 }
 
 const deploymentStatement = `SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = $1 AND NOT d.tombstone`;

@@ -2,7 +2,7 @@
 import { isUuid } from '@windlass/base';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
-import { requestRecord } from './records.ts';
+import { toRequestRecord } from './records.ts';
 import type { RequestRecord } from './requests.ts';
 
 /**
@@ -16,15 +16,15 @@ export async function getRequest(
 ): Promise<RequestRecord | null> {
   if (isUuid(idOrRequestId)) {
     const byId = await prisma.requestRow.findFirst({ where: { id: idOrRequestId } });
-    if (byId !== null && isInScope(scope, byId)) return requestRecord(byId);
+    if (byId !== null && isInScope(scope, byId)) return toRequestRecord(byId);
   }
   const { userId } = scope;
   if (userId === null) return null;
   const own = await prisma.requestRow.findFirst({ where: { userId, requestId: idOrRequestId } });
-  return own !== null && isInScope(scope, own) ? requestRecord(own) : null;
+  return own !== null && isInScope(scope, own) ? toRequestRecord(own) : null;
 }
 
 /** Reads a request that must exist. Only for IDs that come from rows. */
 export async function requestById(target: Queryable, id: string): Promise<RequestRecord> {
-  return requestRecord(await target.requestRow.findFirstOrThrow({ where: { id } }));
+  return toRequestRecord(await target.requestRow.findFirstOrThrow({ where: { id } }));
 }

@@ -4,8 +4,8 @@ import { listInScope, type ScopedList, toPage } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
-  deploymentRecord,
   shownHealth,
+  toDeploymentRecord,
 } from './deployment-record.ts';
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
@@ -24,7 +24,7 @@ export async function listDeployments(
     after: page.after?.id ?? null,
     limit: page.limit + 1,
   });
-  return toPage(rows, page, deploymentRecord, ({ identifier }) => identifier);
+  return toPage(rows, page, toDeploymentRecord, ({ identifier }) => identifier);
 }
 
 const deploymentList: ScopedList = {

@@ -7,7 +7,7 @@ import {
   type ScopedList,
   toPage,
 } from '@windlass/postgres/sql';
-import { requestColumns, requestRecord } from './records.ts';
+import { requestColumns, toRequestRecord } from './records.ts';
 import type { RequestFilter, RequestRecord } from './requests.ts';
 
 export async function listRequests(
@@ -23,7 +23,7 @@ export async function listRequests(
     after: afterUuid(page),
     limit: page.limit + 1,
   });
-  return toPage(rows, page, requestRecord, ({ id }) => id);
+  return toPage(rows, page, toRequestRecord, ({ id }) => id);
 }
 
 const requestList: ScopedList = {

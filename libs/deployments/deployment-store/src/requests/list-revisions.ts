@@ -1,7 +1,7 @@
 /** Lists the revisions of an identifier, newest first. */
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
 import { afterNumber, inScope, scopeValues, toPage } from '@windlass/postgres/sql';
-import { type ListedRevisionRow, listedRevision, listedRevisionColumns } from './records.ts';
+import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ListedRevision } from './requests.ts';
 
 /** Only the revisions of requests in the scope, even if others had the identifier before. */
@@ -18,7 +18,7 @@ export async function listRevisions(
     afterNumber(page),
     page.limit + 1,
   );
-  return toPage(rows, page, listedRevision, ({ revision }) => String(revision));
+  return toPage(rows, page, toListedRevision, ({ revision }) => String(revision));
 }
 
 const revisionsStatement = `

@@ -6,7 +6,7 @@
 import { newUuid } from '@windlass/base';
 import { Operation, RequestStatus, type RequestType } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
-import { callersJson, type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Model, type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
 import { requestById } from './get-request.ts';
 import type { RequestRecord } from './requests.ts';
 
@@ -45,7 +45,7 @@ export async function openRevision(
     request.identifier,
     revision.type,
     revision.operation,
-    callersJson(revision.spec),
+    toStrictJson(revision.spec),
     revision.spec.replicas,
     newUuid(),
     revision.traceparent,
@@ -57,7 +57,7 @@ export async function openRevision(
     revision.key?.key ?? null,
     revision.key?.payloadHash ?? null,
     RequestStatus.Created,
-    revision.patch === null ? null : callersJson(revision.patch),
+    revision.patch === null ? null : toStrictJson(revision.patch),
   );
   return opened === null ? null : requestById(client, opened.id);
 }

@@ -13,7 +13,7 @@ export const requestColumns = `
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
   updated_at AS "updatedAt", completed_at AS "completedAt"`;
 
-export function requestRecord(row: Model.RequestRow): RequestRecord {
+export function toRequestRecord(row: Model.RequestRow): RequestRecord {
   const status = oneOf(RequestStatus, row.status);
   return {
     id: row.id,
@@ -27,7 +27,7 @@ export function requestRecord(row: Model.RequestRow): RequestRecord {
     revision: Number(row.revision),
     spec: fromJson(row.spec),
     // During retries, the error of the last try belongs to the revision, not to the request.
-    error: status === 'FAILURE' ? failure(row.errorCode, row.errorMessage) : null,
+    error: status === 'FAILURE' ? toFailure(row.errorCode, row.errorMessage) : null,
     deadLettered: row.deadLettered,
     attempts: row.attempts,
     version: row.version,
@@ -52,7 +52,7 @@ const revisionColumns = `
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt"`;
 
-function revisionRecord(row: RevisionRow): RevisionRecord {
+function toRevisionRecord(row: RevisionRow): RevisionRecord {
   return {
     identifier: row.identifier,
     revision: Number(row.revision),
@@ -61,7 +61,7 @@ function revisionRecord(row: RevisionRow): RevisionRecord {
     status: oneOf(RevisionStatus, row.status),
     spec: fromJson(row.spec),
     healthy: row.healthy,
-    error: failure(row.errorCode, row.errorMessage),
+    error: toFailure(row.errorCode, row.errorMessage),
     attempts: row.attempts,
     createdBy: row.createdBy,
     createdAt: row.createdAt,
@@ -79,10 +79,10 @@ export const listedRevisionColumns = `${revisionColumns},
     ORDER BY p.revision DESC
     LIMIT 1) AS "previousSpec"`;
 
-export function listedRevision(row: ListedRevisionRow): ListedRevision {
-  return { ...revisionRecord(row), previousSpec: fromJson(row.previousSpec) };
+export function toListedRevision(row: ListedRevisionRow): ListedRevision {
+  return { ...toRevisionRecord(row), previousSpec: fromJson(row.previousSpec) };
 }
 
-export function failure(code: string | null, message: string | null): Failure | null {
+export function toFailure(code: string | null, message: string | null): Failure | null {
   return code === null || message === null ? null : { code, message };
 }

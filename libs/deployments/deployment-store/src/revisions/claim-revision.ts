@@ -12,7 +12,7 @@ import {
   type OuterJoined,
 } from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
-import { failure } from '../requests/records.ts';
+import { toFailure } from '../requests/records.ts';
 import type { ClaimedRevision, ClaimInput, ClaimOutcome } from './revisions.ts';
 
 /** `raced`: another transaction changed the revision between reading and claiming it. */
@@ -78,20 +78,20 @@ function toClaim(row: ClaimRow): Claim {
     case 'waiting':
       return { kind: 'waiting', delayMs: Math.max(1, Math.ceil(row.delayMs ?? 0)) };
     case 'claimed':
-      return { kind: 'claimed', revision: claimedRevision(row) };
+      return { kind: 'claimed', revision: toClaimedRevision(row) };
     case 'exhausted':
       return {
         kind: 'exhausted',
-        revision: claimedRevision(row),
+        revision: toClaimedRevision(row),
         attempts: required(row.attempts, 'attempts'),
-        lastError: failure(row.errorCode, row.errorMessage),
+        lastError: toFailure(row.errorCode, row.errorMessage),
       };
     default:
       return unreachable(row.kind);
   }
 }
 
-function claimedRevision(row: ClaimRow): ClaimedRevision {
+function toClaimedRevision(row: ClaimRow): ClaimedRevision {
   return {
     identifier: row.identifier,
     namespace: required(row.namespace, 'namespace'),

@@ -11,11 +11,11 @@
 import { newUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
 import {
-  boundedMessage,
   createStatementBatcher,
   fewItems,
-  ownJson,
   type RawQueryable,
+  toSanitizedJson,
+  truncateMessage,
 } from '@windlass/postgres/sql';
 import { rebaseOpen } from './rebase-open.ts';
 import type { FinishInput, FinishOutcome } from './revisions.ts';
@@ -61,7 +61,7 @@ async function finishTogether(
 ): Promise<readonly FinishOutcome[]> {
   const rows = await target.$queryRawUnsafe<FinishedRow[]>(
     finishStatement,
-    ownJson(items.map(inputRow)),
+    toSanitizedJson(items.map(toInputRow)),
   );
   const byOrdinal = new Map(rows.map((row) => [row.ordinal, row]));
   return items.map((_item, ordinal) => {
@@ -70,7 +70,7 @@ async function finishTogether(
   });
 }
 
-function inputRow({ claim, outcome }: FinishInput, ordinal: number) {
+function toInputRow({ claim, outcome }: FinishInput, ordinal: number) {
   const error = outcome.kind === 'failure' ? outcome.error : null;
   const letter = outcome.kind === 'failure' ? outcome.deadLetter : null;
   return {
@@ -80,13 +80,13 @@ function inputRow({ claim, outcome }: FinishInput, ordinal: number) {
     claims: claim.attempt,
     status: outcome.kind === 'success' ? 'SUCCESS' : 'FAILURE',
     error_code: error?.code ?? null,
-    error_message: error === null ? null : boundedMessage(error.message),
+    error_message: error === null ? null : truncateMessage(error.message),
     letter_id: letter === null ? null : newUuid(),
     deduplication_id: letter?.deduplicationId ?? null,
     stream: letter?.stream ?? null,
     subject: letter?.subject ?? null,
     payload: letter === null ? null : Buffer.from(letter.payload).toString('base64'),
-    reason: letter === null ? null : boundedMessage(letter.reason),
+    reason: letter === null ? null : truncateMessage(letter.reason),
     attempts: letter?.attempts ?? null,
   };
 }

@@ -1,6 +1,6 @@
 /** Releases a claim after a temporary error. */
 import type { Failure, Postgres } from '@windlass/postgres';
-import { boundedMessage, ownJson } from '@windlass/postgres/sql';
+import { toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
 /** Opens the revision again, with this delay. False if the claim is lost. */
@@ -17,7 +17,7 @@ export async function releaseRevision(
     claim.revision,
     claim.attempt,
     delayMs,
-    ownJson({ code: error.code, message: boundedMessage(error.message) }),
+    toSanitizedJson({ code: error.code, message: truncateMessage(error.message) }),
     counts,
   );
   return count > 0;

@@ -4,14 +4,14 @@ import { inScope, type Model, scopeValues } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
-  deploymentRecord,
+  toDeploymentRecord,
 } from '../requests/deployment-record.ts';
 import {
   type ListedRevisionRow,
-  listedRevision,
   listedRevisionColumns,
   requestColumns,
-  requestRecord,
+  toListedRevision,
+  toRequestRecord,
 } from '../requests/records.ts';
 import type { DeploymentStatus } from './status.ts';
 
@@ -36,9 +36,9 @@ export async function readStatuses(
   return requests.map((request) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
     return {
-      request: requestRecord(request),
-      deployment: deployments.filter(isOwn).map(deploymentRecord)[0] ?? null,
-      revisions: revisions.filter(isOwn).map(listedRevision),
+      request: toRequestRecord(request),
+      deployment: deployments.filter(isOwn).map(toDeploymentRecord)[0] ?? null,
+      revisions: revisions.filter(isOwn).map(toListedRevision),
       deadLetter: request.deadLetter,
       adopted: request.adopted,
     };
@@ -78,7 +78,7 @@ export async function listRecentRevisions(
 ) {
   const values = [...scopeValues(scope), ageMs, limit];
   return (await prisma.$queryRawUnsafe<ListedRevisionRow[]>(recentStatement, ...values)).map(
-    listedRevision,
+    toListedRevision,
   );
 }
 

@@ -212,9 +212,9 @@ export async function reopen(
   observedRevision: number,
 ): Promise<boolean> {
   const observed = { namespace, identifier, revision: observedRevision, installation: null };
-  const standing = await store.compareRevision({ ...observed, requestId: '' });
+  const comparison = await store.compareRevision({ ...observed, requestId: '' });
   return (
-    standing.kind === 'older' &&
-    store.reopenRevision(identifier, standing.finishedRevision, observedRevision)
+    comparison.kind === 'older' &&
+    store.reopenRevision(identifier, comparison.finishedRevision, observedRevision)
   );
 }

@@ -7,7 +7,7 @@ import { required } from '@windlass/base';
 import { checkLinearizability, defaultCheckLimits } from '../check.ts';
 import type { CheckLimits, Verdict } from '../types.ts';
 import type { LockState, ModelInput } from './model.ts';
-import { modelFor } from './plain-lock.ts';
+import { createModel } from './plain-lock.ts';
 import { type LockOperation, tightenLock } from './tighten.ts';
 import { checkTokens } from './tokens.ts';
 import type { LockHistory, LockOutput, LockRecord } from './types.ts';
@@ -39,11 +39,11 @@ export function checkLockHistory(
 /** The search uses narrower time windows. A violation contains what the clients saw. */
 export function checkLock(given: readonly LockOperation[], limits: CheckLimits): LockVerdict {
   const lock = tightenLock(given);
-  const verdict = checkLinearizability(modelFor(lock), lock.operations, limits);
+  const verdict = checkLinearizability(createModel(lock), lock.operations, limits);
   if (verdict.kind !== 'violation') return verdict;
-  const places = new Map(lock.operations.map((operation, place) => [operation, place]));
+  const positions = new Map(lock.operations.map((operation, position) => [operation, position]));
   const original = (operation: LockOperation) =>
-    required(given[places.get(operation) ?? -1], 'operation');
+    required(given[positions.get(operation) ?? -1], 'operation');
   const { concurrent, failed, linearization } = verdict.violation;
   const violation = {
     ...verdict.violation,
@@ -57,8 +57,8 @@ export function checkLock(given: readonly LockOperation[], limits: CheckLimits):
 export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockOperation[]> {
   const { records } = history;
   const heardAt = lastHeard(records);
-  const seen = sessionsSeen(records);
-  const hasSeenStrangers = strangersValidated(records);
+  const seen = findObservedSessions(records);
+  const hasSeenStrangers = hasValidatedUnknownToken(records);
   const cancelled = new Set(
     records.flatMap(({ input }) =>
       input.kind === 'cancel' ? [`${input.session}:${input.acquireSequence}`] : [],
@@ -112,7 +112,7 @@ function addEnds(
 }
 
 /** Sessions whose holds, and so their tokens, were shown to others. */
-function sessionsSeen(records: readonly LockRecord[]): ReadonlySet<number> {
+function findObservedSessions(records: readonly LockRecord[]): ReadonlySet<number> {
   return new Set(
     records.flatMap(({ output }) =>
       output?.kind === 'holders' ? output.holders.map(({ session }) => session) : [],
@@ -121,7 +121,7 @@ function sessionsSeen(records: readonly LockRecord[]): ReadonlySet<number> {
 }
 
 /** True if a token was valid that no known grant has. Then it belongs to a lost grant. */
-function strangersValidated(records: readonly LockRecord[]): boolean {
+function hasValidatedUnknownToken(records: readonly LockRecord[]): boolean {
   const granted = new Set(
     records.flatMap(({ output }) => (output?.kind === 'granted' ? [output.token] : [])),
   );

@@ -57,7 +57,7 @@ export const lockModel: Model<LockState, ModelInput, LockOutput> = {
   initial: { holds: [], lastToken: 0, cancelled: [], ended: [] },
   step,
   key: ({ holds, lastToken, cancelled }) =>
-    `${lastToken};${holds.map(keyOfHold).sort().join(';')};${cancelled.join(',')}`,
+    `${lastToken};${holds.map(toHoldKey).sort().join(';')};${cancelled.join(',')}`,
   isRead: isReadOfLock,
   mayMatter,
 };
@@ -82,7 +82,7 @@ function step(state: LockState, input: ModelInput, output: LockOutput | null): L
     case 'validate':
       return output?.kind === 'validity' ? stepValidate(state, input.token, output.valid) : state;
     case 'get':
-      return output?.kind === 'holders' ? seeHolders(state, output.holders) : state;
+      return output?.kind === 'holders' ? matchHolders(state, output.holders) : state;
     default:
       return unreachable(input);
   }
@@ -130,7 +130,7 @@ function reenter(
   token: number | null,
   holdCount: number | null,
 ): LockState | null {
-  const seen = token === null ? state : see(state, own, token);
+  const seen = token === null ? state : assignToken(state, own, token);
   const hold = seen?.holds.find((each) => each.session === own.session);
   if (seen === null || hold === undefined) return null;
   if (holdCount !== null && holdCount !== hold.holdCount + 1) return null;
@@ -149,7 +149,7 @@ function stepRelease(
   const known = findHold(state, session, token);
   if (output?.kind === 'not-held') return known?.token === token ? null : state;
   if (known === null) return null;
-  const seen = see(state, known, token);
+  const seen = assignToken(state, known, token);
   const hold = seen === null ? null : findHold(seen, session, token);
   if (seen === null || hold === null) return null;
   const left = hold.holdCount - 1;
@@ -185,7 +185,7 @@ function endSession(state: LockState, session: number): LockState | null {
 
 function forceRelease(state: LockState, token: number): LockState | null {
   if (token === 0) return { ...state, holds: [] };
-  const hold = state.holds.find((each) => mayBe(each, token));
+  const hold = state.holds.find((each) => mayHaveToken(each, token));
   return hold === undefined ? null : replaceHold(state, hold, null);
 }
 
@@ -193,17 +193,17 @@ function stepValidate(state: LockState, token: number, valid: boolean): LockStat
   const sure = state.holds.find((hold) => hold.token === token);
   if (!valid) return sure === undefined ? state : null;
   if (sure !== undefined) return state;
-  const hold = state.holds.find((each) => mayBe(each, token));
-  return hold === undefined ? null : see(state, hold, token);
+  const hold = state.holds.find((each) => mayHaveToken(each, token));
+  return hold === undefined ? null : assignToken(state, hold, token);
 }
 
-function seeHolders(state: LockState, holders: readonly SeenHolder[]): LockState | null {
+function matchHolders(state: LockState, holders: readonly SeenHolder[]): LockState | null {
   if (holders.length !== state.holds.length) return null;
   let seen: LockState | null = state;
   for (const { session, token, holdCount } of holders) {
     const hold: ModelHold | null = findHold(seen, session, token);
     if (hold === null || hold.holdCount !== holdCount) return null;
-    seen = see(seen, hold, token);
+    seen = assignToken(seen, hold, token);
     if (seen === null) return null;
   }
   return seen;
@@ -295,17 +295,21 @@ export function isGrantable({ holds }: LockState, { mode, permits, limit }: Acqu
 /** The session's hold with this token, or one whose unknown token may be this one. */
 function findHold(state: LockState, session: number, token: number): ModelHold | null {
   const own = state.holds.filter((hold) => hold.session === session);
-  return own.find((hold) => hold.token === token) ?? own.find((hold) => mayBe(hold, token)) ?? null;
+  return (
+    own.find((hold) => hold.token === token) ??
+    own.find((hold) => mayHaveToken(hold, token)) ??
+    null
+  );
 }
 
-function mayBe(hold: ModelHold, token: number): boolean {
+function mayHaveToken(hold: ModelHold, token: number): boolean {
   return hold.token === null ? token > hold.after : hold.token === token;
 }
 
 /** Sets the token of a hold, after an operation has shown it. */
-function see(state: LockState, hold: ModelHold, token: number): LockState | null {
+function assignToken(state: LockState, hold: ModelHold, token: number): LockState | null {
   if (hold.token === token) return state;
-  if (!mayBe(hold, token) || state.holds.some((other) => other.token === token)) return null;
+  if (!mayHaveToken(hold, token) || state.holds.some((other) => other.token === token)) return null;
   const lastToken = Math.max(state.lastToken, token);
   return { ...replaceHold(state, hold, { ...hold, token }), lastToken };
 }
@@ -322,7 +326,7 @@ function formatRequestId({ session, sequence }: { session: number; sequence: num
   return `${session}:${sequence}`;
 }
 
-function keyOfHold({
+function toHoldKey({
   session,
   token,
   after,

@@ -25,7 +25,7 @@ describe('the check of a lock', () => {
       const operations = operationsByKey(history).get('k') ?? [];
       const verdict = checkLock(operations, defaultCheckLimits).kind;
       const expected = isLinearizable(operations) ? 'linearizable' : 'violation';
-      if (verdict !== expected) wrong.push(`seed ${seed}: ${verdict}: ${show(history)}`);
+      if (verdict !== expected) wrong.push(`seed ${seed}: ${verdict}: ${formatHistory(history)}`);
       verdicts[expected] += 1;
     }
     expect(wrong).toEqual([]);
@@ -48,9 +48,9 @@ function tinyHistory(seed: number, modes: readonly HoldMode[]): LockHistory {
   };
   let { records, deadlines } = makeOneLock(options);
   for (let changes = random.integer(0, 2); changes > 0; changes -= 1) {
-    const place = random.integer(0, records.length - 1);
-    const record = records[place];
-    if (record !== undefined) records = records.with(place, changed(record, random));
+    const position = random.integer(0, records.length - 1);
+    const record = records[position];
+    if (record !== undefined) records = records.with(position, changed(record, random));
   }
   if (random.chance(0.3)) {
     const by = random.integer(0, 70);
@@ -100,6 +100,6 @@ function otherOutput(input: LockRecord['input'], output: LockOutput, random: Ran
   }
 }
 
-function show({ records, deadlines }: LockHistory): string {
+function formatHistory({ records, deadlines }: LockHistory): string {
   return [...records, ...deadlines].map((each) => JSON.stringify(each)).join('\n');
 }

@@ -80,8 +80,8 @@ export class PlainFacts {
       if (operation.output?.kind !== 'holders' || shows(operation, token)) continue;
       deadline = Math.min(deadline, operation.returnedAt ?? Infinity);
     }
-    for (let place = this.#firstGetAfter(at); place < this.#gets.length; place += 1) {
-      const get = required(this.#gets[place], 'get');
+    for (let position = this.#firstGetAfter(at); position < this.#gets.length; position += 1) {
+      const get = required(this.#gets[position], 'get');
       if (get.calledAt >= deadline) break;
       if (!shows(get, token)) deadline = Math.min(deadline, get.returnedAt ?? Infinity);
     }

@@ -39,7 +39,7 @@ type LockModel = Model<LockState, ModelInput, LockOutput>;
 type LockChoice = Choice<LockState>;
 
 /** Returns the model for plain locks if the history allows it, otherwise the general one. */
-export function modelFor(lock: TightLock): LockModel {
+export function createModel(lock: TightLock): LockModel {
   const facts = new PlainFacts(lock);
   if (!facts.isPlain) return { ...lockModel, step: stepIssued(lock) };
   const plain = new PlainLock(facts);
@@ -57,12 +57,14 @@ function stepIssued({ creators }: TightLock): LockModel['step'] {
   return (state, input, output) => {
     const isMissing = (token: number) =>
       creators.has(token) && !state.holds.some((hold) => hold.token === token);
-    return namedTokens(input, output).some(isMissing) ? null : lockModel.step(state, input, output);
+    return listRequiredTokens(input, output).some(isMissing)
+      ? null
+      : lockModel.step(state, input, output);
   };
 }
 
 /** Tokens of holds that must exist for this output. */
-function namedTokens(input: ModelInput, output: LockOutput | null): readonly number[] {
+function listRequiredTokens(input: ModelInput, output: LockOutput | null): readonly number[] {
   switch (output?.kind) {
     case 'holders':
       return output.holders.map(({ token }) => token);

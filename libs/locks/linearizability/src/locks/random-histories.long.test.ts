@@ -18,11 +18,11 @@ function mutate(
   const { records } = history;
   const offset = seededRandom(seed).integer(0, Math.max(0, records.length - 1));
   for (let step = 0; step < records.length; step += 1) {
-    const place = (offset + step) % records.length;
-    const record = records[place];
+    const position = (offset + step) % records.length;
+    const record = records[position];
     const changed = record === undefined ? null : change(record);
     if (changed === null) continue;
-    return { ...history, records: records.with(place, changed) };
+    return { ...history, records: records.with(position, changed) };
   }
   return null;
 }

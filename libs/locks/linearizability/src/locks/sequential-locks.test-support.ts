@@ -149,8 +149,8 @@ class Maker {
     const { input, key } = record;
     if (output?.kind === 'granted') client.held.push({ key, token: output.token });
     if (input.kind !== 'release') return;
-    const place = client.held.findIndex(({ token }) => token === input.token);
-    if (place !== -1) client.held.splice(place, 1);
+    const position = client.held.findIndex(({ token }) => token === input.token);
+    if (position !== -1) client.held.splice(position, 1);
   }
 
   /** The client gets no more responses, and continues with a new session. */
@@ -158,9 +158,9 @@ class Maker {
     if (call.isLost) return;
     call.isLost = true;
     this.#deadlines.push({ session: call.client.session, at: this.#now + ttl });
-    const place = this.#clients.indexOf(call.client);
+    const position = this.#clients.indexOf(call.client);
     const gone = call.client;
-    this.#clients[place] = this.#newClient();
+    this.#clients[position] = this.#newClient();
     // The old session exists until it expires, so pending operations may still take effect.
     const clone: Client = { ...gone, call: null };
     this.#departed.push({ client: clone, expireAt: this.#now + ttl + this.#random.integer(0, 30) });

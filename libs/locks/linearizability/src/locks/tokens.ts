@@ -52,13 +52,13 @@ function issuedTooLate(grants: readonly Grant[]): readonly string[] {
   const byReturn = grants.toSorted((left, right) => left.returnedAt - right.returnedAt);
   const byCall = grants.toSorted((left, right) => left.calledAt - right.calledAt);
   const problems: string[] = [];
-  let place = 0;
+  let position = 0;
   let highest: Grant | null = null;
   for (const grant of byCall) {
-    for (let next = byReturn[place]; next !== undefined; next = byReturn[place]) {
+    for (let next = byReturn[position]; next !== undefined; next = byReturn[position]) {
       if (next.returnedAt >= grant.calledAt) break;
       if (highest === null || next.token > highest.token) highest = next;
-      place += 1;
+      position += 1;
     }
     if (highest === null || grant.token >= highest.token || grant.mayBeOlder) continue;
     problems.push(

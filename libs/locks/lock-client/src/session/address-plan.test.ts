@@ -2,7 +2,7 @@ import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { LockError } from '../lock-error.ts';
 import { AddressPlan } from './address-plan.ts';
-import { brokenSuspicionMs, silentSuspicionMs } from './limits.ts';
+import { brokenSuspicionMs, timeoutSuspicionMs } from './limits.ts';
 
 const broken = new LockError('Unavailable', 'ECONNREFUSED');
 
@@ -16,7 +16,7 @@ it('skips a node that has just failed, until it may be back', () => {
   plan.failed(broken, 0, true);
   const next = [1, 1, 1, 1].map((nowMs) => plan.take(nowMs).address);
   expect(next).toEqual(['b', 'c', 'b', 'c']);
-  expect(plan.take(silentSuspicionMs).address).toBe('a');
+  expect(plan.take(timeoutSuspicionMs).address).toBe('a');
 });
 
 it('returns one after the other if all have failed', () => {
@@ -42,8 +42,8 @@ it('knows why no node serves the session', () => {
 });
 
 describe('if there is no connection to the leader, the node that names it', () => {
-  const direct = (address: string) => ({ address, isCarried: false });
-  const through = (address: string) => ({ address, isCarried: true });
+  const direct = (address: string) => ({ address, isForwarded: false });
+  const through = (address: string) => ({ address, isForwarded: true });
 
   /** The only known node names a leader that can't be reached, until it may be back. */
   function cutOff() {
@@ -52,7 +52,7 @@ describe('if there is no connection to the leader, the node that names it', () =
     plan.redirected('leader', 0);
     expect(plan.take(0)).toEqual(direct('leader'));
     // A wrong certificate is no reason to give up, because nothing was sent to the leader.
-    expect(plan.barred()).toBe(false);
+    expect(plan.blocked()).toBe(false);
     plan.failed(broken, 0);
     expect(plan.take(0)).toEqual(direct('a'));
     expect(plan.redirected('leader', 0)).toBeGreaterThan(0);

@@ -12,13 +12,13 @@ import {
   electionBackoff,
   failureBackoff,
   redirectsMax,
-  silentSuspicionMs,
+  timeoutSuspicionMs,
 } from './limits.ts';
 
 export type Route = {
   readonly address: string;
   /** The node at this address forwards the session to the leader. */
-  readonly isCarried: boolean;
+  readonly isForwarded: boolean;
 };
 
 type Failure = {
@@ -29,7 +29,7 @@ type Failure = {
    * From when a node that still names this one as the leader is asked to forward the session.
    * Infinity if there was a connection: it may only have been broken.
    */
-  readonly carriedFromMs: number;
+  readonly forwardFromMs: number;
 };
 
 export class AddressPlan {
@@ -38,16 +38,16 @@ export class AddressPlan {
   /** The next try, if a node has decided it. */
   #decided: Route | null = null;
   #next = 0;
-  #current: Route = { address: '', isCarried: false };
+  #current: Route = { address: '', isForwarded: false };
   /** The current node has served the session. */
   #isServed = false;
   /** A node was asked to forward the session. If it can't, the leader itself is tried again. */
-  #wasCarried = false;
+  #wasForwarded = false;
   #failures = 0;
   #elections = 0;
   #redirects = 0;
   /** Barred tries since a node last served the session. */
-  #barred = 0;
+  #blocked = 0;
   /**
    * The last failure of each node since one has served the session, by address, the newest at the
    * end. Contains only known addresses and one leader.
@@ -71,10 +71,10 @@ export class AddressPlan {
     }
     const count = this.#addresses.length;
     const following = this.#addresses.map((_, step) => (this.#next + step) % count);
-    const place =
+    const index =
       following.find((each) => !this.#isSuspect(this.#addresses[each] ?? '', nowMs)) ?? this.#next;
-    this.#current = { address: this.#addresses[place] ?? '', isCarried: false };
-    this.#next = (place + 1) % count;
+    this.#current = { address: this.#addresses[index] ?? '', isForwarded: false };
+    this.#next = (index + 1) % count;
     return this.#current;
   }
 
@@ -101,60 +101,64 @@ export class AddressPlan {
     this.#failures = 0;
     this.#elections = 0;
     this.#redirects = 0;
-    this.#barred = 0;
+    this.#blocked = 0;
     this.#isServed = true;
-    this.#wasCarried = false;
+    this.#wasForwarded = false;
     this.#failed.clear();
   }
 
   /** A certificate or proxy prevents the connection. Returns true after a try for each address. */
-  barred(): boolean {
+  blocked(): boolean {
     // Another node has named this one, and can forward the session to it.
     if (!this.#addresses.includes(this.#current.address)) return false;
-    this.#barred += 1;
-    if (this.#barred < this.#addresses.length) return false;
-    this.#barred = 0;
+    this.#blocked += 1;
+    if (this.#blocked < this.#addresses.length) return false;
+    this.#blocked = 0;
     return true;
   }
 
   /** The node names the leader ('' if unknown). Returns the delay before the next try. */
   redirected(leader: string, nowMs: number): number {
     const { address } = this.#current;
-    const { carriedFromMs = Number.POSITIVE_INFINITY } = this.#failed.get(leader) ?? {};
-    const isCarried = !this.#wasCarried && nowMs >= carriedFromMs;
+    const { forwardFromMs = Number.POSITIVE_INFINITY } = this.#failed.get(leader) ?? {};
+    const isForwarded = !this.#wasForwarded && nowMs >= forwardFromMs;
     const isUsable = leader !== '' && leader !== address;
-    if (isUsable && (isCarried || !this.#isSuspect(leader, nowMs))) {
-      this.#decided = { address: isCarried ? address : leader, isCarried };
-      this.#wasCarried = isCarried;
+    if (isUsable && (isForwarded || !this.#isSuspect(leader, nowMs))) {
+      this.#decided = { address: isForwarded ? address : leader, isForwarded };
+      this.#wasForwarded = isForwarded;
       this.#redirects += 1;
       if (this.#redirects <= redirectsMax) return 0;
     }
     // A tunnel or a wildcard name can lead the leader's address to a follower.
-    if (leader === address) this.#decided = { address, isCarried: true };
-    if (leader === '') this.#note(new LockError('NotLeader', 'knows no leader'), nowMs);
+    if (leader === address) this.#decided = { address, isForwarded: true };
+    if (leader === '') this.#recordFailure(new LockError('NotLeader', 'knows no leader'), nowMs);
     this.#elections += 1;
     const policy = this.#elections > electionAttemptsMax ? failureBackoff : electionBackoff;
     return backoffDelayMs(this.#elections, policy, this.#random);
   }
 
   /** The connection broke, or the node is silent. Returns the delay before the next try. */
-  failed(error: LockError, nowMs: number, isSilent = false): number {
-    const suspectUntilMs = nowMs + (isSilent ? silentSuspicionMs : brokenSuspicionMs);
-    const isUnreached = !this.#isServed && !this.#current.isCarried;
+  failed(error: LockError, nowMs: number, isTimeout = false): number {
+    const suspectUntilMs = nowMs + (isTimeout ? timeoutSuspicionMs : brokenSuspicionMs);
+    const isUnreached = !this.#isServed && !this.#current.isForwarded;
     // During the silence, the other nodes would have noticed a dead leader.
-    const carriedFromMs = isSilent ? nowMs : suspectUntilMs;
-    this.#note(error, suspectUntilMs, isUnreached ? carriedFromMs : undefined);
+    const forwardFromMs = isTimeout ? nowMs : suspectUntilMs;
+    this.#recordFailure(error, suspectUntilMs, isUnreached ? forwardFromMs : undefined);
     this.#failures += 1;
     // Another node may be available at once. Only wait longer after a full round without success.
     const rounds = Math.ceil(this.#failures / this.#addresses.length);
     return backoffDelayMs(rounds, failureBackoff, this.#random);
   }
 
-  #note(error: LockError, suspectUntilMs: number, carriedFromMs = Number.POSITIVE_INFINITY): void {
+  #recordFailure(
+    error: LockError,
+    suspectUntilMs: number,
+    forwardFromMs = Number.POSITIVE_INFINITY,
+  ): void {
     const { address } = this.#current;
     this.#failed.delete(address);
     if (this.#failed.size > this.#addresses.length) this.#failed.clear();
-    this.#failed.set(address, { error, suspectUntilMs, carriedFromMs });
+    this.#failed.set(address, { error, suspectUntilMs, forwardFromMs });
   }
 
   #isSuspect(address: string, nowMs: number): boolean {

@@ -51,16 +51,16 @@ export const timerGrainMs = 5;
  * silence in a row, because the whole cluster may be slow. An election takes 150 to 600 ms. If a
  * leader's disk is too slow, it hands over after 500 ms.
  */
-export const silenceMs = 800;
+export const responseTimeoutMs = 800;
 
 /**
  * Maximum of this time while no session is open. If many clients make a cluster slow, and all of
  * them give up and open new sessions again and again, it can't recover.
  */
-export const openPatienceMaxMs = 12_800;
+export const openTimeoutMaxMs = 12_800;
 
 /** For this long, don't believe other nodes that a silent node is the leader: it may be frozen. */
-export const silentSuspicionMs = 500;
+export const timeoutSuspicionMs = 500;
 
 /** The same after a broken connection. Most other nodes have noticed it by then. */
 export const brokenSuspicionMs = 250;
@@ -87,13 +87,13 @@ export const functionStopMs = 10_000;
 export const closeDeadlineMs = 1_000;
 
 /** Number of nodes with open connections. Replaced pods have new addresses. */
-export const addressesKeptMax = 16;
+export const cachedConnectionsMax = 16;
 
 /** Time limit for one try of a read. After that, the node may be frozen. */
 export const attemptTimeoutMs = 2_000;
 
 /** A watch gets a message at least every 10 s. */
-export const watchSilenceMs = 25_000;
+export const watchIdleTimeoutMs = 25_000;
 
 /** If no node serves a watch or an observation for this long, it fails. */
 export const watchGiveUpMs = 60_000;

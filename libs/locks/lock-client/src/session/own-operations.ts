@@ -14,20 +14,20 @@ const nothing = {
   waitEndMs: 0,
 } as const;
 
-abstract class UnattendedOperation extends SessionOperation {
+abstract class InternalOperation extends SessionOperation {
   override completed(): void {}
   override failed(): void {}
 }
 
 /** Cancels an acquire, whether it was granted or not. */
-export class CancelOperation extends UnattendedOperation {
+export class CancelOperation extends InternalOperation {
   constructor(acquireSequence: number) {
     super({ ...nothing, kind: OperationKind.Cancel, token: acquireSequence });
   }
 }
 
 /** Ends the session. */
-export class CloseOperation extends UnattendedOperation {
+export class CloseOperation extends InternalOperation {
   constructor() {
     super({ ...nothing, kind: OperationKind.Close });
   }

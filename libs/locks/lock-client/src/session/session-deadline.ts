@@ -3,7 +3,7 @@
  * acknowledged frame was SENT, plus the TTL, minus 1 % + 50 ms because clocks run at different
  * rates (design of the lock manager). Nothing else that a node says extends it.
  */
-import { openPatienceMaxMs, silenceMs, unacknowledgedFramesMax } from './limits.ts';
+import { openTimeoutMaxMs, responseTimeoutMs, unacknowledgedFramesMax } from './limits.ts';
 
 export class SessionDeadline {
   #frames: number[] = [];
@@ -77,15 +77,15 @@ function clockMarginMs(ttlMs: number): number {
  * When to notify the holders. This is before the deadline, because timers can be some milliseconds
  * late, and the holders need a moment to stop.
  */
-export function noticeMs(endMs: number, ttlMs: number): number {
+export function getNotifyAtMs(endMs: number, ttlMs: number): number {
   return endMs - ttlMs / 20;
 }
 
-/** How long a node may be silent, after `silences` in a row. ttlMs is 0 without a session. */
-export function patienceMs(silences: number, ttlMs: number): number {
+/** How long a node may be silent, after `timeouts` in a row. ttlMs is 0 without a session. */
+export function getResponseTimeoutMs(timeouts: number, ttlMs: number): number {
   // With a session, there must be time to try other nodes before it ends.
-  const maxMs = ttlMs === 0 ? openPatienceMaxMs : Math.max(silenceMs, ttlMs / 4);
-  return Math.min(silenceMs * 2 ** Math.min(silences, 10), maxMs);
+  const maxMs = ttlMs === 0 ? openTimeoutMaxMs : Math.max(responseTimeoutMs, ttlMs / 4);
+  return Math.min(responseTimeoutMs * 2 ** Math.min(timeouts, 10), maxMs);
 }
 
 /**

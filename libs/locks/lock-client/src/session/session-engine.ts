@@ -21,12 +21,17 @@ import {
   type SessionResponseFrame,
   type Welcome,
 } from '@windlass/lock-wire';
-import { LockError, otherCluster } from '../lock-error.ts';
+import { clusterReplacedError, LockError } from '../lock-error.ts';
 import type { AddressPlan } from './address-plan.ts';
 import { closeDeadlineMs, failureBackoff } from './limits.ts';
 import { OperationQueue } from './operation-queue.ts';
 import { CancelOperation, CloseOperation } from './own-operations.ts';
-import { noticeMs, patienceMs, renewalIntervalMs, SessionDeadline } from './session-deadline.ts';
+import {
+  getNotifyAtMs,
+  getResponseTimeoutMs,
+  renewalIntervalMs,
+  SessionDeadline,
+} from './session-deadline.ts';
 import { type SessionOperation, Stage } from './session-operation.ts';
 import type { SessionPort, SessionSettings } from './session-port.ts';
 import {
@@ -63,25 +68,25 @@ export class SessionEngine {
   /** 0: there is none. */
   #sessionId = 0;
   /** The last session, if the nodes may still keep it. Otherwise 0. */
-  #leftBehind = 0;
+  #abandonedSessionId = 0;
   #ttlMs = 0;
   /** Cluster of the last node that sent a welcome. 0 if unknown. Kept when the session is lost. */
   #clusterId = 0;
   #frame = 0;
   #helloFrame = 0;
   /** Locks that may have been taken away without notice. The node must still be asked. */
-  #doubted: Hold[] = [];
+  #unverifiedHolds: Hold[] = [];
   /** The last frame with such a question, until it is acknowledged. Otherwise 0. */
   #verifyFrame = 0;
   #sentMs = 0;
-  #heardMs = 0;
+  #receivedMs = 0;
   /**
    * A pause of this process has explained the current silence of the node. This is allowed only
    * once, because the process may always be late.
    */
-  #isExcused = false;
+  #wasTimeoutExtended = false;
   /** Streams in a row that went silent. */
-  #silences = 0;
+  #timeouts = 0;
   #resumeAtMs = 0;
   #retryAtMs = Number.POSITIVE_INFINITY;
   #closeByMs = Number.POSITIVE_INFINITY;
@@ -104,7 +109,7 @@ export class SessionEngine {
   /** Until when the held locks are certain. -Infinity without a session. */
   get reliableUntilMs(): number {
     if (this.#sessionId === 0) return Number.NEGATIVE_INFINITY;
-    return noticeMs(this.#deadline.endMs(this.#ttlMs), this.#ttlMs);
+    return getNotifyAtMs(this.#deadline.endMs(this.#ttlMs), this.#ttlMs);
   }
 
   /** Sent with the next flush(). */
@@ -132,20 +137,20 @@ export class SessionEngine {
 
   frame(frame: SessionResponseFrame, nowMs: number): void {
     if (this.#phase !== Phase.Connecting && this.#phase !== Phase.Open) return;
-    this.#heardMs = nowMs;
-    this.#isExcused = false;
+    this.#receivedMs = nowMs;
+    this.#wasTimeoutExtended = false;
     if (frame.welcome !== null && !this.#welcome(frame.welcome, nowMs)) return;
     // Before the welcome, the cluster is unknown. Its results are ignored, and requested again.
     const isKnown = this.#phase === Phase.Open;
     if (frame.renewedFrame > 0 && isKnown) {
       this.#deadline.acknowledged(frame.renewedFrame);
-      this.#silences = 0;
+      this.#timeouts = 0;
       if (frame.renewedFrame >= this.#verifyFrame) this.#verifyFrame = 0;
     }
     // Check this before using the frame: the process may have been paused since it arrived.
     if (!this.#isReliable(nowMs)) return;
     for (const result of isKnown ? frame.results : []) {
-      if (this.#settle(result, nowMs)) continue;
+      if (this.#applyResult(result, nowMs)) continue;
       this.#plan.stay();
       this.#lose(new LockError('SessionExpired', 'the session has expired'), nowMs, 0);
       return;
@@ -178,9 +183,9 @@ export class SessionEngine {
       case StreamVerdict.Rejected:
         this.#giveUp(streamEndToLockError(end));
         return;
-      case StreamVerdict.Barred:
+      case StreamVerdict.Blocked:
         // The locks are kept until the deadline: certificates or a proxy may be changing right now.
-        if (this.#plan.barred() && this.#sessionId === 0) this.#giveUp(streamEndToLockError(end));
+        if (this.#plan.blocked() && this.#sessionId === 0) this.#giveUp(streamEndToLockError(end));
         else this.#pause(this.#plan.failed(streamEndToLockError(end), nowMs), nowMs);
         return;
       case StreamVerdict.Broken:
@@ -200,9 +205,9 @@ export class SessionEngine {
       return;
     }
     if (!this.#isReliable(nowMs)) return;
-    if (nowMs - dueMs > pauseMs && nowMs >= this.#silentAtMs() && !this.#isExcused) {
-      this.#heardMs = nowMs;
-      this.#isExcused = true;
+    if (nowMs - dueMs > pauseMs && nowMs >= this.#timeoutAtMs() && !this.#wasTimeoutExtended) {
+      this.#receivedMs = nowMs;
+      this.#wasTimeoutExtended = true;
     }
     if (nowMs >= this.#retryAtMs) {
       this.#retryAtMs = Number.POSITIVE_INFINITY;
@@ -210,10 +215,10 @@ export class SessionEngine {
       this.#sendOutgoing(nowMs);
     }
     if (this.#phase === Phase.Pausing && nowMs >= this.#resumeAtMs) this.#proceed(nowMs);
-    if (nowMs >= this.#silentAtMs()) {
-      this.#silences += 1;
+    if (nowMs >= this.#timeoutAtMs()) {
+      this.#timeouts += 1;
       // The first time, the node may be busy with many new connections. Don't add one.
-      if (this.#silences > 1) this.#port.giveUpConnection();
+      if (this.#timeouts > 1) this.#port.giveUpConnection();
       const error = new LockError('Unavailable', 'no answer');
       this.#pause(this.#plan.failed(error, nowMs, true), nowMs);
     }
@@ -228,7 +233,7 @@ export class SessionEngine {
       this.#retryAtMs,
       this.#phase === Phase.Pausing ? this.#resumeAtMs : Number.POSITIVE_INFINITY,
       this.#sessionId === 0 ? Number.POSITIVE_INFINITY : this.reliableUntilMs,
-      this.#silentAtMs(),
+      this.#timeoutAtMs(),
       this.#renewAtMs(),
     );
   }
@@ -250,8 +255,8 @@ export class SessionEngine {
   #connect(nowMs: number): void {
     this.#phase = Phase.Connecting;
     this.#retryAtMs = Number.POSITIVE_INFINITY;
-    this.#heardMs = nowMs;
-    this.#isExcused = false;
+    this.#receivedMs = nowMs;
+    this.#wasTimeoutExtended = false;
     this.#port.connect(this.#plan.take(nowMs));
     this.#queue.restart();
     this.#helloFrame = this.#frame + 1;
@@ -282,9 +287,10 @@ export class SessionEngine {
 
   /** Asks in parts, so that other clients of the node don't have to wait long. */
   #verifyHolds(nowMs: number): void {
-    if (this.#doubted.length === 0 || this.#verifyFrame !== 0 || this.#phase !== Phase.Open) return;
+    if (this.#unverifiedHolds.length === 0 || this.#verifyFrame !== 0 || this.#phase !== Phase.Open)
+      return;
     this.#verifyFrame = this.#frame + 1;
-    this.#send([], nowMs, this.#doubted.splice(-heldPerFrameMax));
+    this.#send([], nowMs, this.#unverifiedHolds.splice(-heldPerFrameMax));
   }
 
   #sendOutgoing(nowMs: number): void {
@@ -301,25 +307,25 @@ export class SessionEngine {
     if (clusterId !== 0) this.#clusterId = clusterId;
     if (this.#sessionId !== 0 && before !== 0 && before !== this.#clusterId) {
       this.#plan.stay();
-      this.#lose(otherCluster(before, clusterId), nowMs, 0);
+      this.#lose(clusterReplacedError(before, clusterId), nowMs, 0);
       return false;
     }
     // The session was opened after its hello was sent, and lives for its TTL from then on.
     if (this.#sessionId === 0) this.#deadline.acknowledged(this.#helloFrame);
     // A lock may have been taken away while there was no stream, or by a leader that died before it
     // could report this.
-    else this.#doubted = [...this.#port.held()];
+    else this.#unverifiedHolds = [...this.#port.held()];
     this.#sessionId = sessionId;
     this.#ttlMs = ttlMs;
     this.#phase = Phase.Open;
     this.#plan.served();
-    if (this.#leftBehind !== 0) this.#port.leftBehind(this.#leftBehind);
-    this.#leftBehind = 0;
+    if (this.#abandonedSessionId !== 0) this.#port.closeAbandoned(this.#abandonedSessionId);
+    this.#abandonedSessionId = 0;
     return true;
   }
 
   /** Returns false if the session turns out to be lost. */
-  #settle(result: OperationResult, nowMs: number): boolean {
+  #applyResult(result: OperationResult, nowMs: number): boolean {
     const operation = this.#queue.find(result.sequence);
     if (operation === undefined) return true;
     switch (result.code) {
@@ -349,7 +355,7 @@ export class SessionEngine {
     }
     operation.completed(result);
     if (operation.isRepeated && result.token !== 0) {
-      this.#doubted.push({ key: operation.fields.key, token: result.token });
+      this.#unverifiedHolds.push({ key: operation.fields.key, token: result.token });
     }
     if (operation.fields.kind === OperationKind.Close) this.#finish();
     return true;
@@ -372,7 +378,7 @@ export class SessionEngine {
     const isUp = this.#phase === Phase.Open;
     if (isUp) this.#plan.stay();
     const error = new LockError('SessionExpired', 'the session was not renewed in time');
-    this.#leftBehind = this.#sessionId;
+    this.#abandonedSessionId = this.#sessionId;
     this.#lose(error, nowMs, isUp ? 0 : this.#plan.failed(error, nowMs));
     return false;
   }
@@ -395,10 +401,10 @@ export class SessionEngine {
   #lose(error: LockError, nowMs: number, delayMs: number): void {
     const operations = this.#forgetSession();
     this.#port.lost(error);
-    const goesOn = this.#settings.retriesAcquires && !this.#isClosing;
+    const shouldRetry = this.#settings.retriesAcquires && !this.#isClosing;
     for (const operation of operations) {
       const { fields, isAbandoned } = operation;
-      if (fields.kind !== OperationKind.Acquire || !goesOn) operation.failed(error);
+      if (fields.kind !== OperationKind.Acquire || !shouldRetry) operation.failed(error);
       else if (!isAbandoned) this.#queue.submit(operation);
     }
     if (this.#isClosing) this.#finish();
@@ -418,8 +424,8 @@ export class SessionEngine {
   #forgetSession(): readonly SessionOperation[] {
     this.#sessionId = 0;
     this.#ttlMs = 0;
-    this.#doubted = [];
-    this.#silences = 0;
+    this.#unverifiedHolds = [];
+    this.#timeouts = 0;
     this.#retryAtMs = Number.POSITIVE_INFINITY;
     this.#deadline.reset();
     return this.#queue.takeAll();
@@ -441,11 +447,11 @@ export class SessionEngine {
     return this.#sentMs + renewalIntervalMs(this.#ttlMs);
   }
 
-  #silentAtMs(): number {
+  #timeoutAtMs(): number {
     if (this.#phase !== Phase.Connecting && this.#phase !== Phase.Open) {
       return Number.POSITIVE_INFINITY;
     }
-    const sinceMs = Math.max(this.#deadline.waitingSinceMs, this.#heardMs);
-    return sinceMs + patienceMs(this.#silences, this.#ttlMs);
+    const sinceMs = Math.max(this.#deadline.waitingSinceMs, this.#receivedMs);
+    return sinceMs + getResponseTimeoutMs(this.#timeouts, this.#ttlMs);
   }
 }

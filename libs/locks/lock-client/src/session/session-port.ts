@@ -25,7 +25,7 @@ export type SessionPort = {
    * There is a new session. The nodes may still keep the last one with its locks, because it was given
    * up without an answer from them.
    */
-  readonly leftBehind: (sessionId: number) => void;
+  readonly closeAbandoned: (sessionId: number) => void;
   readonly closed: () => void;
 };
 

@@ -24,7 +24,7 @@ export const StreamVerdict = {
    * TLS failed, or a proxy answered instead of the node. Another node may accept the client. If
    * none does, more tries are useless.
    */
-  Barred: 'barred',
+  Blocked: 'barred',
   /** Try again with another node. */
   Broken: 'broken',
 } as const;
@@ -41,7 +41,7 @@ export function classifyStreamEnd({ code }: StreamEnd): StreamVerdict {
     case 'PermissionDenied':
     case 'Unimplemented':
     case 'Untrusted':
-      return StreamVerdict.Barred;
+      return StreamVerdict.Blocked;
     default:
       return StreamVerdict.Broken;
   }

@@ -1,6 +1,6 @@
 /** A session that uses the client library. */
 import { createLockClient, type Lock, type LockClient, LockError } from '../index.ts';
-import type { AcquireOutcome, Held, LockSession, Unexpected, Wish } from './session.ts';
+import type { AcquireOutcome, Held, LockRequest, LockSession, Unexpected } from './session.ts';
 
 export type LibrarySessionOptions = {
   readonly addresses: readonly string[];
@@ -16,9 +16,9 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
   const client = createLockClient(options);
   return {
     ttlMs,
-    acquire: async (wish): Promise<AcquireOutcome> => {
+    acquire: async (request): Promise<AcquireOutcome> => {
       try {
-        const lock = await takeLock(client, wish);
+        const lock = await takeLock(client, request);
         return lock === null ? { kind: 'not-granted' } : { kind: 'granted', held: toHeld(lock) };
       } catch (error) {
         if (!(error instanceof LockError)) throw error;
@@ -27,7 +27,7 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
       }
     },
     // The library can't simulate this. Only pausing the process would stop its renewals.
-    fallAsleep: () => Promise.resolve(),
+    stopRenewing: () => Promise.resolve(),
     close: client.close,
   };
 }
@@ -35,7 +35,7 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
 /** Null if the lock is held, and the wish is not to wait. */
 export function takeLock(
   client: LockClient,
-  { key, kind, waitMs }: Wish,
+  { key, kind, waitMs }: LockRequest,
   reentrant = false,
 ): Promise<Lock | null> {
   if (kind.mode === 'semaphore') {

@@ -4,7 +4,7 @@ import { eventually } from '@windlass/testkit';
 import { createLockClient, type LockClientOptions } from '../index.ts';
 
 /** A change of the leader takes up to 25 s on a busy machine, and there can be several. */
-const patienceMs = 75_000;
+const deadlineMs = 75_000;
 const usersMax = 8;
 /**
  * Pause after each operation. Without it, the clients would slow down nodes that are starting. With
@@ -14,7 +14,7 @@ const pauseMs = 50;
 
 export type LockUsers = {
   /** Resolves when each of them has completed another operation. Rejects if one has failed. */
-  readonly goOn: () => Promise<void>;
+  readonly waitForProgress: () => Promise<void>;
   /** Stops them. Rejects if one has failed. */
   readonly stop: () => Promise<void>;
 };
@@ -28,14 +28,14 @@ export function useLocks(options: Pick<LockClientOptions, 'addresses' | 'tls'>):
   const working = Promise.all(
     operations.map((_none, index) => useOne(options, index, over.signal, () => done(index))),
   );
-  // goOn() and end() report the error.
+  // waitForProgress() and end() report the error.
   working.catch(() => undefined);
   return {
-    goOn: async () => {
+    waitForProgress: async () => {
       const before = [...operations];
       const moved = eventually(
         () => operations.every((count, index) => count > (before[index] ?? 0)),
-        { deadlineMs: patienceMs },
+        { deadlineMs: deadlineMs },
       );
       await Promise.race([moved, working]);
     },
@@ -53,11 +53,11 @@ async function useOne(
   signal: AbortSignal,
   done: () => void,
 ): Promise<void> {
-  await using client = createLockClient({ callDeadlineMs: patienceMs, ...options });
+  await using client = createLockClient({ callDeadlineMs: deadlineMs, ...options });
   for (let round = 0; !signal.aborted; round += 1) {
     // Alternates between a lock that only this client uses, and one that two clients use.
     const key = round % 2 === 0 ? `own-${index}` : `pair-${index >> 1}`;
-    const lock = await client.acquire(key, { waitMs: patienceMs });
+    const lock = await client.acquire(key, { waitMs: deadlineMs });
     const { lost } = await lock.release();
     if (lost) throw new Error(`${key}: the lock was lost`);
     done();

@@ -10,11 +10,11 @@ import type {
   AcquireOutcome,
   Held,
   LockKind,
+  LockRequest,
   LockSession,
   Lost,
   ReleaseOutcome,
   Unexpected,
-  Wish,
 } from './session.ts';
 
 export type PlainSessionOptions = {
@@ -66,7 +66,7 @@ class PlainSession implements LockSession {
   readonly #nodes: LockNodes;
   readonly #random: Random;
   readonly #session: SessionKey;
-  readonly #sleeping = new AbortController();
+  readonly #stopped = new AbortController();
   readonly #renewing: Promise<void>;
   #sequence = 0n;
   /** A time of performance.now(). */
@@ -84,7 +84,7 @@ class PlainSession implements LockSession {
     this.#renewing = this.#renew();
   }
 
-  async acquire({ key, kind, waitMs }: Wish): Promise<AcquireOutcome> {
+  async acquire({ key, kind, waitMs }: LockRequest): Promise<AcquireOutcome> {
     if (this.#renewalRejected !== null) return this.#renewalRejected;
     const sequence = this.#next();
     const { mode, limit } = kind;
@@ -111,13 +111,13 @@ class PlainSession implements LockSession {
     }
   }
 
-  fallAsleep(): Promise<void> {
-    this.#sleeping.abort();
+  stopRenewing(): Promise<void> {
+    this.#stopped.abort();
     return this.#renewing;
   }
 
   async close(): Promise<void> {
-    await this.fallAsleep();
+    await this.stopRenewing();
     // If this gets no answer, the session ends with its TTL.
     await this.#call((calls, call) => calls.closeSession(this.#session, call), attemptMs);
     this.#isLost = true;
@@ -170,7 +170,7 @@ class PlainSession implements LockSession {
   }
 
   async #renew(): Promise<void> {
-    const { signal } = this.#sleeping;
+    const { signal } = this.#stopped;
     const everyMs = this.ttlMs / renewalsPerTtl;
     while (!this.#isLost) {
       await pause(everyMs, signal);

@@ -10,26 +10,26 @@ import {
   type SessionResponseFrame,
 } from '@windlass/lock-wire';
 import { CloseSessionRequestSchema, GetResponseSchema } from '@windlass/proto/lock/v1';
-import { messageBytes } from '../call-node.ts';
+import { encodeMessage } from '../call-node.ts';
 import { assembleClient, type LockClient } from '../client.ts';
 import type { LockClientOptions } from '../options.ts';
 import type { Route } from '../session/address-plan.ts';
 import type { StreamEnd } from '../session/stream-end.ts';
-import type { StreamListener, Surroundings } from '../surroundings.ts';
+import type { Runtime, StreamListener } from '../surroundings.ts';
 
 export const ttlMs = 10_000;
 
 export class ScriptedStream {
   readonly address: string;
-  readonly isCarried: boolean;
+  readonly isForwarded: boolean;
   readonly frames: SessionRequestFrame[] = [];
   isCancelled = false;
   hasGivenUpConnection = false;
   readonly #listener: StreamListener;
 
-  constructor({ address, isCarried }: Route, listener: StreamListener) {
+  constructor({ address, isForwarded }: Route, listener: StreamListener) {
     this.address = address;
-    this.isCarried = isCarried;
+    this.isForwarded = isForwarded;
     this.#listener = listener;
   }
 
@@ -95,7 +95,7 @@ export class ScriptedWorld {
   readonly closedSessions: bigint[] = [];
   #endOfTurn: (() => void)[] = [];
 
-  readonly surroundings: Surroundings = {
+  readonly runtime: Runtime = {
     nowMs: () => this.nowMs,
     random: { next: () => 0 },
     after: (delayMs, run) => {
@@ -136,7 +136,7 @@ export class ScriptedWorld {
           this.closedSessions.push(fromBinary(CloseSessionRequestSchema, request).sessionId);
           return Promise.resolve(new Uint8Array());
         }
-        return Promise.resolve(messageBytes(GetResponseSchema, { lock: { waiterCount } }));
+        return Promise.resolve(encodeMessage(GetResponseSchema, { lock: { waiterCount } }));
       },
       stream: () => {
         throw new Error('no streams in this test');
@@ -144,7 +144,7 @@ export class ScriptedWorld {
       close: () => undefined,
     };
     const addresses = options.addresses ?? ['a:1', 'b:1', 'c:1'];
-    return assembleClient({ ...options, addresses }, transport, this.surroundings);
+    return assembleClient({ ...options, addresses }, transport, this.runtime);
   }
 
   /** The latest stream. */

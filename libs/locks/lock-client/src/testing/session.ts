@@ -5,7 +5,7 @@ export type LockKind =
   | { readonly mode: 'exclusive' | 'shared'; readonly limit: 0 }
   | { readonly mode: 'semaphore'; readonly limit: number };
 
-export type Wish = {
+export type LockRequest = {
   readonly key: string;
   readonly kind: LockKind;
   /** 0: doesn't wait. */
@@ -38,9 +38,9 @@ export type Unexpected = {
 };
 
 export type LockSession = {
-  readonly acquire: (wish: Wish) => Promise<AcquireOutcome>;
+  readonly acquire: (wish: LockRequest) => Promise<AcquireOutcome>;
   /** Stops the renewals, like a paused client. Resolves when none is in flight. */
-  readonly fallAsleep: () => Promise<void>;
+  readonly stopRenewing: () => Promise<void>;
   readonly ttlMs: number;
   /** Ends the session, if a node answers. Never rejects. */
   readonly close: () => Promise<void>;

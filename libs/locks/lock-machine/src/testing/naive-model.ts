@@ -23,12 +23,12 @@ import {
   type SessionResult,
 } from '../types.ts';
 import {
-  exhausted,
+  exhaustedResult,
   granted,
   type ModelHold,
   type ModelSession,
   type ModelWaiter,
-  plain,
+  plainResult,
 } from './naive-records.ts';
 
 const none = new Uint8Array(0);
@@ -118,7 +118,7 @@ export class NaiveModel {
     if (session === undefined || term !== this.#term || session.lastIndex > lastIndex) {
       const isExpiry = command.kind === 'expire-session';
       this.#outcomes.push(isExpiry ? { kind: 'expiry-stale', sessionId } : { kind: 'done' });
-    } else if (command.kind === 'expire-session') this.#end(session, true);
+    } else if (command.kind === 'expire-session') this.#endSession(session, true);
     else {
       session.remainingMs = command.remainingMs;
       const { remainingMs } = command;
@@ -136,7 +136,7 @@ export class NaiveModel {
     const { sequence } = operation;
     const session = this.sessions.find(({ id }) => id === sessionId);
     if (session === undefined) {
-      const result = plain(sequence, LockCode.SessionExpired);
+      const result = plainResult(sequence, LockCode.SessionExpired);
       this.#results.push({ sessionId, result });
       return;
     }
@@ -161,7 +161,7 @@ export class NaiveModel {
       );
       if (kind === OperationKind.Acquire && waits) return this.#queued(session, sequence);
       if (kind === OperationKind.Acquire && hold !== undefined) return granted(hold, sequence);
-      return plain(sequence, LockCode.SequenceForgotten);
+      return plainResult(sequence, LockCode.SequenceForgotten);
     }
     const first = session.results.find((each) => each.sequence === sequence);
     if (waits || first !== undefined) return this.#repeated(session, operation, first);
@@ -171,7 +171,7 @@ export class NaiveModel {
     );
     const kept = session.results.length + waiting.length;
     if (kind === OperationKind.Close || kept < this.limits.unacknowledgedPerSessionMax) return null;
-    return plain(sequence, LockCode.ResourceExhausted, 'unacknowledgedPerSessionMax');
+    return plainResult(sequence, LockCode.ResourceExhausted, 'unacknowledgedPerSessionMax');
   }
 
   /** An operation whose sequence was used before. `first` is undefined while an acquire waits. */
@@ -188,9 +188,9 @@ export class NaiveModel {
     const locked =
       wait === undefined && first?.token === 0 ? null : (wait?.operation.key ?? hold?.key);
     if (kind === OperationKind.Acquire && locked === undefined)
-      return plain(sequence, LockCode.NotHeld);
+      return plainResult(sequence, LockCode.NotHeld);
     if (kind === OperationKind.Acquire ? locked !== key : locked !== null) {
-      return plain(sequence, LockCode.Invalid, 'sequence: was used for another operation');
+      return plainResult(sequence, LockCode.Invalid, 'sequence: was used for another operation');
     }
     return first ?? this.#queued(session, sequence);
   }
@@ -200,7 +200,7 @@ export class NaiveModel {
       each.session === session && each.operation.sequence === sequence;
     const { key } = this.waiters.find(isIt)?.operation ?? { key: '' };
     const position = this.#queue(key).findIndex(isIt) + 1;
-    return { ...plain(sequence, LockCode.Queued), position };
+    return { ...plainResult(sequence, LockCode.Queued), position };
   }
 
   #queue(key: string): readonly ModelWaiter[] {
@@ -220,28 +220,29 @@ export class NaiveModel {
       if (result.code === LockCode.Queued) this.#sendResult(session, result);
       else this.#storeResult(session, result);
     } else if (kind === OperationKind.Close) {
-      this.#sendResult(session, plain(sequence, LockCode.Ok));
-      this.#end(session, false);
+      this.#sendResult(session, plainResult(sequence, LockCode.Ok));
+      this.#endSession(session, false);
     } else if (kind === OperationKind.Cancel) this.#cancel(session, operation);
-    else if (hold === undefined) this.#storeResult(session, plain(sequence, LockCode.NotHeld));
+    else if (hold === undefined)
+      this.#storeResult(session, plainResult(sequence, LockCode.NotHeld));
     else if (kind === OperationKind.Release) this.#release(hold, sequence);
     else if (!this.#mayCarry(hold, operation.metadata)) {
-      this.#storeResult(session, exhausted(sequence, 'locksMax'));
+      this.#storeResult(session, exhaustedResult(sequence, 'locksMax'));
     } else {
       hold.metadata = operation.metadata;
       this.#event(LockEventKind.Metadata, hold, hold.metadata);
-      this.#storeResult(session, plain(sequence, LockCode.Ok));
+      this.#storeResult(session, plainResult(sequence, LockCode.Ok));
     }
   }
 
   #acquire(session: ModelSession, operation: Operation): OperationResult {
     const { key, mode, permits, limit, sequence } = operation;
     if (mode === LockMode.Semaphore && (permits < 1 || permits > limit)) {
-      return plain(sequence, LockCode.Invalid, 'permits');
+      return plainResult(sequence, LockCode.Invalid, 'permits');
     }
     const isNew = this.#holders(key).length === 0;
     const lacksRoom = !this.#hasRoom(isNew, operation);
-    if (isNew && lacksRoom) return exhausted(sequence, 'locksMax');
+    if (isNew && lacksRoom) return exhaustedResult(sequence, 'locksMax');
     const count =
       this.holds.filter((each) => each.session === session).length +
       this.waiters.filter((each) => each.session === session).length;
@@ -251,34 +252,38 @@ export class NaiveModel {
       verdict.holdCount += 1;
       return granted(verdict, sequence);
     }
-    if (verdict === 'conflict') return plain(sequence, LockCode.ModeConflict);
+    if (verdict === 'conflict') return plainResult(sequence, LockCode.ModeConflict);
     if (verdict === 'mismatch' && !(this.#waitsForLimit && operation.waitMs > 0)) {
-      return plain(sequence, LockCode.LimitMismatch);
+      return plainResult(sequence, LockCode.LimitMismatch);
     }
     const queue = this.#queue(key);
     const next = verdict === 'free' && queue.length === 0;
-    if (!next && operation.waitMs === 0) return plain(sequence, LockCode.Held);
-    if (full) return exhausted(sequence, 'holdsPerSessionMax');
-    if (lacksRoom) return exhausted(sequence, 'locksMax');
+    if (!next && operation.waitMs === 0) return plainResult(sequence, LockCode.Held);
+    if (full) return exhaustedResult(sequence, 'holdsPerSessionMax');
+    if (lacksRoom) return exhaustedResult(sequence, 'locksMax');
     if (next) return this.#grant(session, operation);
     if (sequence === 0) {
-      return plain(sequence, LockCode.Invalid, 'sequence: is required for an acquire that waits');
+      return plainResult(
+        sequence,
+        LockCode.Invalid,
+        'sequence: is required for an acquire that waits',
+      );
     }
     const twin = this.waiters.some(
       (each) => each.session === session && each.operation.sequence === sequence,
     );
     if (twin)
-      return plain(
+      return plainResult(
         sequence,
         LockCode.Invalid,
         'sequence: another waiting acquire has the same one',
       );
     if (queue.length >= this.limits.waitersPerLockMax) {
-      return exhausted(sequence, 'waitersPerLockMax');
+      return exhaustedResult(sequence, 'waitersPerLockMax');
     }
     this.waiters.push({ session, operation });
     this.#know(session, sequence);
-    return { ...plain(sequence, LockCode.Queued), position: queue.length + 1 };
+    return { ...plainResult(sequence, LockCode.Queued), position: queue.length + 1 };
   }
 
   /** From version 2, holds and waits are limited by their units, not locks by their number. */
@@ -352,8 +357,8 @@ export class NaiveModel {
       if (verdict === 'busy' || (verdict === 'mismatch' && this.#waitsForLimit)) break;
       this.waiters = this.waiters.filter((each) => each !== head);
       const { sequence } = operation;
-      let result = plain(sequence, LockCode.ModeConflict);
-      if (verdict === 'mismatch') result = plain(sequence, LockCode.LimitMismatch);
+      let result = plainResult(sequence, LockCode.ModeConflict);
+      if (verdict === 'mismatch') result = plainResult(sequence, LockCode.LimitMismatch);
       if (verdict === 'free') result = this.#grant(session, operation);
       if (typeof verdict !== 'string') {
         verdict.holdCount += 1;
@@ -367,7 +372,7 @@ export class NaiveModel {
   #release(hold: ModelHold, sequence: number): void {
     hold.holdCount -= 1;
     const { holdCount, key, session } = hold;
-    this.#storeResult(session, { ...plain(sequence, LockCode.Ok), holdCount });
+    this.#storeResult(session, { ...plainResult(sequence, LockCode.Ok), holdCount });
     if (holdCount > 0) return;
     this.holds = this.holds.filter((each) => each !== hold);
     this.#event(LockEventKind.Released, hold, none);
@@ -380,8 +385,8 @@ export class NaiveModel {
     );
     if (waiter !== undefined) {
       this.waiters = this.waiters.filter((each) => each !== waiter);
-      this.#storeResult(session, plain(target, LockCode.Cancelled));
-      this.#storeResult(session, plain(sequence, LockCode.Ok));
+      this.#storeResult(session, plainResult(target, LockCode.Cancelled));
+      this.#storeResult(session, plainResult(sequence, LockCode.Ok));
       this.#advance(waiter.operation.key);
       return;
     }
@@ -392,11 +397,11 @@ export class NaiveModel {
         each.session === session &&
         (first === undefined ? each.sequence === target : each.token === first.token),
     );
-    if (hold === undefined) this.#storeResult(session, plain(sequence, LockCode.NotFound));
+    if (hold === undefined) this.#storeResult(session, plainResult(sequence, LockCode.NotFound));
     else this.#release(hold, sequence);
   }
 
-  #end(session: ModelSession, expired: boolean): void {
+  #endSession(session: ModelSession, expired: boolean): void {
     const holds = this.holds.filter((each) => each.session === session);
     const waiters = this.waiters.filter((each) => each.session === session);
     this.holds = this.holds.filter((each) => each.session !== session);
@@ -419,7 +424,7 @@ export class NaiveModel {
       const { session, operation } = wait;
       const message = code === LockCode.WaitTimeout ? this.#timeoutText(operation) : '';
       this.waiters = this.waiters.filter((each) => each !== wait);
-      this.#storeResult(session, plain(operation.sequence, code, message));
+      this.#storeResult(session, plainResult(operation.sequence, code, message));
     }
     for (const key of new Set(ended.map((each) => each.operation.key))) this.#advance(key);
   }

@@ -27,16 +27,16 @@ export type ModelHold = {
 
 export type ModelWaiter = { readonly session: ModelSession; readonly operation: Operation };
 
-export function plain(sequence: number, code: LockCode, message = ''): OperationResult {
+export function plainResult(sequence: number, code: LockCode, message = ''): OperationResult {
   const zeros = { token: 0, lastExclusiveToken: 0, holdCount: 0, position: 0 };
   return { sequence, code, ...zeros, message };
 }
 
-export function exhausted(sequence: number, limit: string): OperationResult {
-  return plain(sequence, LockCode.ResourceExhausted, limit);
+export function exhaustedResult(sequence: number, limit: string): OperationResult {
+  return plainResult(sequence, LockCode.ResourceExhausted, limit);
 }
 
 export function granted(hold: ModelHold, sequence: number): OperationResult {
   const { token, lastExclusiveToken, holdCount } = hold;
-  return { ...plain(sequence, LockCode.Ok), token, lastExclusiveToken, holdCount };
+  return { ...plainResult(sequence, LockCode.Ok), token, lastExclusiveToken, holdCount };
 }

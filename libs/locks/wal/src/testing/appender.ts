@@ -29,8 +29,8 @@ let index = (start.entries.at(-1)?.index ?? start.snapshot?.index ?? 0) + 1;
 let saving = Promise.resolve();
 for (;;) {
   const count = 1 + (index % 5);
-  const entries = Array.from({ length: count }, (_, place) =>
-    command(index + place, 1, (index * 37) % 3_000),
+  const entries = Array.from({ length: count }, (_, position) =>
+    command(index + position, 1, (index * 37) % 3_000),
   );
   index += count;
   await wal.append({ hardState: { term: 1, votedFor: 7, commit: index - 1 }, entries });

@@ -35,13 +35,13 @@ export async function crashEverywhere(
   const replayed = new MemoryDisk();
   let openings = 0;
   let expectation: Expectation | null = null;
-  for (const [place, operation] of disk.journal.entries()) {
+  for (const [position, operation] of disk.journal.entries()) {
     replayed.journal.push(operation);
     replayed.apply(operation);
     if (operation.kind === 'note') expectation = workload.expectations[operation.note] ?? null;
     for (const kind of crashes) {
-      const chance = random.child(`crash ${place} ${openings}`);
-      const context = `${kind} after operation ${place} (${operation.kind})`;
+      const chance = random.child(`crash ${position} ${openings}`);
+      const context = `${kind} after operation ${position} (${operation.kind})`;
       const left = replayed.crashed(kind, chance);
       await openCrashed(left, expectation, context, chance.chance(settings.writesOn));
       openings += 1;

@@ -54,8 +54,8 @@ async function fill(wal: Wal): Promise<void> {
   const data = new Uint8Array(100);
   for (let index = wal.stats().lastIndex + 1; index <= entriesTotal; index += 1_000) {
     const count = Math.min(1_000, entriesTotal - index + 1);
-    const entries = Array.from({ length: count }, (_, place) => ({
-      index: index + place,
+    const entries = Array.from({ length: count }, (_, position) => ({
+      index: index + position,
       term: 1,
       kind: 1 as const,
       data,

@@ -61,7 +61,7 @@ export function difference(opened: OpenedWal, model: ModelLog): string | null {
   if (entries.length !== expected.length) {
     return `${entries.length} entries after ${index} instead of ${expected.length}`;
   }
-  const wrong = entries.findIndex((entry, place) => !isSameEntry(entry, expected[place]));
+  const wrong = entries.findIndex((entry, position) => !isSameEntry(entry, expected[position]));
   return wrong === -1 ? null : `entry ${entries[wrong]?.index} is another one`;
 }
 
@@ -72,8 +72,8 @@ export async function expectOneOf(
   context: string,
 ): Promise<ModelLog> {
   const differences = models.map((model) => difference(opened, model));
-  const place = differences.indexOf(null);
-  if (place === -1) expect.unreachable(`${context}: ${differences.join(' / ')}`);
+  const position = differences.indexOf(null);
+  if (position === -1) expect.unreachable(`${context}: ${differences.join(' / ')}`);
   const { snapshot } = opened.start;
   const stored = opened.wal.openSnapshot();
   if (stored?.description.index !== snapshot?.index) {
@@ -85,7 +85,7 @@ export async function expectOneOf(
       expect.unreachable(`${context}: the snapshot's state is wrong`);
     }
   }
-  return models[place] ?? emptyModel;
+  return models[position] ?? emptyModel;
 }
 
 function isSameEntry(entry: Entry, other: Entry | undefined): boolean {

@@ -75,8 +75,8 @@ export class Workload {
     const count = random.integer(isNewTerm ? 0 : 1, 4);
     const overwrites = isNewTerm && random.chance(0.5);
     const first = overwrites ? random.integer(commit + 1, lastIndex + 1) : lastIndex + 1;
-    const entries = Array.from({ length: count }, (_, place) =>
-      command(first + place, newTerm, random.integer(0, this.#entryBytesMax)),
+    const entries = Array.from({ length: count }, (_, position) =>
+      command(first + position, newTerm, random.integer(0, this.#entryBytesMax)),
     );
     const newLast = entries.at(-1)?.index ?? lastIndex;
     const hardState =

@@ -14,8 +14,8 @@ export function followOwnTimers(): OwnTimers {
       pending.delete(timer);
       run(...values);
     }, delayMs);
-    const place = ownPlace(new Error('place').stack ?? '');
-    if (place !== null) pending.set(timer, place);
+    const location = findOwnCaller(new Error('place').stack ?? '');
+    if (location !== null) pending.set(timer, location);
     return timer;
   };
   Object.assign(globalThis, { setTimeout: Object.assign(set, original.setTimeout) });
@@ -30,7 +30,7 @@ export function followOwnTimers(): OwnTimers {
 }
 
 /** The line that set the timer, if it is one of these. */
-function ownPlace(stack: string): string | null {
+function findOwnCaller(stack: string): string | null {
   const caller = stack.split('\n')[2] ?? '';
   const own =
     /\/shared\/(?:kube|base)\/src\//.test(caller) && !/\.test\.ts|\/testing\//.test(caller);

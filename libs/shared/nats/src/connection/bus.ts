@@ -9,7 +9,7 @@ import type { JetStreamClient, NatsConnection } from 'nats';
 import { createNatsMetrics, type NatsMetrics } from '../meters.ts';
 import { PublishWindow } from '../publish/window.ts';
 import { StreamKeeper } from '../streams/keeper.ts';
-import { type Attachment, dial } from './dial.ts';
+import { dial, type NatsClients } from './dial.ts';
 import { Link } from './link.ts';
 import { type NatsCredentials, type NatsTls, parseNatsUrls } from './servers.ts';
 
@@ -88,10 +88,10 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
   await link.open(options.connectDeadlineMs ?? connectDeadlineMsDefault, options.signal);
   return {
     get connection() {
-      return attached(link).connection;
+      return requireClients(link).connection;
     },
     get jetstream() {
-      return attached(link).jetstream;
+      return requireClients(link).jetstream;
     },
     ping: () => ping(link),
     check: async () => {
@@ -111,10 +111,10 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
 }
 
 /** @throws WindlassError `unavailable` if there is no connection */
-export function attached(link: Link): Attachment {
-  const { attachment } = link;
-  if (attachment === null) throw new WindlassError('unavailable', 'no connection to NATS');
-  return attachment;
+export function requireClients(link: Link): NatsClients {
+  const { clients } = link;
+  if (clients === null) throw new WindlassError('unavailable', 'no connection to NATS');
+  return clients;
 }
 
 async function ping(link: Link): Promise<void> {

@@ -279,7 +279,7 @@ describe('close', () => {
     const server = await ownNats();
     const bus = await openBus(server.url);
     await server.current().process.kill();
-    await eventually(() => expect(bus.internal.link.attachment).toBeNull());
+    await eventually(() => expect(bus.internal.link.clients).toBeNull());
     const waiting = bus.internal.link.whenConnected(60_000);
     const startedMs = performance.now();
     await bus.close();

@@ -13,7 +13,7 @@ import {
   type NatsConnection,
   type TlsOptions,
 } from 'nats';
-import { type NatsCredentials, type NatsTls, serverIdentityCheck } from './servers.ts';
+import { createServerIdentityCheck, type NatsCredentials, type NatsTls } from './servers.ts';
 
 /** For TCP, TLS and NATS handshakes. Far above a round trip, far below a stop's grace period. */
 const dialTimeoutMs = 5_000;
@@ -31,7 +31,7 @@ const pingsOutMax = 2;
 const apiTimeoutMs = 5_000;
 
 /** An open connection, with its JetStream clients. */
-export type Attachment = {
+export type NatsClients = {
   readonly connection: NatsConnection;
   readonly jetstream: JetStreamClient;
   readonly manager: JetStreamManager;
@@ -56,9 +56,9 @@ export type DialFailure = {
  * Connects once. The client's own reconnect is off, because a socket that responds late makes it
  * keep two connections (ADR 0057).
  */
-export async function dial(options: DialOptions): Promise<Result<Attachment, DialFailure>> {
+export async function dial(options: DialOptions): Promise<Result<NatsClients, DialFailure>> {
   try {
-    const connection = await connect(connectionOptions(options));
+    const connection = await connect(toConnectionOptions(options));
     const jetstream = connection.jetstream({ timeout: apiTimeoutMs });
     const manager = await connection.jetstreamManager({ timeout: apiTimeoutMs, checkAPI: false });
     return ok({ connection, jetstream, manager });
@@ -69,7 +69,7 @@ export async function dial(options: DialOptions): Promise<Result<Attachment, Dia
   }
 }
 
-function connectionOptions(options: DialOptions): ConnectionOptions {
+function toConnectionOptions(options: DialOptions): ConnectionOptions {
   return {
     servers: [...options.addresses],
     name: options.name,
@@ -82,8 +82,8 @@ function connectionOptions(options: DialOptions): ConnectionOptions {
     ignoreClusterUpdates: true,
     // By default, the client captures a stack trace for each request.
     noAsyncTraces: true,
-    ...(options.tls === null ? {} : { tls: tlsOptions(options.tls, options.addresses) }),
-    ...credentialOptions(options.credentials),
+    ...(options.tls === null ? {} : { tls: toTlsOptions(options.tls, options.addresses) }),
+    ...toCredentialOptions(options.credentials),
   };
 }
 
@@ -92,16 +92,16 @@ type NodeTlsOptions = TlsOptions & {
   readonly checkServerIdentity: (host: string, certificate: PeerCertificate) => Error | undefined;
 };
 
-function tlsOptions(tls: NatsTls, addresses: readonly string[]): NodeTlsOptions {
+function toTlsOptions(tls: NatsTls, addresses: readonly string[]): NodeTlsOptions {
   return {
     ...(tls.caFile === null ? {} : { caFile: tls.caFile }),
     ...(tls.certFile === null ? {} : { certFile: tls.certFile }),
     ...(tls.keyFile === null ? {} : { keyFile: tls.keyFile }),
-    checkServerIdentity: serverIdentityCheck(addresses),
+    checkServerIdentity: createServerIdentityCheck(addresses),
   };
 }
 
-function credentialOptions(credentials: NatsCredentials | null): ConnectionOptions {
+function toCredentialOptions(credentials: NatsCredentials | null): ConnectionOptions {
   switch (credentials?.kind) {
     case undefined:
       return {};

@@ -19,7 +19,7 @@ import type { Log } from '@windlass/telemetry';
 import { DebugEvents, Events, type Status } from 'nats';
 import type { ConnectionMetrics } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
-import type { Attachment, DialFailure } from './dial.ts';
+import type { DialFailure, NatsClients } from './dial.ts';
 import { Faults } from './faults.ts';
 
 /**
@@ -29,7 +29,7 @@ import { Faults } from './faults.ts';
 const reconnectBackoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
 export type LinkOptions = {
-  readonly dial: () => Promise<Result<Attachment, DialFailure>>;
+  readonly dial: () => Promise<Result<NatsClients, DialFailure>>;
   /** Addresses without credentials, for the logs. */
   readonly addresses: readonly string[];
   readonly log: Log;
@@ -37,14 +37,14 @@ export type LinkOptions = {
 };
 
 /** Called with each new attachment, and with null when it is lost. */
-export type LinkListener = (attachment: Attachment | null) => void;
+export type LinkListener = (clients: NatsClients | null) => void;
 
 export class Link {
   readonly faults = new Faults();
   readonly #options: LinkOptions;
   readonly #listeners = new Set<LinkListener>();
   readonly #closing = new AbortController();
-  #attachment: Attachment | null = null;
+  #clients: NatsClients | null = null;
   #reconnecting: Promise<void> | null = null;
   #lostAtMs = 0;
 
@@ -59,8 +59,8 @@ export class Link {
   }
 
   /** The current connection, or null. */
-  get attachment(): Attachment | null {
-    return this.#attachment;
+  get clients(): NatsClients | null {
+    return this.#clients;
   }
 
   /** Calls the listener for each change from now on. Returns a function that stops this. */
@@ -91,22 +91,22 @@ export class Link {
   }
 
   /** The connection, as soon as there is one. Null at the deadline, or if the link is closed. */
-  async whenConnected(deadlineMs: number, signal?: AbortSignal): Promise<Attachment | null> {
-    if (this.#attachment !== null || this.closed.aborted || signal?.aborted === true) {
-      return this.#attachment;
+  async whenConnected(deadlineMs: number, signal?: AbortSignal): Promise<NatsClients | null> {
+    if (this.#clients !== null || this.closed.aborted || signal?.aborted === true) {
+      return this.#clients;
     }
     return new Promise((resolve) => {
-      const settle = (attachment: Attachment | null) => {
+      const settle = (clients: NatsClients | null) => {
         clearTimeout(timer);
         stopListening();
         this.closed.removeEventListener('abort', giveUp);
         signal?.removeEventListener('abort', giveUp);
-        resolve(attachment);
+        resolve(clients);
       };
       const giveUp = () => settle(null);
       const timer = setTimeout(giveUp, deadlineMs);
-      const stopListening = this.onChange((attachment) => {
-        if (attachment !== null) settle(attachment);
+      const stopListening = this.onChange((clients) => {
+        if (clients !== null) settle(clients);
       });
       this.closed.addEventListener('abort', giveUp);
       signal?.addEventListener('abort', giveUp);
@@ -115,7 +115,7 @@ export class Link {
 
   /** Waits until the server has received everything that was sent before. */
   async flush(deadlineMs: number): Promise<'flushed' | 'lost' | 'late'> {
-    const { connection } = this.#attachment ?? {};
+    const { connection } = this.#clients ?? {};
     if (connection === undefined) return 'lost';
     const lost = Promise.withResolvers<'lost'>();
     // When its connection ends, the client leaves a flush pending forever.
@@ -130,22 +130,22 @@ export class Link {
   /** Sends remaining messages, ends subscriptions, and disconnects. Forced at the deadline. */
   async close(deadlineMs: number): Promise<void> {
     if (this.closed.aborted) return;
-    const attachment = this.#attachment;
+    const clients = this.#clients;
     this.#closing.abort();
     await withDeadline(this.#reconnecting ?? Promise.resolve(), deadlineMs);
-    if (attachment === null) return;
-    const { connection } = attachment;
+    if (clients === null) return;
+    const { connection } = clients;
     const drained = await withDeadline(connection.drain(), deadlineMs);
     if (!drained.ok) {
       this.#options.log.warn('nats_drain_incomplete', { deadline_ms: deadlineMs });
       await connection.close();
     }
-    this.#detach(attachment);
+    this.#detach(clients);
   }
 
   async #connect(
     signal: AbortSignal,
-    isEnough: (failure: DialFailure) => boolean,
+    shouldGiveUp: (failure: DialFailure) => boolean,
   ): Promise<DialFailure | null> {
     const { log, metrics, dial, addresses } = this.#options;
     let loggedMessage: string | null = null;
@@ -168,7 +168,7 @@ export class Link {
         loggedMessage = failure.error.message;
         log.warn('nats_connection_failed', { servers: addresses, error: failure.error });
       }
-      if (isEnough(failure)) return failure;
+      if (shouldGiveUp(failure)) return failure;
       await pause(backoffDelayMs(failures, reconnectBackoff, systemRandom), signal);
     }
     return (
@@ -176,10 +176,10 @@ export class Link {
     );
   }
 
-  #attach(attachment: Attachment): void {
+  #attach(clients: NatsClients): void {
     const { log, metrics } = this.#options;
-    const { connection } = attachment;
-    this.#attachment = attachment;
+    const { connection } = clients;
+    this.#clients = clients;
     this.faults.clear('connection');
     metrics.connected(true);
     metrics.event('connected');
@@ -190,16 +190,16 @@ export class Link {
         ? {}
         : { lost_for_ms: Math.round(performance.now() - this.#lostAtMs) }),
     });
-    void this.#watch(attachment);
-    void connection.closed().then((error) => this.#detach(attachment, error ?? undefined));
-    this.#notify(attachment);
+    void this.#watch(clients);
+    void connection.closed().then((error) => this.#detach(clients, error ?? undefined));
+    this.#notify(clients);
   }
 
   /** Reports the lost connection once, and starts to reconnect. */
-  #detach(attachment: Attachment, error?: Error): void {
-    if (this.#attachment !== attachment) return;
+  #detach(clients: NatsClients, error?: Error): void {
+    if (this.#clients !== clients) return;
     const { log, metrics, addresses } = this.#options;
-    this.#attachment = null;
+    this.#clients = null;
     this.#lostAtMs = performance.now();
     metrics.connected(false);
     this.#notify(null);
@@ -221,17 +221,17 @@ export class Link {
   }
 
   /** Logs what the server reports about the connection. Each kind is logged once per connection. */
-  async #watch(attachment: Attachment): Promise<void> {
+  async #watch(clients: NatsClients): Promise<void> {
     const { log, metrics } = this.#options;
     const logged = new Set<string>();
-    const statuses = attachment.connection.status();
+    const statuses = clients.connection.status();
     const stop = () => {
       // The client's type hides this function. Without it, the loop would never end.
       if ('stop' in statuses && typeof statuses.stop === 'function') statuses.stop();
     };
-    void attachment.connection.closed().then(stop);
+    void clients.connection.closed().then(stop);
     for await (const status of statuses) {
-      const event = connectionEvent(status);
+      const event = toConnectionEvent(status);
       if (event === null) continue;
       metrics.event(event);
       const reason = typeof status.data === 'string' ? status.data : '';
@@ -247,14 +247,14 @@ export class Link {
       }
       if (event === 'stale') {
         // The client would first flush a dead socket. This doesn't wait for that.
-        this.#detach(attachment, new Error('the server did not respond to pings'));
-        void attachment.connection.close();
+        this.#detach(clients, new Error('the server did not respond to pings'));
+        void clients.connection.close();
       }
     }
   }
 
-  #notify(attachment: Attachment | null): void {
-    for (const listener of this.#listeners) listener(attachment);
+  #notify(clients: NatsClients | null): void {
+    for (const listener of this.#listeners) listener(clients);
   }
 }
 
@@ -271,7 +271,7 @@ const connectionEvents: Readonly<Record<ConnectionEvent, string>> = {
   stale: 'nats_connection_stale',
 };
 
-function connectionEvent(status: Status): ConnectionEvent | null {
+function toConnectionEvent(status: Status): ConnectionEvent | null {
   switch (status.type) {
     case Events.Error:
       return 'server_error';

@@ -1,7 +1,7 @@
-import type { natsSettings, SettingsOfMap } from '@windlass/config';
+import type { natsSettings, SettingValues } from '@windlass/config';
 import type { ConnectOptions } from './bus.ts';
 
-type NatsSettings = SettingsOfMap<typeof natsSettings>;
+type NatsSettings = SettingValues<typeof natsSettings>;
 
 /** Converts an app's settings to connection options. */
 export function toNatsOptions(

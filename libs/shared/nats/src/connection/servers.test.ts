@@ -1,6 +1,6 @@
 import type { PeerCertificate } from 'node:tls';
 import { describe, expect, it } from 'vitest';
-import { parseNatsUrls, serverIdentityCheck } from './servers.ts';
+import { createServerIdentityCheck, parseNatsUrls } from './servers.ts';
 
 /** The certificate of a server, in Node's format. */
 function certificate(subjectaltname: string): PeerCertificate {
@@ -60,9 +60,9 @@ describe('parseNatsUrls', () => {
   });
 });
 
-describe('serverIdentityCheck', () => {
+describe('createServerIdentityCheck', () => {
   it('compares an address that was configured, not "localhost"', () => {
-    const check = serverIdentityCheck(['10.0.0.5:4222', '[fd00::1]:4222']);
+    const check = createServerIdentityCheck(['10.0.0.5:4222', '[fd00::1]:4222']);
     expect(check('localhost', certificate('IP Address:10.0.0.5'))).toBeUndefined();
     expect(check('localhost', certificate('IP Address:fd00:0:0:0:0:0:0:1'))).toBeUndefined();
     expect(check('localhost', certificate('DNS:localhost'))).toBeInstanceOf(Error);
@@ -70,10 +70,10 @@ describe('serverIdentityCheck', () => {
   });
 
   it('compares a name as usual', () => {
-    const check = serverIdentityCheck(['nats.example:4222', '10.0.0.5:4222']);
+    const check = createServerIdentityCheck(['nats.example:4222', '10.0.0.5:4222']);
     expect(check('nats.example', certificate('DNS:nats.example'))).toBeUndefined();
     expect(check('nats.example', certificate('IP Address:10.0.0.5'))).toBeInstanceOf(Error);
-    const local = serverIdentityCheck(['localhost:4222']);
+    const local = createServerIdentityCheck(['localhost:4222']);
     expect(local('localhost', certificate('DNS:localhost'))).toBeUndefined();
     expect(local('localhost', certificate('DNS:other'))).toBeInstanceOf(Error);
   });

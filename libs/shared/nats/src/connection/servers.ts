@@ -70,7 +70,7 @@ function parseCredentials(url: URL): NatsCredentials | null {
  * certificate with "localhost". So this compares it with the configured addresses instead. Host
  * names are checked as usual.
  */
-export function serverIdentityCheck(
+export function createServerIdentityCheck(
   addresses: readonly string[],
 ): (host: string, certificate: PeerCertificate) => Error | undefined {
   const hosts = addresses.map(getHost);

@@ -26,9 +26,9 @@ import {
   nanos,
   ReplayPolicy,
 } from 'nats';
-import { type ApiFailure, apiFailure } from '../api-failure.ts';
+import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
-import type { Attachment } from '../connection/dial.ts';
+import type { NatsClients } from '../connection/dial.ts';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMetrics } from '../meters.ts';
 import { withDeadline } from '../waiting.ts';
@@ -54,7 +54,7 @@ const ackWaitMsMin = 300;
 const restartBackoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
 /** A session that lasted this long worked, so its end is logged again. */
-const soundSessionMs = 10_000;
+const stableSessionMs = 10_000;
 
 /** The backlog is only for graphs, and every process requests it. */
 const backlogIntervalMs = 15_000;
@@ -171,17 +171,17 @@ async function pullForever(context: LoopContext): Promise<void> {
     log.warn('nats_consumer_interrupted', { reason, detail });
   };
   while (!signal.aborted) {
-    const attachment = await link.whenConnected(backlogIntervalMs, signal);
-    if (attachment === null) continue;
-    const ensured = await ensureConsumer(attachment, context.options, unacknowledgedMax);
+    const clients = await link.whenConnected(backlogIntervalMs, signal);
+    if (clients === null) continue;
+    const ensured = await ensureConsumer(clients, context.options, unacknowledgedMax);
     if (ensured.ok) {
       const startedMs = performance.now();
       const takenBefore = handlers.taken;
       link.faults.clear(consumer);
       log.info('nats_consumer_started', { max_ack_pending: ensured.value.config.max_ack_pending });
-      const failure = await pull(attachment, ensured.value, handlers, signal).catch(apiFailure);
+      const failure = await pull(clients, ensured.value, handlers, signal).catch(toApiFailure);
       if (signal.aborted) return;
-      if (handlers.taken > takenBefore || performance.now() - startedMs > soundSessionMs) {
+      if (handlers.taken > takenBefore || performance.now() - startedMs > stableSessionMs) {
         failures = 0;
         logged = '';
       }
@@ -198,11 +198,11 @@ async function pullForever(context: LoopContext): Promise<void> {
 
 /** Creates or updates the consumer, within the limits of the server, the account and the stream. */
 async function ensureConsumer(
-  attachment: Attachment,
+  clients: NatsClients,
   options: ConsumeOptions,
   ackPendingMax: number,
 ): Promise<Result<ConsumerInfo, ApiFailure>> {
-  const { consumers } = attachment.manager;
+  const { consumers } = clients.manager;
   const { stream, consumer } = options;
   const config: ConsumerConfig = {
     durable_name: consumer,
@@ -217,17 +217,17 @@ async function ensureConsumer(
   try {
     // If an identical consumer exists, this isn't an error. Any number of processes can do this.
     const info = await consumers.add(stream, config).catch((error: unknown) => {
-      if (apiFailure(error).kind !== 'consumer-exists') throw error;
+      if (toApiFailure(error).kind !== 'consumer-exists') throw error;
       return consumers.update(stream, consumer, config);
     });
     return ok(info);
   } catch (error) {
-    const failure = apiFailure(error);
+    const failure = toApiFailure(error);
     // Only this message has the server's limit. No request returns it.
     const limit = Number(
       /max ack pending exceeds system limit of (\d+)/.exec(failure.message)?.[1],
     );
-    return limit < ackPendingMax ? ensureConsumer(attachment, options, limit) : fail(failure);
+    return limit < ackPendingMax ? ensureConsumer(clients, options, limit) : fail(failure);
   }
 }
 
@@ -237,9 +237,9 @@ async function readBacklog(
   metrics: ConsumerMetrics,
 ): Promise<void> {
   const { link, log } = bus.internal;
-  if (link.attachment === null) return;
+  if (link.clients === null) return;
   try {
-    const info = await link.attachment.manager.consumers.info(stream, consumer);
+    const info = await link.clients.manager.consumers.info(stream, consumer);
     metrics.backlog(info.num_pending, info.num_ack_pending);
   } catch (error) {
     // The loop detects and reports the problem itself. Here, only the graph has a gap.

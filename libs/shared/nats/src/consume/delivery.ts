@@ -69,7 +69,7 @@ export class Acknowledger {
 
   /** Still working: restarts ack_wait. Not sent if there is no connection. */
   working(delivery: Delivery): void {
-    const connection = this.#link.attachment?.connection;
+    const connection = this.#link.clients?.connection;
     if (connection !== undefined && !connection.isClosed()) {
       connection.publish(delivery.replySubject, AckType.Working);
     }
@@ -77,9 +77,9 @@ export class Acknowledger {
 
   /** False if there was no connection in time. The server then delivers the message again. */
   async #send(delivery: Delivery, ack: string): Promise<boolean> {
-    const attachment = await this.#link.whenConnected(this.#deadlineMs, this.#stopping);
-    if (attachment === null || attachment.connection.isClosed()) return false;
-    attachment.connection.publish(delivery.replySubject, ack);
+    const clients = await this.#link.whenConnected(this.#deadlineMs, this.#stopping);
+    if (clients === null || clients.connection.isClosed()) return false;
+    clients.connection.publish(delivery.replySubject, ack);
     return true;
   }
 }

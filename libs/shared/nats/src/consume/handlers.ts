@@ -23,7 +23,7 @@ const deadLetterDeadlineMs = 30_000;
 const workingPerAckWait = 3;
 
 /** Delay for messages that don't fit. Without it, they could return to this process at once. */
-const noRoomDelayMs = 1_000;
+const noCapacityDelayMs = 1_000;
 
 export type HandlerContext = {
   /** Number of deliveries of this message, including this one: at least 1. */
@@ -62,20 +62,20 @@ export class Handlers {
   readonly #working: NodeJS.Timeout;
   #isStopping = false;
   #onIdle: () => void = () => undefined;
-  #onRoom: () => void = () => undefined;
+  #onCapacity: () => void = () => undefined;
 
   constructor(
     options: HandlersOptions,
-    edge: {
+    deps: {
       readonly acknowledger: Acknowledger;
       readonly log: Log;
       readonly metrics: ConsumerMetrics;
     },
   ) {
     this.#options = options;
-    this.#acknowledger = edge.acknowledger;
-    this.#log = edge.log;
-    this.#metrics = edge.metrics;
+    this.#acknowledger = deps.acknowledger;
+    this.#log = deps.log;
+    this.#metrics = deps.metrics;
     this.#working = setInterval(
       () => this.#sendInProgress(),
       options.ackWaitMs / workingPerAckWait,
@@ -86,19 +86,19 @@ export class Handlers {
    * How many more messages can be accepted. As many wait as run, so that no handler idles for a
    * round trip. An overdue handler makes no room, because its place may never be free.
    */
-  get room(): number {
+  get capacity(): number {
     if (this.#isStopping) return 0;
-    const sound = this.#runningMax - this.#overdueCount;
+    const usable = this.#runningMax - this.#overdueCount;
     const held = this.#waiting.length + this.#running.size - this.#overdueCount;
-    return sound + Math.min(sound, this.#options.concurrency) - held;
+    return usable + Math.min(usable, this.#options.concurrency) - held;
   }
 
   /** Waits until half of the waiting messages have started, so that a request is worthwhile. */
-  async whenRoom(signal: AbortSignal): Promise<boolean> {
-    const listener = addAbortListener(signal, () => this.#onRoom());
-    while (!signal.aborted && this.room <= this.#waiting.length) {
+  async waitForCapacity(signal: AbortSignal): Promise<boolean> {
+    const listener = addAbortListener(signal, () => this.#onCapacity());
+    while (!signal.aborted && this.capacity <= this.#waiting.length) {
       await new Promise<void>((resolve) => {
-        this.#onRoom = resolve;
+        this.#onCapacity = resolve;
       });
     }
     listener[Symbol.dispose]();
@@ -108,8 +108,8 @@ export class Handlers {
   /** Accepts a message, or returns it if there is no room. Never throws. */
   take(delivery: Delivery): void {
     this.taken += 1;
-    if (this.room <= 0) {
-      void this.#acknowledger.retry(delivery, this.#isStopping ? 0 : noRoomDelayMs);
+    if (this.capacity <= 0) {
+      void this.#acknowledger.retry(delivery, this.#isStopping ? 0 : noCapacityDelayMs);
       return;
     }
     if (delivery.message.deliveries > 1) this.#metrics.redelivery();
@@ -154,7 +154,7 @@ export class Handlers {
   #markSlow(held: Held): void {
     this.#slow.add(held);
     this.#startNext();
-    this.#onRoom();
+    this.#onCapacity();
   }
 
   #startNext(): void {
@@ -176,14 +176,14 @@ export class Handlers {
     } catch (error) {
       // Only a bug in this adapter can throw here. The message is delivered again after ack_wait.
       this.#metrics.message('lost');
-      this.#log.error('nats_settling_failed', { ...place(held.delivery), error });
+      this.#log.error('nats_settling_failed', { ...toLogFields(held.delivery), error });
     }
     clearTimeout(slow);
     this.#slow.delete(held);
     this.#running.delete(held);
     this.#startNext();
     if (this.#running.size === 0) this.#onIdle();
-    this.#onRoom();
+    this.#onCapacity();
   }
 
   async #handle(held: Held): Promise<Verdict> {
@@ -214,7 +214,7 @@ export class Handlers {
     } catch (error) {
       // A temporary error is only a warning. Otherwise, an outage would fill the log with errors.
       const level = isTransient(error) ? 'warn' : 'error';
-      this.#log[level]('nats_handler_failed', { ...place(delivery), error });
+      this.#log[level]('nats_handler_failed', { ...toLogFields(delivery), error });
       return { kind: 'retry', reason: error instanceof Error ? error.message : String(error) };
     } finally {
       clearTimeout(deadline);
@@ -231,14 +231,14 @@ export class Handlers {
   /** Asks the handler to end. It keeps its place until then, so there are never too many. */
   #overdue(held: Held): void {
     held.isOverdue = true;
-    while (this.room < 0) {
+    while (this.capacity < 0) {
       const unstarted = this.#waiting.pop();
       if (unstarted === undefined) break;
-      void this.#acknowledger.retry(unstarted.delivery, noRoomDelayMs);
+      void this.#acknowledger.retry(unstarted.delivery, noCapacityDelayMs);
     }
     const { handlerDeadlineMs } = this.#options;
     this.#log.error('nats_handler_overdue', {
-      ...place(held.delivery),
+      ...toLogFields(held.delivery),
       deadline_ms: handlerDeadlineMs,
     });
     held.abort.abort(new Error(`the handler took longer than ${handlerDeadlineMs} ms`));
@@ -255,14 +255,14 @@ export class Handlers {
         return;
       case 'retry':
         this.#log.debug('nats_message_retried', {
-          ...place(delivery),
+          ...toLogFields(delivery),
           reason: decision.reason,
           delay_ms: decision.delayMs,
         });
         this.#count(await this.#acknowledger.retry(delivery, decision.delayMs), 'retry');
         return;
       case 'dead':
-        await this.#bury(delivery, decision.reason);
+        await this.#deadLetter(delivery, decision.reason);
         return;
       default:
         decision satisfies never;
@@ -270,19 +270,19 @@ export class Handlers {
   }
 
   /** Removes the message only after its dead letter is stored. */
-  async #bury(delivery: Delivery, reason: string): Promise<void> {
+  async #deadLetter(delivery: Delivery, reason: string): Promise<void> {
     const { message } = delivery;
-    const kept = await withDeadline(
-      runWithTraceparent(message.traceparent, () => this.#keepDeadLetter(message, reason)),
+    const stored = await withDeadline(
+      runWithTraceparent(message.traceparent, () => this.#storeDeadLetter(message, reason)),
       deadLetterDeadlineMs,
     );
-    if (kept.ok) {
-      this.#log.error('nats_message_dead', { ...place(delivery), reason });
+    if (stored.ok) {
+      this.#log.error('nats_message_dead', { ...toLogFields(delivery), reason });
       this.#count(await this.#acknowledger.terminate(delivery), 'dead');
       return;
     }
-    const error = kept.error.kind === 'rejected' ? kept.error.error : 'the deadline passed';
-    this.#log.error('nats_dead_letter_failed', { ...place(delivery), reason, error });
+    const error = stored.error.kind === 'rejected' ? stored.error.error : 'the deadline passed';
+    this.#log.error('nats_dead_letter_failed', { ...toLogFields(delivery), reason, error });
     // After the last delivery, the server sends an advisory, and watchMaxDeliveries tries again.
     const again = decide(
       { kind: 'retry', reason },
@@ -295,7 +295,7 @@ export class Handlers {
   }
 
   // Async, so that an error that onDeadLetter throws synchronously becomes a rejection too.
-  async #keepDeadLetter(message: ReceivedMessage, reason: string): Promise<void> {
+  async #storeDeadLetter(message: ReceivedMessage, reason: string): Promise<void> {
     await this.#options.onDeadLetter(message, reason);
   }
 
@@ -312,7 +312,7 @@ export class Handlers {
 }
 
 /** Position of a message, for the logs. */
-function place({ message }: Delivery): Readonly<Record<string, string | number>> {
+function toLogFields({ message }: Delivery): Readonly<Record<string, string | number>> {
   const { stream, consumer, sequence, subject, deliveries } = message;
   return { stream, consumer, sequence, subject, deliveries };
 }

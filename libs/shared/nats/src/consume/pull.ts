@@ -12,7 +12,7 @@ import {
   NatsError,
   type Subscription,
 } from 'nats';
-import type { Attachment } from '../connection/dial.ts';
+import type { NatsClients } from '../connection/dial.ts';
 import { withDeadline } from '../waiting.ts';
 import { toDelivery } from './delivery.ts';
 import type { Handlers } from './handlers.ts';
@@ -32,7 +32,7 @@ const drainDeadlineMs = 2_000;
  * @throws the client's error, for example if the consumer was deleted
  */
 export async function pull(
-  { connection, jetstream }: Attachment,
+  { connection, jetstream }: NatsClients,
   info: ConsumerInfo,
   handlers: Handlers,
   stopping: AbortSignal,
@@ -43,13 +43,13 @@ export async function pull(
   const signal = AbortSignal.any([stopping, lost.signal]);
   // The server rejects requests for more messages.
   const batchMax = info.config.max_batch || Number.POSITIVE_INFINITY;
-  while (await handlers.whenRoom(signal)) {
+  while (await handlers.waitForCapacity(signal)) {
     const messages = await consumer.fetch({
-      max_messages: Math.min(handlers.room, batchMax),
+      max_messages: Math.min(handlers.capacity, batchMax),
       expires: expiresMs,
       idle_heartbeat: heartbeatMs,
     });
-    void failOnSilence(messages);
+    void failOnMissedHeartbeats(messages);
     const listener = addAbortListener(signal, () => void drain(messages));
     try {
       for await (const message of messages) handlers.take(toDelivery(message));
@@ -60,7 +60,7 @@ export async function pull(
 }
 
 /** The client would retry silently, but the log and readiness must report the reason. */
-async function failOnSilence(messages: ConsumerMessages): Promise<void> {
+async function failOnMissedHeartbeats(messages: ConsumerMessages): Promise<void> {
   for await (const { type } of await messages.status()) {
     if (type !== ConsumerEvents.HeartbeatsMissed) continue;
     messages.stop(NatsError.errorForCode(ErrorCode.Timeout));

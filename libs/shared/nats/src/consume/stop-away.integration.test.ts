@@ -37,7 +37,7 @@ it('stops without waiting for the server during an outage, which then delivers u
     expect(num_ack_pending).toBe(2);
   });
   await server.current().process.kill();
-  await eventually(() => expect(bus.internal.link.attachment).toBeNull());
+  await eventually(() => expect(bus.internal.link.clients).toBeNull());
   busy.resolve();
   const startedMs = performance.now();
   await consumption.stop();

@@ -94,7 +94,7 @@ describe('a handler that ends during an outage', { timeout }, () => {
     await eventually(() => expect(deliveries).toHaveLength(3));
     // A normal stop: a killed server may forget its last deliveries, and repeat them.
     await server.current().stop();
-    await eventually(() => expect(bus.internal.link.attachment).toBeNull());
+    await eventually(() => expect(bus.internal.link.clients).toBeNull());
     end.resolve();
     await server.restart();
     const stream = streamName(prefix, StreamKind.Revisions);

@@ -5,17 +5,22 @@ import { encodeMessage } from '../message.ts';
 import { type StreamDefinition, workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import { getManager, openBus, ownNats, streamState, testPrefix } from '../testing/harness.ts';
-import { type AtomicMessage, atomicMessagesMax, lastOnSubject, publishAtomic } from './atomic.ts';
+import {
+  type AtomicMessage,
+  atomicMessagesMax,
+  fetchLastOnSubject,
+  publishAtomic,
+} from './atomic.ts';
 
 describe('publishAtomic', () => {
   it('stores a batch as a whole, after the message that it names', async () => {
     const { bus, stream, subject } = await atomicStream();
-    expect(await lastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
+    expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
     const first = await publishAtomic(bus, { subject, lastSequence: 0, messages: messages(0, 3) });
     expect(first).toEqual({ ok: true, value: 3 });
     const second = await publishAtomic(bus, { subject, lastSequence: 3, messages: messages(3, 4) });
     expect(second).toEqual({ ok: true, value: 4 });
-    const last = await lastOnSubject(bus, stream, subject);
+    const last = await fetchLastOnSubject(bus, stream, subject);
     expect(last).toEqual({ ok: true, value: { sequence: 4, id: 'id-3' } });
   });
 
@@ -38,7 +43,7 @@ describe('publishAtomic', () => {
       const outcome = await publishAtomic(bus, { subject, lastSequence: 3, messages: next });
       expect(outcome).toMatchObject({ ok: false, error: { kind: 'stale' } });
     }
-    expect(await lastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
+    expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
     const anew = await publishAtomic(bus, { subject, lastSequence: 0, messages: messages(3, 9) });
     expect(anew).toEqual({ ok: true, value: 9 });
   });
@@ -126,7 +131,7 @@ describe('publishAtomic', () => {
   it('creates a missing stream again if a writer only reads its position', async () => {
     const { bus, stream, subject } = await atomicStream();
     await (await getManager(bus)).streams.delete(stream);
-    expect(await lastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
+    expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
   });
 
   it('refuses a message that is too large for the server', async () => {
@@ -161,7 +166,7 @@ describe('publishAtomic', () => {
         next += 50;
         continue;
       }
-      const last = await lastOnSubject(bus, definition.name, subject);
+      const last = await fetchLastOnSubject(bus, definition.name, subject);
       if (!last.ok) continue;
       lastSequence = last.value?.sequence ?? 0;
       next = last.value === null ? 0 : Number(last.value.id.slice('id-'.length)) + 1;

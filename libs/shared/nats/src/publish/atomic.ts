@@ -19,7 +19,7 @@ import {
 } from '@windlass/base';
 import { currentTraceparent } from '@windlass/telemetry';
 import type { JetStreamManager, NatsConnection } from 'nats';
-import { type ApiFailure, apiFailure } from '../api-failure.ts';
+import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import { messageHeaders } from '../message.ts';
 import { withDeadline } from '../waiting.ts';
@@ -56,7 +56,7 @@ export type AtomicBatch = {
 export type AtomicFailure = {
   readonly kind: /** Somebody else has written to the subject. Nothing is stored. */
     | 'stale'
-    /** Not acknowledged. All of it is stored, or nothing: call lastOnSubject to find out. */
+    /** Not acknowledged. All of it is stored, or nothing: call fetchLastOnSubject to find out. */
     | 'unknown'
     /** The stream is full. Nothing is stored. */
     | 'full'
@@ -83,13 +83,9 @@ export async function publishAtomic(
   const remainingMs = () => Math.max(0, deadlineAtMs - performance.now());
   let outcome: Result<number, AtomicFailure> = notConnected;
   for (let attempts = 1; attempts === 1 || remainingMs() >= attemptMsMin; attempts += 1) {
-    const attachment = await link.whenConnected(remainingMs());
-    if (attachment === null) break;
-    outcome = await publishOnce(
-      attachment.connection,
-      batch,
-      Math.max(attemptMsMin, remainingMs()),
-    );
+    const clients = await link.whenConnected(remainingMs());
+    if (clients === null) break;
+    outcome = await publishOnce(clients.connection, batch, Math.max(attemptMsMin, remainingMs()));
     if (outcome === noStream) await withDeadline(streams.restore(), remainingMs());
     if (outcome.ok || outcome.error.kind !== 'unavailable') break;
     const pauseMs = backoffDelayMs(attempts, retryBackoff, systemRandom);
@@ -108,7 +104,7 @@ export type LastOnSubject = { readonly sequence: number; readonly id: string };
  *
  * @returns null if the subject has no message. Never throws.
  */
-export async function lastOnSubject(
+export async function fetchLastOnSubject(
   bus: Bus,
   stream: string,
   subject: string,
@@ -116,9 +112,9 @@ export async function lastOnSubject(
 ): Promise<Result<LastOnSubject | null, ApiFailure>> {
   const { link, streams } = bus.internal;
   const deadlineAtMs = performance.now() + deadlineMs;
-  const attachment = await link.whenConnected(deadlineMs);
-  if (attachment === null) return fail(noConnection);
-  const { manager } = attachment;
+  const clients = await link.whenConnected(deadlineMs);
+  if (clients === null) return fail(noConnection);
+  const { manager } = clients;
   const last = await fetchLast(manager, stream, subject);
   if (last.ok || last.error.kind !== 'stream-not-found') return last;
   const restored = await withDeadline(streams.restore(), deadlineAtMs - performance.now());
@@ -134,7 +130,7 @@ async function fetchLast(
     const message = await manager.streams.getMessage(stream, { last_by_subj: subject });
     return ok({ sequence: message.seq, id: message.header.get('Nats-Msg-Id') });
   } catch (error) {
-    const failure = apiFailure(error);
+    const failure = toApiFailure(error);
     return failure.kind === 'message-not-found' ? ok(null) : fail(failure);
   }
 }
@@ -182,7 +178,7 @@ async function publishOnce(
       return parsePubAck(response.string());
     }
   } catch (error) {
-    const { kind, message: reason } = apiFailure(error);
+    const { kind, message: reason } = toApiFailure(error);
     // Nobody received the earlier messages of the batch either.
     if (kind === 'no-responders') return noStream;
     // Too large or forbidden. The server doesn't store a batch without its last message.

@@ -20,14 +20,14 @@ export type CorePublication = {
  * is useless.
  */
 export function publishCore(bus: Bus, publication: CorePublication): boolean {
-  const { attachment } = bus.internal.link;
-  if (attachment === null) return false;
+  const { clients } = bus.internal.link;
+  if (clients === null) return false;
   const { subject, type, payload } = publication;
   const traceparent =
     publication.traceparent === undefined ? currentTraceparent() : publication.traceparent;
   try {
     const headers = messageHeaders(type, null, traceparent);
-    attachment.connection.publish(subject, payload, { headers });
+    clients.connection.publish(subject, payload, { headers });
     return true;
   } catch (error) {
     // The connection was just lost, or the message is too large for the server.
@@ -55,7 +55,7 @@ export function subscribeCore(
   const { subject } = options;
   let unsubscribe: (() => void) | null = null;
   const subscribe = () => {
-    const connection = link.attachment?.connection;
+    const connection = link.clients?.connection;
     if (connection === undefined) return;
     const subscription = connection.subscribe(subject, {
       callback: (error, message) => {
@@ -73,8 +73,8 @@ export function subscribeCore(
       if (!connection.isClosed()) subscription.unsubscribe();
     };
   };
-  const stopListening = link.onChange((attachment) => {
-    if (attachment === null) return;
+  const stopListening = link.onChange((clients) => {
+    if (clients === null) return;
     subscribe();
     options.onGap?.();
   });

@@ -34,7 +34,7 @@ describe('publish', () => {
     await runWithTraceparent(traceparent, () => publish(bus, wake(prefix, 'a')));
     await publish(bus, { ...wake(prefix, 'b'), traceparent: null });
     const stream = streamName(prefix, StreamKind.Revisions);
-    const { streams } = bus.internal.link.attachment!.manager;
+    const { streams } = bus.internal.link.clients!.manager;
     const first = await streams.getMessage(stream, { seq: 1 });
     expect(
       Object.fromEntries(first.header.keys().map((key) => [key, first.header.get(key)])),
@@ -62,7 +62,7 @@ describe('publish', () => {
   it('refuses instead of dropping older wake-ups when REVISIONS is full', async () => {
     const { bus, prefix } = await testStack();
     const stream = streamName(prefix, StreamKind.Revisions);
-    await bus.internal.link.attachment!.manager.streams.update(stream, { max_bytes: 2_000 });
+    await bus.internal.link.clients!.manager.streams.update(stream, { max_bytes: 2_000 });
     const batch = Array.from({ length: 50 }, (_, index) => wake(prefix, `web-${index}`));
     const outcomes = await publishMany(bus, batch);
     const stored = outcomes.filter((outcome) => outcome.ok).length;
@@ -84,7 +84,7 @@ describe('publish', () => {
   it('creates a stream again that has disappeared', async () => {
     const { bus, prefix } = await testStack();
     const stream = streamName(prefix, StreamKind.Revisions);
-    await bus.internal.link.attachment!.manager.streams.delete(stream);
+    await bus.internal.link.clients!.manager.streams.delete(stream);
     expect(await publish(bus, wake(prefix, 'web'))).toMatchObject({ ok: true });
     expect(bus.logged('nats_streams_restored')).toHaveLength(1);
   });

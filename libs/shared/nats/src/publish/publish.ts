@@ -9,7 +9,7 @@ import {
   systemRandom,
 } from '@windlass/base';
 import { currentTraceparent } from '@windlass/telemetry';
-import { type ApiFailure, apiFailure } from '../api-failure.ts';
+import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import { messageHeaders } from '../message.ts';
 import { withDeadline } from '../waiting.ts';
@@ -102,10 +102,10 @@ async function publishInWindow(
   const remainingMs = () => deadlineAtMs - performance.now();
   let last: ApiFailure | null = null;
   for (let attempt = 1; attempt <= attemptsMax && remainingMs() > 0; attempt += 1) {
-    const attachment = await link.whenConnected(Math.max(0, remainingMs()));
-    if (attachment === null) break;
+    const clients = await link.whenConnected(Math.max(0, remainingMs()));
+    if (clients === null) break;
     const result = await publishOnce(
-      attachment.jetstream,
+      clients.jetstream,
       publication,
       traceparent,
       Math.max(1, Math.min(attemptTimeoutMs, remainingMs())),
@@ -139,7 +139,7 @@ async function publishOnce(
     const stored = await jetstream.publish(subject, payload, { headers, timeout: timeoutMs });
     return ok({ stream: stored.stream, sequence: stored.seq, duplicate: stored.duplicate });
   } catch (error) {
-    return fail(apiFailure(error));
+    return fail(toApiFailure(error));
   }
 }
 

@@ -1,8 +1,8 @@
 import { AckPolicy, type ConsumerConfig, DeliverPolicy, ReplayPolicy } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { ackFloor } from './ack-floor.ts';
+import { computeAckFloor } from './ack-floor.ts';
 
-type Reader = Parameters<typeof ackFloor>[1][number];
+type Reader = Parameters<typeof computeAckFloor>[1][number];
 
 const plainConfig: ConsumerConfig = {
   ack_policy: AckPolicy.Explicit,
@@ -31,20 +31,20 @@ const subject = 'windlass.records.orders.shard-1';
 describe('the position that all consumers have acknowledged', () => {
   it('is the position of the slowest one', () => {
     const quick = reader({}, { ack_floor: upTo(45) });
-    expect(ackFloor(subject, [quick, reader({})], 100)).toBe(40);
+    expect(computeAckFloor(subject, [quick, reader({})], 100)).toBe(40);
   });
 
   it('is the end of the stream for a consumer with nothing pending', () => {
     const done = reader({ filter_subject: subject }, { num_ack_pending: 0, num_pending: 0 });
-    expect(ackFloor(subject, [done], 100)).toBe(100);
+    expect(computeAckFloor(subject, [done], 100)).toBe(100);
   });
 
   it('is null if no durable consumer reads the subject', () => {
     const temporary = reader({});
     delete temporary.config.durable_name;
     const others = reader({ filter_subject: 'windlass.records.orders.shard-2' });
-    expect(ackFloor(subject, [], 100)).toBeNull();
-    expect(ackFloor(subject, [temporary, others], 100)).toBeNull();
+    expect(computeAckFloor(subject, [], 100)).toBeNull();
+    expect(computeAckFloor(subject, [temporary, others], 100)).toBeNull();
   });
 
   it.each([
@@ -54,6 +54,6 @@ describe('the position that all consumers have acknowledged', () => {
     ['windlass.records.*', false],
   ])('goes by filters: %s', (filter, isRead) => {
     const one = reader({ filter_subjects: ['another', filter] });
-    expect(ackFloor(subject, [one], 100)).toBe(isRead ? 40 : null);
+    expect(computeAckFloor(subject, [one], 100)).toBe(isRead ? 40 : null);
   });
 });

@@ -13,7 +13,7 @@ type Reader = Pick<
  * @param lastSequence of the stream, read before the consumers. A consumer with nothing pending has
  *   read up to there.
  */
-export function ackFloor(
+export function computeAckFloor(
   subject: string,
   consumers: readonly Reader[],
   lastSequence: number,

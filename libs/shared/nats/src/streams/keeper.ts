@@ -6,10 +6,10 @@ import { type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windla
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import type { JetStreamManager, StreamConfig } from 'nats';
-import { type ApiFailure, apiFailure } from '../api-failure.ts';
+import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Link } from '../connection/link.ts';
 import type { StreamDefinition } from './definitions.ts';
-import { describeNeeds, planStream, streamConfig, takesBatches } from './plan.ts';
+import { allowsAtomicBatches, describeRequirements, planStream, toStreamConfig } from './plan.ts';
 
 /** JetStream starts within seconds. A cluster needs some more to elect a leader. */
 const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
@@ -87,14 +87,14 @@ export class StreamKeeper {
   ): Promise<StreamOutcome> {
     let last: ApiFailure | null = null;
     for (let failures = 1; !signal.aborted; failures += 1) {
-      const attachment = await this.#link.whenConnected(deadlineMs, signal);
-      if (attachment === null) break;
+      const clients = await this.#link.whenConnected(deadlineMs, signal);
+      if (clients === null) break;
       try {
-        const outcome = await this.#makeSo(definition, attachment.manager);
+        const outcome = await this.#reconcile(definition, clients.manager);
         this.#link.faults.clear(definition.name);
         return outcome;
       } catch (error) {
-        last = apiFailure(error);
+        last = toApiFailure(error);
         if (error instanceof WindlassError) {
           this.#link.faults.report(definition.name, error.detail);
           throw error;
@@ -118,19 +118,22 @@ export class StreamKeeper {
   #describe({ name }: StreamDefinition, failure: ApiFailure | null): string {
     const why = failure?.message ?? 'no connection to NATS, or no response in time';
     const isLimit = /maximum number|storage|max bytes|resource|replicas|peers/.test(why);
-    const needs = isLimit ? `. ${describeNeeds([...this.#definitions.values()])}` : '';
+    const needs = isLimit ? `. ${describeRequirements([...this.#definitions.values()])}` : '';
     return `can't create or update stream ${name}: ${why}${needs}`;
   }
 
-  async #makeSo(definition: StreamDefinition, manager: JetStreamManager): Promise<StreamOutcome> {
+  async #reconcile(
+    definition: StreamDefinition,
+    manager: JetStreamManager,
+  ): Promise<StreamOutcome> {
     const current = await manager.streams.info(definition.name).catch((error: unknown) => {
-      if (apiFailure(error).kind === 'stream-not-found') return null;
+      if (toApiFailure(error).kind === 'stream-not-found') return null;
       throw error;
     });
     if (current === null) {
       // Others may create it at the same time. The same configuration isn't an error. A different
       // one is `stream-exists`, and the next try compares the definition with it.
-      const { config } = await manager.streams.add(streamConfig(definition));
+      const { config } = await manager.streams.add(toStreamConfig(definition));
       requireBatches(definition, config);
       this.#log.info('nats_stream_created', { stream: definition.name });
       return 'created';
@@ -158,8 +161,8 @@ export class StreamKeeper {
  * Older servers silently ignore the field. They would store the messages of a batch one by one,
  * even if another writer has written in between.
  */
-function requireBatches(definition: StreamDefinition, made: StreamConfig): void {
-  if (definition.atomicBatches !== true || takesBatches(made)) return;
+function requireBatches(definition: StreamDefinition, actual: StreamConfig): void {
+  if (definition.atomicBatches !== true || allowsAtomicBatches(actual)) return;
   throw new WindlassError(
     'conflict',
     `stream ${definition.name} needs NATS 2.12 or later: this server doesn't support atomic batches`,

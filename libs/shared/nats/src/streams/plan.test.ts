@@ -2,7 +2,7 @@ import { assert, required } from '@windlass/base';
 import { DiscardPolicy, nanos, RetentionPolicy, StorageType, type StreamConfig } from 'nats';
 import { describe, expect, it } from 'vitest';
 import { workerStreams } from './definitions.ts';
-import { planStream, streamConfig } from './plan.ts';
+import { planStream, toStreamConfig } from './plan.ts';
 
 const revisions = required(workerStreams('windlass', 1)[0], 'REVISIONS');
 
@@ -34,7 +34,7 @@ const defaults: StreamConfig = {
 /** The server's configuration of a stream that was created from the definition, with changes. */
 const present = (changes: Partial<StreamConfig> = {}): StreamConfig => ({
   ...defaults,
-  ...streamConfig(revisions),
+  ...toStreamConfig(revisions),
   ...changes,
 });
 

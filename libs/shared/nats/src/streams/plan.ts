@@ -22,7 +22,7 @@ export type StreamPlan =
   | { readonly kind: 'conflict'; readonly problems: readonly string[] };
 
 /** For administrators, if a limit of NATS is too low. */
-export function describeNeeds(definitions: readonly StreamDefinition[]): string {
+export function describeRequirements(definitions: readonly StreamDefinition[]): string {
   const sizes = definitions.map(({ maxBytes }) => Math.ceil(maxBytes / 2 ** 20));
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const replicas = Math.max(...definitions.map((each) => each.replicas));
@@ -31,7 +31,7 @@ export function describeNeeds(definitions: readonly StreamDefinition[]): string 
 }
 
 /** Converts a definition to JetStream's format. */
-export function streamConfig(definition: StreamDefinition): Partial<StreamConfig> {
+export function toStreamConfig(definition: StreamDefinition): Partial<StreamConfig> {
   return {
     name: definition.name,
     description: definition.description,
@@ -53,13 +53,13 @@ export function streamConfig(definition: StreamDefinition): Partial<StreamConfig
 /** The client library's types don't have this field yet. */
 const atomicBatches: object = { allow_atomic: true };
 
-export function takesBatches(config: StreamConfig): boolean {
+export function allowsAtomicBatches(config: StreamConfig): boolean {
   return Reflect.get(config, 'allow_atomic') === true;
 }
 
 /** Compares the current configuration with the definition. */
 export function planStream(definition: StreamDefinition, current: StreamConfig): StreamPlan {
-  const problems = conflicts(definition, current);
+  const problems = findConflicts(definition, current);
   if (problems.length > 0) return { kind: 'conflict', problems };
   const changes: Partial<StreamConfig> = {};
   const kept: string[] = [];
@@ -67,10 +67,10 @@ export function planStream(definition: StreamDefinition, current: StreamConfig):
   if (missing.length > 0) changes.subjects = [...current.subjects, ...missing];
   if (current.subjects.length + missing.length > definition.subjects.length) kept.push('subjects');
   if (current.description !== definition.description) changes.description = definition.description;
-  if (definition.atomicBatches === true && !takesBatches(current)) {
+  if (definition.atomicBatches === true && !allowsAtomicBatches(current)) {
     Object.assign(changes, atomicBatches);
   }
-  for (const { field, desired, unlimited } of bounds(definition)) {
+  for (const { field, desired, unlimited } of listBounds(definition)) {
     const present = current[field];
     const isEnough = present === unlimited || (desired !== unlimited && present >= desired);
     if (!isEnough) changes[field] = desired;
@@ -94,7 +94,7 @@ type Bound = {
   readonly unlimited: number | null;
 };
 
-function bounds(definition: StreamDefinition): readonly Bound[] {
+function listBounds(definition: StreamDefinition): readonly Bound[] {
   return [
     { field: 'max_age', desired: nanos(definition.maxAgeMs), unlimited: 0 },
     { field: 'max_bytes', desired: definition.maxBytes, unlimited: -1 },
@@ -105,7 +105,7 @@ function bounds(definition: StreamDefinition): readonly Bound[] {
   ];
 }
 
-function conflicts(definition: StreamDefinition, current: StreamConfig): readonly string[] {
+function findConflicts(definition: StreamDefinition, current: StreamConfig): readonly string[] {
   const pairs: readonly (readonly [string, unknown, unknown])[] = [
     ['retention', current.retention, toRetentionPolicy(definition)],
     ['storage', current.storage, StorageType.File],

@@ -1,12 +1,12 @@
 /** Finds the streams that wouldn't survive the loss of another server of a NATS cluster. */
 import { WindlassError } from '@windlass/errors';
 import { millis, type PeerInfo } from 'nats';
-import { apiFailure } from '../api-failure.ts';
-import { attached, type Bus } from '../connection/bus.ts';
+import { toApiFailure } from '../api-failure.ts';
+import { type Bus, requireClients } from '../connection/bus.ts';
 import { patterns } from '../names.ts';
 
 /** A leader hears from its replicas every second. */
-const silenceMaxMs = 5_000;
+const inactiveMsMax = 5_000;
 
 /** Both lists are sorted, and empty without a cluster. */
 export type Replication = {
@@ -18,11 +18,11 @@ export type Replication = {
 
 /** @throws WindlassError `unavailable` if a stream doesn't work, for example without a quorum */
 export async function readReplication(bus: Bus, streams: readonly string[]): Promise<Replication> {
-  const { connection, manager } = attached(bus.internal.link);
+  const { connection, manager } = requireClients(bus.internal.link);
   const found = await Promise.all(
     streams.map(async (name) => {
       const info = await manager.streams.info(name).catch((error: unknown) => {
-        const { kind, message } = apiFailure(error);
+        const { kind, message } = toApiFailure(error);
         // Its next writer creates it again.
         if (kind === 'stream-not-found') return null;
         throw unavailable(name, message);
@@ -47,11 +47,13 @@ function unavailable(name: string, reason: string): WindlassError {
 
 /** `offline` isn't set at once after a crash. `active` is 0 if this leader has never heard from it. */
 function isDown({ offline, current, active }: PeerInfo): boolean {
-  return offline || (!current && (active === 0 || millis(active) > silenceMaxMs));
+  return offline || (!current && (active === 0 || millis(active) > inactiveMsMax));
 }
 
 /** The streams of all lease consumers. Empty if NATS doesn't list them. */
 export async function listRecordStreams(bus: Bus, prefix: string): Promise<readonly string[]> {
-  const names = attached(bus.internal.link).manager.streams.names(patterns.allRecords(prefix));
+  const names = requireClients(bus.internal.link).manager.streams.names(
+    patterns.allRecords(prefix),
+  );
   return names.next().catch(() => []);
 }

@@ -3,7 +3,7 @@ import { eventually } from '@windlass/testkit';
 import { AckPolicy, headers } from 'nats';
 import { describe, expect, it } from 'vitest';
 import { getManager, openBus, testPrefix } from '../testing/harness.ts';
-import { purgeAcknowledged, streamSpace } from './space.ts';
+import { purgeAcknowledged, readStreamSpace } from './space.ts';
 
 describe('a stream that is read', () => {
   it('frees the space of acknowledged messages, except for the newest one of each subject', async () => {
@@ -43,6 +43,6 @@ describe('a stream that is read', () => {
     expect(await purgeAcknowledged(bus, stream)).toEqual({ ok: true, value: 5 });
     expect(Object.fromEntries(await counts())).toEqual({ quiet: 1, busy: 2, unread: 3 });
     const space = { bytesMax: 1e6, messages: 6, lastSequence: 11, durableConsumers: 1 };
-    expect(await streamSpace(bus, stream)).toMatchObject({ ok: true, value: space });
+    expect(await readStreamSpace(bus, stream)).toMatchObject({ ok: true, value: space });
   });
 });

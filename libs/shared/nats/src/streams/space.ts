@@ -4,9 +4,9 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { ConsumerInfo, JetStreamManager, StreamInfo } from 'nats';
-import { type ApiFailure, apiFailure } from '../api-failure.ts';
-import { attached, type Bus } from '../connection/bus.ts';
-import { ackFloor, isDurable } from './ack-floor.ts';
+import { type ApiFailure, toApiFailure } from '../api-failure.ts';
+import { type Bus, requireClients } from '../connection/bus.ts';
+import { computeAckFloor, isDurable } from './ack-floor.ts';
 
 export type StreamSpace = {
   readonly bytes: number;
@@ -19,9 +19,12 @@ export type StreamSpace = {
 };
 
 /** Never throws. */
-export function streamSpace(bus: Bus, stream: string): Promise<Result<StreamSpace, ApiFailure>> {
+export function readStreamSpace(
+  bus: Bus,
+  stream: string,
+): Promise<Result<StreamSpace, ApiFailure>> {
   return catchApiFailure(async () => {
-    const { manager } = attached(bus.internal.link);
+    const { manager } = requireClients(bus.internal.link);
     const { config, state } = await manager.streams.info(stream);
     const consumers = await listConsumers(manager, stream);
     return {
@@ -43,12 +46,12 @@ export function streamSpace(bus: Bus, stream: string): Promise<Result<StreamSpac
  */
 export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<number, ApiFailure>> {
   return catchApiFailure(async () => {
-    const { manager } = attached(bus.internal.link);
+    const { manager } = requireClients(bus.internal.link);
     const { state } = await manager.streams.info(stream, { subjects_filter: '>' });
     const consumers = await listConsumers(manager, stream);
     let purged = 0;
-    for (const subject of subjectsWithRest(state)) {
-      const floor = ackFloor(subject, consumers, state.last_seq);
+    for (const subject of listPurgeableSubjects(state)) {
+      const floor = computeAckFloor(subject, consumers, state.last_seq);
       if (floor === null || floor < state.first_seq) continue;
       const newest = await manager.streams.getMessage(stream, { last_by_subj: subject });
       // The server doesn't support `keep` with `seq`. New messages are above both numbers.
@@ -59,7 +62,7 @@ export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<numb
   });
 }
 
-function subjectsWithRest({ subjects = {} }: StreamInfo['state']): readonly string[] {
+function listPurgeableSubjects({ subjects = {} }: StreamInfo['state']): readonly string[] {
   return Object.keys(subjects).filter((subject) => (subjects[subject] ?? 0) > 1);
 }
 
@@ -69,7 +72,7 @@ async function catchApiFailure<Value>(
   try {
     return ok(await work());
   } catch (error) {
-    return fail(apiFailure(error));
+    return fail(toApiFailure(error));
   }
 }
 

@@ -22,7 +22,7 @@ describe('ensureStreams', () => {
   it('raises a lower limit, and keeps a higher one', async () => {
     const { bus, prefix } = await testStack();
     const name = streamName(prefix, StreamKind.Revisions);
-    const { manager } = bus.internal.link.attachment!;
+    const { manager } = bus.internal.link.clients!;
     await manager.streams.update(name, { max_bytes: 1_000_000, max_age: 30 * 86_400 * 1e9 });
     const [outcome] = await ensureStreams(bus, workerStreams(prefix, 1));
     expect(outcome).toBe('updated');
@@ -38,7 +38,7 @@ describe('ensureStreams', () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
     const definitions = workerStreams(prefix, 1);
-    const { manager } = bus.internal.link.attachment!;
+    const { manager } = bus.internal.link.clients!;
     const name = streamName(prefix, StreamKind.Sync);
     await manager.streams.add({ name, subjects: [`${prefix}.deployments.sync.*.*`] });
     await expect(ensureStreams(bus, definitions)).rejects.toMatchObject({

@@ -151,8 +151,8 @@ export function consumeRevisions(
 
 /** JetStream's manager, as soon as there is a connection. */
 export async function getManager(bus: Bus): Promise<JetStreamManager> {
-  const attachment = await bus.internal.link.whenConnected(30_000);
-  return required(attachment, 'a connection').manager;
+  const clients = await bus.internal.link.whenConnected(30_000);
+  return required(clients, 'a connection').manager;
 }
 
 /** Messages in a stream, and their subjects. */

@@ -1,6 +1,6 @@
 /** The journal: all methods of its contract, bound to a pool. */
 
-import { binding } from '../bind.ts';
+import { createBinder } from '../bind.ts';
 import type { Postgres } from '../connect.ts';
 import { audit } from './audit.ts';
 import type { Journal } from './contract.ts';
@@ -11,7 +11,7 @@ import { readActivity } from './read-activity.ts';
 import { relayOutbox } from './relay-outbox.ts';
 
 export function createJournal(postgres: Postgres): Journal {
-  const bound = binding(postgres);
+  const bound = createBinder(postgres);
   return {
     ping: postgres.ping,
     listAudit: bound(listAudit),

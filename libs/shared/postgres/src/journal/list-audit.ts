@@ -28,7 +28,7 @@ export async function listAudit(
     // Hidden from the planner by coalesce: other indexes would have to read and sort all matches.
     equal: { 'coalesce(a.user_id)': user },
     atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
-    indexed: indexFor(filter),
+    indexed: chooseIndex(filter),
     after,
     limit: page.limit + 1,
   });
@@ -46,7 +46,7 @@ export async function listAudit(
 }
 
 /** A target usually has fewer entries than a user. */
-function indexFor({ user, target }: AuditFilter) {
+function chooseIndex({ user, target }: AuditFilter) {
   if (target !== undefined) return { column: 'target', value: target };
   return user === undefined ? undefined : { column: 'user_id', value: user };
 }

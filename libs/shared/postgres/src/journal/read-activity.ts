@@ -36,7 +36,7 @@ export async function readActivity(
   const { end, pruned, future } = required(rows[0], "the feed's bounds");
   if (after === null) return { items: [], lastId: `${end}-0`, gap: afterId !== null };
   if (future) return { items: [], lastId: `${end}-0`, gap: true };
-  const items = rows.flatMap((row) => (row.txid === null ? [] : [activityRecord(row)]));
+  const items = rows.flatMap((row) => (row.txid === null ? [] : [toActivityRecord(row)]));
   const last = items.at(-1);
   const more = items.length === limit && last !== undefined;
   return { items, lastId: more ? last.id : `${end}-0`, gap: pruned };
@@ -56,7 +56,7 @@ type FeedRow = Omit<ActivityRecord, 'id'> & {
   readonly id: bigint;
 };
 
-function activityRecord(row: FeedRow): ActivityRecord {
+function toActivityRecord(row: FeedRow): ActivityRecord {
   return {
     id: `${row.txid}-${row.id}`,
     userId: row.userId,

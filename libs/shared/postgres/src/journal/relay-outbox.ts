@@ -22,7 +22,7 @@ export function relayOutbox(
       : client.$queryRawUnsafe<UnsentRow[]>(selectUnsent('AND id > $2::uuid'), limit, afterId));
     if (rows.length === 0) return { locked: 0, sent: 0 };
     const locked = new Set(rows.map(({ id }) => id));
-    const sentIds = (await publish(rows.map(outboxRow))).filter((id) => locked.has(id));
+    const sentIds = (await publish(rows.map(toOutboxRow))).filter((id) => locked.has(id));
     const sent = await client.$queryRawUnsafe<unknown[]>(markStatement, sentIds);
     return { locked: rows.length, sent: sent.length };
   });
@@ -30,7 +30,7 @@ export function relayOutbox(
 
 type UnsentRow = Omit<OutboxRow, 'revision'> & Pick<Model.Outbox, 'revision'>;
 
-function outboxRow(row: UnsentRow): OutboxRow {
+function toOutboxRow(row: UnsentRow): OutboxRow {
   return { ...row, revision: Number(row.revision) };
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@windlass/config';
 import { ExitCode, toExitCode } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
-import { migrate, postgresTls } from './index.ts';
+import { migrate, toPostgresTls } from './index.ts';
 
 const allowDestructiveFlag = '--allow-destructive';
 
@@ -49,7 +49,7 @@ const log = createLog({
 try {
   const { applied, known } = await migrate({
     databaseUrl: settings.databaseUrl,
-    tls: postgresTls(settings),
+    tls: toPostgresTls(settings),
     log,
     allowDestructive: argv.includes(allowDestructiveFlag),
     ...(settings.migrationsDir === null ? {} : { directory: settings.migrationsDir }),

@@ -8,7 +8,7 @@ import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { Client, Pool } from 'pg';
-import { connectionOptions, type PostgresTls } from '../connection-options.ts';
+import { type PostgresTls, readConnectionOptions } from '../connection-options.ts';
 import { convertError, toUnavailable } from '../errors.ts';
 import { findProblem, type Problem, problems } from '../problems.ts';
 import { beginReadCommitted } from '../session.ts';
@@ -51,7 +51,7 @@ const ownDirectory = fileURLToPath(new URL('../../prisma/migrations', import.met
  *   `validation-failed` if the settings don't fit the server
  */
 export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
-  const connection = await connectionOptions(
+  const connection = await readConnectionOptions(
     options.databaseUrl,
     options.tls ?? null,
     'windlass-migrate',

@@ -1,19 +1,19 @@
 /** The broker's client in a test worker. */
-import { type BrokerQuestion, type BrokerResponses, brokerVariable } from './questions.ts';
+import { type BrokerResource, type BrokerResponses, brokerVariable } from './questions.ts';
 
-const responses = new Map<BrokerQuestion, Promise<string>>();
+const responses = new Map<BrokerResource, Promise<string>>();
 
 /** Asks once per worker. The first question of a run waits until the server has started. */
-export async function requestFromBroker<Question extends BrokerQuestion>(
-  question: Question,
+export async function requestFromBroker<Question extends BrokerResource>(
+  resource: Question,
 ): Promise<BrokerResponses[Question]> {
-  const pending = responses.get(question) ?? fetchResource(question);
-  responses.set(question, pending);
+  const pending = responses.get(resource) ?? fetchResource(resource);
+  responses.set(resource, pending);
   const response: BrokerResponses[Question] = JSON.parse(await pending);
   return response;
 }
 
-async function fetchResource(question: BrokerQuestion): Promise<string> {
+async function fetchResource(resource: BrokerResource): Promise<string> {
   const url = process.env[brokerVariable];
   if (url === undefined) {
     throw new Error(
@@ -22,8 +22,8 @@ async function fetchResource(question: BrokerQuestion): Promise<string> {
     );
   }
   // Needs no timeout: the server's start and the test have their own.
-  const response = await fetch(`${url}/${question}`);
+  const response = await fetch(`${url}/${resource}`);
   const text = await response.text();
-  if (!response.ok) throw new Error(`the test run can't provide ${question}: ${text}`);
+  if (!response.ok) throw new Error(`the test run can't provide ${resource}: ${text}`);
   return text;
 }

@@ -20,7 +20,7 @@ import { startPostgres } from '../servers/postgres.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
-import type { BrokerQuestion, BrokerResponses } from './questions.ts';
+import type { BrokerResource, BrokerResponses } from './questions.ts';
 import { makeTemplate } from './template.ts';
 
 /**
@@ -56,8 +56,8 @@ export async function startBroker(): Promise<Broker> {
   const providers = createProviders(start);
   const token = randomBytes(16).toString('hex');
   const server = createServer((request, response) => {
-    const [, given, question = ''] = (request.url ?? '').split('/');
-    const provide = given === token ? providers.get(question) : undefined;
+    const [, given, resource = ''] = (request.url ?? '').split('/');
+    const provide = given === token ? providers.get(resource) : undefined;
     if (provide === undefined) return send(response, 404, 'not found');
     void reply(response, provide);
   });
@@ -101,7 +101,7 @@ function createProviders(
     const { kubeconfigPath } = await start('kubernetes', startKubernetes);
     return { kubeconfigPath };
   });
-  const providers: { [Question in BrokerQuestion]: () => Promise<BrokerResponses[Question]> } = {
+  const providers: { [Question in BrokerResource]: () => Promise<BrokerResponses[Question]> } = {
     postgres,
     template: once(async () => makeTemplate((await postgres()).url)),
     debian,

@@ -17,7 +17,7 @@ export type BrokerResponses = {
   readonly lockmgr: { readonly program: string };
 };
 
-export type BrokerQuestion = keyof BrokerResponses;
+export type BrokerResource = keyof BrokerResponses;
 
 /** Environment variable of the workers with the broker's address. */
 export const brokerVariable = 'WINDLASS_TEST_BROKER';

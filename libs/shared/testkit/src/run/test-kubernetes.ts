@@ -25,8 +25,8 @@ const serviceAccountDeadlineMs = 45_000;
 export async function testKubernetes(
   options: { readonly kubedb?: boolean } = {},
 ): Promise<TestKubernetes> {
-  const question = options.kubedb === true ? 'kubedb' : 'kubernetes';
-  const { kubeconfigPath } = await requestFromBroker(question);
+  const resource = options.kubedb === true ? 'kubedb' : 'kubernetes';
+  const { kubeconfigPath } = await requestFromBroker(resource);
   const namespace = `test-${randomBytes(6).toString('hex')}`;
   await withRequester(kubeconfigPath, async (requester) => {
     await createNamespace(requester, namespace);

@@ -44,7 +44,7 @@ export async function testPostgres({
       : { ...(await requestFromBroker('postgres')), template: null };
   const name = `test_${randomBytes(8).toString('hex')}`;
   await queryOnce(url, `CREATE DATABASE ${name} TEMPLATE ${migrated ? template : 'template0'}`);
-  const entrance = isPooled ? (await requestFromBroker('pgbouncer')).url : url;
+  const clientUrl = isPooled ? (await requestFromBroker('pgbouncer')).url : url;
   const drop = async () => {
     // PgBouncer keeps its sessions open.
     const sessions = isPooled ? [] : await findOpenSessions(url, name);
@@ -59,7 +59,7 @@ export async function testPostgres({
     if (compiled.length > 0)
       throw new Error(`JIT compiled these statements\n${compiled.join('\n')}`);
   };
-  return { url: withDatabaseName(entrance, name), drop };
+  return { url: withDatabaseName(clientUrl, name), drop };
 }
 
 async function findOpenSessions(url: string, name: string): Promise<readonly Session[]> {

@@ -53,7 +53,7 @@ export function shouldUpdate(env: NodeJS.ProcessEnv): boolean {
   return true;
 }
 
-export type RanScript = {
+export type ScriptResult = {
   /** The original script, with the final line break. */
   readonly text: string;
   /** The script with the actual output of its steps. */
@@ -61,7 +61,11 @@ export type RanScript = {
 };
 
 /** Runs all steps, even if the output of one isn't as expected. */
-export async function runScript(text: string, file: string, handle: Handler): Promise<RanScript> {
+export async function runScript(
+  text: string,
+  file: string,
+  handle: Handler,
+): Promise<ScriptResult> {
   const parts = parseScript(text, file);
   const outputs: string[] = [];
   const expected: string[] = [];

@@ -20,7 +20,7 @@ export function createDistance(oneWayMs: number): Distance {
   const sockets = new Map<Socket, string>();
   let cutLinks: readonly string[] = [];
 
-  function carry(from: Socket, to: Socket, link: string): void {
+  function forward(from: Socket, to: Socket, link: string): void {
     sockets.set(from, link);
     from.setNoDelay(true);
     // Timers with the same delay fire in the order in which they were set, so the bytes stay in
@@ -40,8 +40,8 @@ export function createDistance(oneWayMs: number): Distance {
       const [port = 0] = await freePorts(1);
       const server = createServer((near) => {
         const far = connect(target, '127.0.0.1');
-        carry(near, far, link);
-        carry(far, near, link);
+        forward(near, far, link);
+        forward(far, near, link);
       });
       servers.push(server);
       await new Promise<void>((resolve, reject) => {

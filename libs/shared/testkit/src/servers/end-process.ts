@@ -23,13 +23,16 @@ export async function stopProcess(
   if (!signalProcess(identity, 'SIGTERM')) return 'was-gone';
   // A suspended process handles the signal only after SIGCONT.
   signalProcess(identity, 'SIGCONT');
-  if (await gone(identity, graceMs)) return 'ended';
+  if (await waitUntilGone(identity, graceMs)) return 'ended';
   signalProcess(identity, 'SIGKILL');
-  return (await gone(identity, killDeadlineMs)) ? 'killed' : 'survived';
+  return (await waitUntilGone(identity, killDeadlineMs)) ? 'killed' : 'survived';
 }
 
 /** True once the process is gone, false if it still exists after deadlineMs. */
-export async function gone(identity: ProcessIdentity, deadlineMs: number): Promise<boolean> {
+export async function waitUntilGone(
+  identity: ProcessIdentity,
+  deadlineMs: number,
+): Promise<boolean> {
   const until = performance.now() + deadlineMs;
   while (isAlive(identity)) {
     if (performance.now() >= until) return false;

@@ -25,7 +25,7 @@ export type StartSpec = ProcessSpec & {
   readonly stopDeadlineMs: number;
 };
 
-type Kept = {
+type Child = {
   pid: number | null;
   readonly started: (pid: number) => void;
   readonly refused: (reason: string) => void;
@@ -34,7 +34,7 @@ type Kept = {
   readonly signalled: (() => void)[];
 };
 
-type Keeper = { readonly channel: ChildProcess; readonly kept: Map<number, Kept> };
+type Keeper = { readonly channel: ChildProcess; readonly kept: Map<number, Child> };
 
 let current: Keeper | null = null;
 let lastId = 0;
@@ -83,10 +83,10 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
 
 /** Resolves when the signal was sent, or if the process no longer exists. */
 async function sendToTree(keeper: Keeper, id: number, signal: NodeJS.Signals): Promise<void> {
-  const kept = keeper.kept.get(id);
-  if (kept === undefined) return;
+  const child = keeper.kept.get(id);
+  if (child === undefined) return;
   const sent = new Promise<void>((resolve) => {
-    kept.signalled.push(resolve);
+    child.signalled.push(resolve);
   });
   send(keeper, { kind: 'signal-tree', id, signal });
   await sent;
@@ -110,10 +110,10 @@ function forkKeeper(): Keeper {
     env: plainEnv(),
   });
   const keeper: Keeper = { channel: child, kept: new Map() };
-  child.on('message', (message: FromKeeper) => hear(keeper, message));
-  child.once('exit', () => loseKeeper(keeper));
+  child.on('message', (message: FromKeeper) => handleMessage(keeper, message));
+  child.once('exit', () => handleKeeperExit(keeper));
   // If a fork or send fails, the keeper counts as ended.
-  child.once('error', () => loseKeeper(keeper));
+  child.once('error', () => handleKeeperExit(keeper));
   child.unref();
   child.channel?.unref();
   return keeper;
@@ -130,22 +130,22 @@ export function plainEnv(): Record<string, string> {
   );
 }
 
-function hear(keeper: Keeper, message: FromKeeper): void {
-  const kept = keeper.kept.get(message.id);
-  if (kept === undefined) return;
+function handleMessage(keeper: Keeper, message: FromKeeper): void {
+  const child = keeper.kept.get(message.id);
+  if (child === undefined) return;
   switch (message.kind) {
     case 'started':
-      kept.pid = message.pid;
-      kept.started(message.pid);
+      child.pid = message.pid;
+      child.started(message.pid);
       return;
     case 'signalled':
-      kept.signalled.shift()?.();
+      child.signalled.shift()?.();
       return;
     case 'refused':
-      kept.refused(message.reason);
+      child.refused(message.reason);
       break;
     case 'exited':
-      markExited(kept, { code: message.code, signal: message.signal });
+      markExited(child, { code: message.code, signal: message.signal });
       break;
     default:
       message satisfies never;
@@ -156,22 +156,22 @@ function hear(keeper: Keeper, message: FromKeeper): void {
 }
 
 /** While servers run, the keeper ends only if it is killed. Then this process must kill them. */
-function loseKeeper(keeper: Keeper): void {
+function handleKeeperExit(keeper: Keeper): void {
   if (current === keeper) current = null;
-  for (const kept of keeper.kept.values()) {
-    if (kept.pid === null) {
-      kept.refused('its keeper ended');
+  for (const child of keeper.kept.values()) {
+    if (child.pid === null) {
+      child.refused('its keeper ended');
       continue;
     }
-    signalTree(kept.pid, 'SIGKILL');
-    markExited(kept, { code: null, signal: 'SIGKILL' });
+    signalTree(child.pid, 'SIGKILL');
+    markExited(child, { code: null, signal: 'SIGKILL' });
   }
   keeper.kept.clear();
 }
 
-function markExited(kept: Kept, exit: ProcessExit): void {
-  kept.exited(exit);
-  for (const settle of kept.signalled.splice(0)) settle();
+function markExited(child: Child, exit: ProcessExit): void {
+  child.exited(exit);
+  for (const settle of child.signalled.splice(0)) settle();
 }
 
 function send(keeper: Keeper, message: ToKeeper): void {

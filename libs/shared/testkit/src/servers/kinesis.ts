@@ -66,7 +66,7 @@ async function startOnce(options: KinesisOptions): Promise<RunningKinesis> {
     env: {
       ...plainEnv(),
       ...settings(options.transitionMs ?? 100),
-      ...(options.keepsData === true ? keeping(options.dataDir) : {}),
+      ...(options.keepsData === true ? getPersistenceSettings(options.dataDir) : {}),
       AWS_REGION: region,
       KINESIS_MOCK_PLAIN_PORT: String(port),
       KINESIS_MOCK_TLS_PORT: String(tlsPort),
@@ -103,7 +103,7 @@ function settings(transitionMs: number): Record<string, string> {
 }
 
 /** Each write contains all data, so it must not happen too often. */
-function keeping(dataDir: string): Record<string, string> {
+function getPersistenceSettings(dataDir: string): Record<string, string> {
   mkdirSync(dataDir, { recursive: true });
   return {
     SHOULD_PERSIST_DATA: 'true',

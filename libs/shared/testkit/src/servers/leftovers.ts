@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gone } from './end-process.ts';
+import { waitUntilGone } from './end-process.ts';
 import {
   identify,
   isAlive,
@@ -44,7 +44,7 @@ export async function killLeftover(file: string): Promise<void> {
     }
     signalTree(server.pid, 'SIGKILL');
   }
-  if (!(await gone(server, killDeadlineMs))) {
+  if (!(await waitUntilGone(server, killDeadlineMs))) {
     throw new Error(`process ${server.pid} didn't end within ${killDeadlineMs} ms`);
   }
   rmSync(file, { force: true });

@@ -233,7 +233,7 @@ async function spawnNode(
       server = await spawn();
     },
     isReady,
-    leads: async () => leadsBy(await probe(`${httpUrl}/metrics`)),
+    leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`)),
     whenReady: ready,
   };
 }
@@ -254,7 +254,7 @@ async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {
   throw new Error('the lock manager has no leader');
 }
 
-function leadsBy(metrics: string | null): boolean {
+function reportsLeader(metrics: string | null): boolean {
   return metrics !== null && /^windlass_lockmgr_is_leader(?:\{[^}]*\})? 1$/m.test(metrics);
 }
 

@@ -9,7 +9,7 @@ import { required } from '@windlass/base';
 import { findPgBouncer } from '../installed-programs.ts';
 import { portOrFree } from './ports.ts';
 import { launch, tryConnect } from './postgres.ts';
-import { giveTo, postgresUser } from './postgres-user.ts';
+import { changeOwner, postgresUser } from './postgres-user.ts';
 import { logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { PgBouncerOptions, RunningPostgres } from './types.ts';
 
@@ -29,7 +29,7 @@ async function startOnce(options: PgBouncerOptions): Promise<RunningPostgres> {
   const write = (name: string, lines: readonly string[]) => {
     const file = join(options.dataDir, name);
     writeFileSync(file, `${lines.join('\n')}\n`, { mode: 0o600 });
-    giveTo(user, file);
+    changeOwner(user, file);
     return file;
   };
   const port = await portOrFree(options.port);

@@ -27,7 +27,7 @@ export function postgresUser(folders: readonly string[]): PostgresUser | null {
 }
 
 /** Changes the owner of a file or folder, unless PostgreSQL runs as the current user. */
-export function giveTo(user: PostgresUser | null, path: string): void {
+export function changeOwner(user: PostgresUser | null, path: string): void {
   if (user !== null) chownSync(path, user.uid, user.gid);
 }
 

@@ -22,7 +22,7 @@ import { findDebianPostgres } from '../installed-programs.ts';
 import { locateServers } from './binaries.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { portOrFree } from './ports.ts';
-import { giveTo, type PostgresUser, postgresUser } from './postgres-user.ts';
+import { changeOwner, type PostgresUser, postgresUser } from './postgres-user.ts';
 import { logSize, retryTakenPort, startError, whenReady } from './starting.ts';
 import { errorCode } from './system-error.ts';
 import type { PostgresOptions, RunningPostgres, ServerProcess, ServerTls } from './types.ts';
@@ -106,13 +106,13 @@ const volatileSettings = { fsync: 'off', synchronous_commit: 'off', full_page_wr
 function tlsSettings(tls: ServerTls, dataDir: string, user: PostgresUser | null) {
   const folder = join(dataDir, 'tls');
   mkdirSync(folder, { recursive: true });
-  giveTo(user, folder);
+  changeOwner(user, folder);
   // PostgreSQL only accepts a private key that belongs to its own user.
   const own = (source: string, name: string) => {
     const file = join(folder, name);
     copyFileSync(source, file);
     chmodSync(file, 0o600);
-    giveTo(user, file);
+    changeOwner(user, file);
     return file;
   };
   return {
@@ -140,9 +140,9 @@ async function initialise(initialisation: Initialisation): Promise<void> {
   const newDir = `${dataDir}.new`;
   rmSync(newDir, { recursive: true, force: true });
   mkdirSync(newDir, { mode: 0o700 });
-  giveTo(user, newDir);
+  changeOwner(user, newDir);
   writeFileSync(passwordFile, `${randomBytes(18).toString('hex')}\n`, { mode: 0o600 });
-  giveTo(user, passwordFile);
+  changeOwner(user, passwordFile);
   const logOffset = logSize(options.logFile);
   const initdb = await launch('initdb', initialisation.programs.initdb, options, user, [
     `--pgdata=${newDir}`,
@@ -189,7 +189,7 @@ export function launch(
  * Errors while the server starts; 57P03 is cannot_connect_now. An error without a code means a late
  * or incomplete answer from a busy machine.
  */
-const notYet: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ECONNRESET', '57P03']);
+const startupErrorCodes: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ECONNRESET', '57P03']);
 const duplicateDatabase = '42P04';
 
 /** Null while the server starts. */
@@ -201,7 +201,7 @@ export async function tryConnect(url: string): Promise<Client | null> {
     return client;
   } catch (error) {
     const code = errorCode(error);
-    if (code !== null && !notYet.has(code)) throw error;
+    if (code !== null && !startupErrorCodes.has(code)) throw error;
     return null;
   }
 }

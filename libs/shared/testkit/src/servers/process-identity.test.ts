@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { gone, signalProcess, stopProcess } from './end-process.ts';
+import { signalProcess, stopProcess, waitUntilGone } from './end-process.ts';
 import { identify, isAlive, ownIdentity, parseProcStat } from './process-identity.ts';
 
 const stat = (name: string, state: string) =>
@@ -48,7 +48,7 @@ describe('a process identity', () => {
     expect(identity).not.toBeNull();
     if (identity === null) return;
     expect(await stopProcess(identity, { graceMs: 25_000 })).toBe('ended');
-    expect(await gone(identity, 0)).toBe(true);
+    expect(await waitUntilGone(identity, 0)).toBe(true);
     expect(await stopProcess(identity, { graceMs: 0 })).toBe('was-gone');
   });
 

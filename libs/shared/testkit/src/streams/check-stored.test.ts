@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkStored, type PlacedRecord } from './check-stored.ts';
 
-const place = (
+const record = (
   shardId: string,
   sequence: number,
   number: number,
@@ -21,36 +21,36 @@ const shard = (shardId: string, ...parents: string[]) => ({
 
 const shards = [shard('a'), shard('b'), shard('c', 'a', 'b')];
 /** Contains the sequence numbers 9 and 10, which would have another order as text. */
-const sound = [place('a', 9, 0), place('b', 5, 1), place('a', 10, 2), place('c', 11, 3)];
+const valid = [record('a', 9, 0), record('b', 5, 1), record('a', 10, 2), record('c', 11, 3)];
 const written = ['k 0', 'k 1', 'k 2', 'k 3'];
 const none = { missing: 0, doubled: 0, outOfOrder: 0, early: [] };
 
 describe('what is stored', () => {
   it('is fine with every record once, in order, and children after both parents', () => {
-    expect(checkStored(sound, written, shards)).toEqual(none);
+    expect(checkStored(valid, written, shards)).toEqual(none);
   });
 
   it('is fine if the producer itself has put a record twice', () => {
-    const repeated = [...sound, place('c', 12, 3)];
+    const repeated = [...valid, record('c', 12, 3)];
     expect(checkStored(repeated, written, shards)).toEqual(none);
   });
 
   it('has missing records', () => {
-    expect(checkStored(sound.slice(0, 3), written, shards)).toMatchObject({ missing: 1 });
+    expect(checkStored(valid.slice(0, 3), written, shards)).toMatchObject({ missing: 1 });
     expect(checkStored([], ['x 0', 'x 1'], [])).toMatchObject({ missing: 2 });
   });
 
   it('has a record twice under one sequence number, or one too early in its shard', () => {
-    const again = [...sound, place('c', 11, 3)];
+    const again = [...valid, record('c', 11, 3)];
     expect(checkStored(again, written, shards)).toMatchObject({ doubled: 1, outOfOrder: 0 });
-    const parts = [place('a', 1, 1, 1), place('a', 1, 0, 0)];
+    const parts = [record('a', 1, 1, 1), record('a', 1, 0, 0)];
     expect(checkStored(parts, [], shards)).toMatchObject({ doubled: 0, outOfOrder: 1 });
-    const swapped = [place('a', 10, 2), place('a', 9, 0), place('b', 5, 1), place('c', 11, 3)];
+    const swapped = [record('a', 10, 2), record('a', 9, 0), record('b', 5, 1), record('c', 11, 3)];
     expect(checkStored(swapped, written, shards)).toMatchObject({ outOfOrder: 1 });
   });
 
   it('has a child before the end of either parent', () => {
-    const [first, second, third, child] = sound;
+    const [first, second, third, child] = valid;
     if (!first || !second || !third || !child) throw new Error('four records');
     expect(checkStored([first, second, child, third], written, shards).early).toEqual([
       'c before a',

@@ -11,14 +11,14 @@ export type PlacedRecord = {
   readonly name: string;
 };
 
-type PlaceProblems = {
+type PositionProblems = {
   /** Records that a consumer has stored more than once, with the same sequence number. */
   readonly doubled: number;
   /** Records that are stored before an earlier record of the same shard. */
   readonly outOfOrder: number;
 };
 
-export type StoredProblems = PlaceProblems & {
+export type StoredProblems = PositionProblems & {
   /** Records that were put, but aren't stored. */
   readonly missing: number;
   /** Children with a record before the last one of a parent, as `child before parent`. */
@@ -43,33 +43,33 @@ export function checkStored(
 ): StoredProblems {
   const names = new Set(stored.map(({ name }) => name));
   const missing = written.filter((name) => !names.has(name)).length;
-  return { missing, ...checkPlaces(stored), early: earlyChildren(stored, shards) };
+  return { missing, ...checkPositions(stored), early: findEarlyChildren(stored, shards) };
 }
 
 /** Finds duplicates and wrong orders, for callers that don't know what was put. */
-export function checkPlaces(stored: readonly PlacedRecord[]): PlaceProblems {
-  const places = new Set<string>();
+export function checkPositions(stored: readonly PlacedRecord[]): PositionProblems {
+  const positions = new Set<string>();
   const newest = new Map<string, PlacedRecord>();
   let doubled = 0;
   let outOfOrder = 0;
-  for (const place of stored) {
-    const { sequenceNumber, shardId, subSequenceNumber } = place;
+  for (const record of stored) {
+    const { sequenceNumber, shardId, subSequenceNumber } = record;
     const id = `${shardId} ${sequenceNumber} ${subSequenceNumber}`;
     const before = newest.get(shardId);
-    if (places.has(id)) doubled += 1;
-    else if (before !== undefined && !isAfter(place, before)) outOfOrder += 1;
-    places.add(id);
-    newest.set(shardId, place);
+    if (positions.has(id)) doubled += 1;
+    else if (before !== undefined && !isAfter(record, before)) outOfOrder += 1;
+    positions.add(id);
+    newest.set(shardId, record);
   }
   return { doubled, outOfOrder };
 }
 
-function isAfter(place: PlacedRecord, before: PlacedRecord): boolean {
-  const [own, other] = [BigInt(place.sequenceNumber), BigInt(before.sequenceNumber)];
-  return own === other ? place.subSequenceNumber > before.subSequenceNumber : own > other;
+function isAfter(record: PlacedRecord, before: PlacedRecord): boolean {
+  const [own, other] = [BigInt(record.sequenceNumber), BigInt(before.sequenceNumber)];
+  return own === other ? record.subSequenceNumber > before.subSequenceNumber : own > other;
 }
 
-function earlyChildren(
+function findEarlyChildren(
   stored: readonly PlacedRecord[],
   shards: readonly ShardWithParents[],
 ): string[] {

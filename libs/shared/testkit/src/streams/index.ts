@@ -3,7 +3,7 @@
  * Separate from the other exports, because most tests don't need the generated code.
  */
 export {
-  checkPlaces,
+  checkPositions,
   checkStored,
   type PlacedRecord,
   type StoredProblems,

@@ -7,7 +7,7 @@ import { eventually } from '../eventually.ts';
 import { streamMessages } from './stream-messages.ts';
 
 /** The server may be busy with the test, or may have just restarted. */
-const patience = { deadlineMs: 60_000 } as const;
+const retryOptions = { deadlineMs: 60_000 } as const;
 /** Timeout of one attempt. A request right after a restart may never get a response. */
 const requestTimeoutMs = 5_000;
 /** Benchmarks read more than 100,000 records. */
@@ -41,7 +41,7 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
   const connection = await connect({
     servers: url,
     name: 'test',
-    timeout: patience.deadlineMs,
+    timeout: retryOptions.deadlineMs,
     maxReconnectAttempts: -1,
   });
   const manager = await connection.jetstreamManager({ timeout: requestTimeoutMs });
@@ -54,7 +54,7 @@ export async function openRecordLog(url: string, stream: string): Promise<Record
         if (error instanceof NatsError && error.api_error?.code === notFoundCode) return null;
         throw error;
       }
-    }, patience);
+    }, retryOptions);
   const count = async () => (await state())?.messages ?? 0;
   const all = async () => {
     const total = await count();

@@ -6,7 +6,7 @@ import type { Unavailable } from '../ports/index.ts';
 export async function catchFailures<Outcome extends { readonly kind: string }>(
   call: () => Promise<Outcome | DynamodbFailure>,
 ): Promise<Outcome | Unavailable> {
-  const outcome = await caught(call);
+  const outcome = await catchErrors(call);
   if (!isFailure(outcome)) return outcome;
   const reason = `${outcome.tableName}: ${describeDynamodbFailure(outcome)}`;
   const isMissing = outcome.kind === 'table-missing';
@@ -14,7 +14,7 @@ export async function catchFailures<Outcome extends { readonly kind: string }>(
 }
 
 /** Only handles a missing answer. Such a call may still have been carried out. */
-export async function caught<Outcome>(
+export async function catchErrors<Outcome>(
   call: () => Promise<Outcome>,
 ): Promise<Outcome | Unavailable> {
   try {

@@ -3,7 +3,7 @@ import { fail, ok } from '@windlass/base';
 import type { MetadataTable } from '@windlass/lease-table';
 import { parseOrdinal, type WorkerStatus } from '@windlass/stream-model';
 import type { FleetTable } from '../ports/index.ts';
-import { catchFailures, caught } from './answers.ts';
+import { catchErrors, catchFailures } from './answers.ts';
 
 type FleetTableOptions = {
   readonly table: MetadataTable;
@@ -60,7 +60,7 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
     }
     const info = { updatedBy: workerId, ordinal: parseOrdinal(workerId), version };
     const row = { ...status, ...info, updatedAt: timestamp(options) };
-    const written = await caught(() => table.saveWorker(row));
+    const written = await catchErrors(() => table.saveWorker(row));
     if (written.kind === 'unavailable') return fail(written);
     if (written.kind !== 'done') {
       return fail({ kind: 'unavailable', reason: `the row was not written: ${written.kind}` });
@@ -81,12 +81,12 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
         isRemoved = true;
         await saving;
       }
-      const first = await caught(() => table.deleteWorker(seen));
+      const first = await catchErrors(() => table.deleteWorker(seen));
       // An unanswered heartbeat of this worker may have been saved. The row then shows it.
       const newer = isOwn && first.kind === 'conflict' ? first.current : null;
       const outcome =
         newer?.instanceId === seen.instanceId
-          ? await caught(() => table.deleteWorker(newer))
+          ? await catchErrors(() => table.deleteWorker(newer))
           : first;
       return outcome.kind === 'unavailable' ? fail(outcome) : ok(null);
     },

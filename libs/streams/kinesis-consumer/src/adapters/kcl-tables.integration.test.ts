@@ -6,10 +6,10 @@ import {
   connectDynamodb,
   type Dynamodb,
   ensureTable,
-  leaseTableForm,
+  leaseTableSchema,
   openLeaseTable,
 } from '@windlass/lease-table';
-import { rowsOfFile } from '@windlass/lease-table/testing';
+import { readGoldenRows } from '@windlass/lease-table/testing';
 import { ownServer, startDynamodb } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openKclTables } from './kcl-tables.ts';
@@ -151,8 +151,8 @@ describe('KCL rows in three tables, as until 3.4', () => {
 async function opened({ isOlder, leases }: { isOlder: boolean; leases?: string }) {
   const application = newName();
   const create = async (tableName: string, keyName: string, file: string | null) => {
-    await ensureTable(dynamodb, { ...leaseTableForm(tableName), keyName, index: null });
-    for (const Item of file === null ? [] : rowsOfFile(file)) {
+    await ensureTable(dynamodb, { ...leaseTableSchema(tableName), keyName, index: null });
+    for (const Item of file === null ? [] : readGoldenRows(file)) {
       await dynamodb.client.send(new PutItemCommand({ TableName: tableName, Item: { ...Item } }));
     }
   };

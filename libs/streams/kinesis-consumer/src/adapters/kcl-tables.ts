@@ -13,7 +13,7 @@ import {
   type LeaderWritten,
   type LeaseTableView,
   openLeaderLock,
-  removeSilentWorkerMetrics,
+  removeStaleWorkerMetrics,
   removeWorkerMetrics,
   scanCoordinatorState,
   scanWorkerMetrics,
@@ -89,8 +89,8 @@ export async function openKclTables(options: KclTablesOptions): Promise<KclTable
       if (nowMs - layoutCheckedMs >= layoutMs) await detect();
       if (layout.kind === 'single-table') return toKclRows(view, false);
       if (olderReadMs === null || nowMs - olderReadMs >= olderRowsMs) await readOlder();
-      const isMoving = layout.leaderPlaces.length > 1;
-      return toKclRows(isMoving ? together(view, older) : older, true);
+      const isMoving = layout.leaderLocations.length > 1;
+      return toKclRows(isMoving ? mergeRows(view, older) : older, true);
     },
   };
 }
@@ -102,16 +102,16 @@ type OlderScanned = { readonly kind: 'read'; readonly found: Found } | DynamodbF
 async function scanOlder(dynamodb: Dynamodb, layout: KclLayout): Promise<OlderScanned> {
   const metrics = await scanWorkerMetrics(dynamodb, layout);
   if (metrics.kind !== 'read') return metrics;
-  const place = layout.leaderPlaces.at(-1);
-  if (place === undefined) return { kind: 'read', found: nothing };
-  const state = await scanCoordinatorState(dynamodb, place);
+  const getLockLocation = layout.leaderLocations.at(-1);
+  if (getLockLocation === undefined) return { kind: 'read', found: nothing };
+  const state = await scanCoordinatorState(dynamodb, getLockLocation);
   if (state.kind !== 'read') return state;
   const { kclClientVersion, leader } = state;
   return { kind: 'read', found: { kclClientVersion, leader, workerMetrics: metrics.workers } };
 }
 
 /** While KCL moves its rows, the leader has a lock in both tables. The lease table's counts. */
-function together(view: Found, older: Found): Found {
+function mergeRows(view: Found, older: Found): Found {
   return {
     kclClientVersion: view.kclClientVersion ?? older.kclClientVersion,
     leader: view.leader ?? older.leader,
@@ -134,35 +134,35 @@ function toKclRows(
 
 function kclFleet({ dynamodb, time }: KclTablesOptions, layout: () => KclLayout): KclFleet {
   /** While KCL moves between tables, a leader needs both locks. This is left to KCL. */
-  const place = () => {
-    const [only, ...more] = layout().leaderPlaces;
+  const getLockLocation = () => {
+    const [only, ...more] = layout().leaderLocations;
     return only === undefined || more.length > 0 ? null : only;
   };
   return {
     saveMetrics: (workerId) =>
-      plain(() => writeWorkerMetrics(dynamodb, layout(), { workerId, nowMs: time.nowMs() })),
-    removeMetrics: (workerId) => plain(() => removeWorkerMetrics(dynamodb, layout(), workerId)),
-    forgetWorker: (seen) => plain(() => removeSilentWorkerMetrics(dynamodb, layout(), seen)),
+      writeRow(() => writeWorkerMetrics(dynamodb, layout(), { workerId, nowMs: time.nowMs() })),
+    removeMetrics: (workerId) => writeRow(() => removeWorkerMetrics(dynamodb, layout(), workerId)),
+    forgetWorker: (seen) => writeRow(() => removeStaleWorkerMetrics(dynamodb, layout(), seen)),
     takeLock: async (ownerName, seen) => {
-      const at = place();
+      const at = getLockLocation();
       if (at === null) return fail(moving);
       const take = { ownerName, leaseDurationMs: lockMs, seen };
-      return held(() => openLeaderLock(dynamodb, at).take(take));
+      return writeLock(() => openLeaderLock(dynamodb, at).take(take));
     },
     renewLock: async (lock) => {
-      const at = place();
-      return at === null ? fail(moving) : held(() => openLeaderLock(dynamodb, at).renew(lock));
+      const at = getLockLocation();
+      return at === null ? fail(moving) : writeLock(() => openLeaderLock(dynamodb, at).renew(lock));
     },
     releaseLock: async (lock) => {
       // If the lock was taken before the move started, it is in the older table.
-      const at = layout().leaderPlaces.at(-1);
+      const at = layout().leaderLocations.at(-1);
       if (at === undefined) return fail(moving);
-      return plain(() => openLeaderLock(dynamodb, at).release(lock));
+      return writeRow(() => openLeaderLock(dynamodb, at).release(lock));
     },
   };
 }
 
-async function held(
+async function writeLock(
   write: () => Promise<LeaderWritten>,
 ): Promise<Result<LeaderLock | null, Unavailable>> {
   const outcome = await catchFailures(write);
@@ -171,7 +171,7 @@ async function held(
 }
 
 /** A conflict is no failure: the row has changed, so the write is no longer needed. */
-async function plain(
+async function writeRow(
   write: () => Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure>,
 ): Promise<Result<null, Unavailable>> {
   const outcome = await catchFailures(write);

@@ -2,9 +2,9 @@
 
 import { fail, ok } from '@windlass/base';
 import {
+  describeRowProblem,
   type LeaseTable,
   type LeaseWritten,
-  problemText,
   type RowProblem,
 } from '@windlass/lease-table';
 import { type Lease, trimHorizon, unownedLease } from '@windlass/stream-model';
@@ -23,22 +23,22 @@ export function leaseTablePort(
       const scanned = await catchFailures(() => table.scan());
       if (scanned.kind !== 'read') return fail(scanned);
       const { problems } = scanned;
-      for (const problem of problems) unreadable(problemText(problem));
+      for (const problem of problems) unreadable(describeRowProblem(problem));
       const leases = scanned.leases.filter(({ leaseKey }) => isShardId(leaseKey));
       if (leases.length < scanned.leases.length) unreadable(otherKeys);
-      return ok({ leases: withStandIns(leases, problems), kcl: await kcl.rows(scanned) });
+      return ok({ leases: withPlaceholders(leases, problems), kcl: await kcl.rows(scanned) });
     },
-    insert: (lease) => written(() => table.insert(lease)),
-    renew: (lease, news) => written(() => table.renew(lease, news)),
-    renewDuringHandover: (lease) => written(() => table.renewDuringHandover(lease)),
-    checkpoint: (lease, checkpoint, news) =>
-      written(() => table.checkpoint(lease, checkpoint, news)),
-    take: (lease, worker) => written(() => table.take(lease, worker)),
+    insert: (lease) => toLeaseWrite(() => table.insert(lease)),
+    renew: (lease, stats) => toLeaseWrite(() => table.renew(lease, stats)),
+    renewDuringHandover: (lease) => toLeaseWrite(() => table.renewDuringHandover(lease)),
+    checkpoint: (lease, checkpoint, stats) =>
+      toLeaseWrite(() => table.checkpoint(lease, checkpoint, stats)),
+    take: (lease, worker) => toLeaseWrite(() => table.take(lease, worker)),
     handOver: (lease, nextOwner, checkpoint) =>
-      written(() => table.handOver(lease, { nextOwner, checkpoint })),
-    completeHandover: (lease) => written(() => table.completeHandover(lease)),
-    release: (lease, checkpoint) => written(() => table.unassign(lease, checkpoint)),
-    finish: (lease, plan) => written(() => table.finishShard(lease, plan)),
+      toLeaseWrite(() => table.handOver(lease, { nextOwner, checkpoint })),
+    completeHandover: (lease) => toLeaseWrite(() => table.completeHandover(lease)),
+    release: (lease, checkpoint) => toLeaseWrite(() => table.unassign(lease, checkpoint)),
+    finish: (lease, plan) => toLeaseWrite(() => table.finishShard(lease, plan)),
     remove: async (lease) => {
       const deleted = await catchFailures(() => table.delete(lease));
       return deleted.kind === 'done' ? { kind: 'written', lease } : deleted;
@@ -62,18 +62,21 @@ const otherKeys = 'some lease keys are not shard IDs: another application uses t
  * would be created again. So a lease that can't be read is replaced by one that never finishes. It
  * is its own parent, so nobody can start or delete it.
  */
-function withStandIns(leases: readonly Lease[], problems: readonly RowProblem[]): readonly Lease[] {
+function withPlaceholders(
+  leases: readonly Lease[],
+  problems: readonly RowProblem[],
+): readonly Lease[] {
   const unreadable = problems.filter(({ rowKey }) => isShardId(rowKey));
   if (unreadable.length === 0) return leases;
-  const standIns = unreadable.map(({ rowKey: leaseKey }): Lease => {
+  const placeholders = unreadable.map(({ rowKey: leaseKey }): Lease => {
     const lease = { leaseKey, checkpoint: trimHorizon, parentShardIds: [leaseKey] };
     const unknown = { startingHashKey: null, endingHashKey: null };
     return { ...unownedLease({ ...lease, startingHashKey: '', endingHashKey: '' }), ...unknown };
   });
-  return [...leases, ...standIns].toSorted((a, b) => (a.leaseKey < b.leaseKey ? -1 : 1));
+  return [...leases, ...placeholders].toSorted((a, b) => (a.leaseKey < b.leaseKey ? -1 : 1));
 }
 
-async function written(write: () => Promise<LeaseWritten>): Promise<LeaseWrite> {
+async function toLeaseWrite(write: () => Promise<LeaseWritten>): Promise<LeaseWrite> {
   const outcome = await catchFailures(write);
   return outcome.kind === 'done' ? { kind: 'written', lease: outcome.lease } : outcome;
 }

@@ -12,7 +12,7 @@ import {
   type WorkerStatus,
 } from '@windlass/stream-model';
 
-type Sighting = { readonly counter: number; readonly sinceMs: number };
+type Observation = { readonly counter: number; readonly sinceMs: number };
 
 /** In failover times. After this long, a worker has no leases left. */
 const abandonedAfter = 10;
@@ -29,8 +29,8 @@ type FleetViewOptions = {
 
 export class FleetView {
   readonly #options: FleetViewOptions;
-  readonly #leases = new Map<string, Sighting & { readonly owner: string | null }>();
-  readonly #workers = new Map<string, Sighting & { readonly row: WorkerStatus }>();
+  readonly #leases = new Map<string, Observation & { readonly owner: string | null }>();
+  readonly #workers = new Map<string, Observation & { readonly row: WorkerStatus }>();
   #latest: readonly Lease[] = [];
   /** Leases that weren't in the scan before. */
   #newKeys: ReadonlySet<string> = new Set();
@@ -78,18 +78,18 @@ export class FleetView {
     for (const row of rows) {
       present.add(row.workerId);
       const known = this.#workers.get(row.workerId);
-      const isNews =
+      const hasChanged =
         known === undefined ||
         known.counter !== row.heartbeat ||
         known.row.instanceId !== row.instanceId;
-      const sinceMs = isNews ? nowMs : known.sinceMs;
+      const sinceMs = hasChanged ? nowMs : known.sinceMs;
       this.#workers.set(row.workerId, { counter: row.heartbeat, sinceMs, row });
     }
     for (const [name, { row, sinceMs }] of this.#workers) {
       if (present.has(name)) continue;
       this.#workers.delete(name);
       const isAlive = row.state !== 'leaving' && nowMs - sinceMs < this.#options.failoverMs;
-      if (isAlive) this.#giveTime(name, nowMs);
+      if (isAlive) this.#extendLeases(name, nowMs);
     }
   }
 
@@ -97,7 +97,7 @@ export class FleetView {
    * The row of a live worker was deleted or damaged. The worker saves it again with its next
    * heartbeat. With renewal by heartbeats, its leases must not expire until then.
    */
-  #giveTime(worker: string, nowMs: number): void {
+  #extendLeases(worker: string, nowMs: number): void {
     if (this.#options.renewal === 'lease') return;
     for (const [key, lease] of this.#leases) {
       if (lease.owner === worker) this.#leases.set(key, { ...lease, sinceMs: nowMs });
@@ -139,9 +139,9 @@ export class FleetView {
   }
 
   /** Whether a worker may be about to expire, so that the tables should be read more often. */
-  isAnybodyLate(readMs: number): boolean {
+  isAnyWorkerLate(readMs: number): boolean {
     const lateMs = lateAfter * this.#options.failoverMs;
-    const isLate = ({ sinceMs }: Sighting) => readMs - sinceMs >= lateMs;
+    const isLate = ({ sinceMs }: Observation) => readMs - sinceMs >= lateMs;
     if (this.#options.renewal === 'worker') return [...this.#workers.values()].some(isLate);
     return [...this.#leases.values()].some((lease) => lease.owner !== null && isLate(lease));
   }
@@ -155,7 +155,7 @@ export class FleetView {
    * How long the counter and the owner of a lease have been unchanged.
    * @param readMs when the last read was sent
    */
-  stillMs({ leaseKey }: Lease, readMs: number): number {
+  getUnchangedMs({ leaseKey }: Lease, readMs: number): number {
     return readMs - (this.#leases.get(leaseKey)?.sinceMs ?? readMs);
   }
 

@@ -8,16 +8,16 @@ import { currentOwner, type Lease, type LeaseView } from '@windlass/stream-model
 /** Throughput is averaged over about this time. KCL's average, in the rows, uses half of it. */
 const averageMs = 30_000;
 /** A swap needs this much time without any change. So there is at most one per minute. */
-const calmMs = 60_000;
+const stableMs = 60_000;
 /** Enough time for several swaps. */
-const restAfterMs = 5 * calmMs;
+const steadyAfterMs = 5 * stableMs;
 /**
  * Workers notice the end of `calmMs` at different moments, and the first one starts the swap. By
  * then, the others must already remember the owners before the swap.
  */
-const settledMs = calmMs / 2;
+const settledMs = stableMs / 2;
 /** A swapped lease isn't swapped again for this long, so that a changing load causes few moves. */
-const restMs = 600_000;
+const cooldownMs = 600_000;
 
 type WatchedFleet = {
   /** Leases that can be read now. */
@@ -27,13 +27,17 @@ type WatchedFleet = {
   readonly replicas: number;
 };
 
-type Watched = { readonly owner: string | null; readonly kbps: number; readonly restedMs: number };
+type Watched = {
+  readonly owner: string | null;
+  readonly kbps: number;
+  readonly cooldownUntilMs: number;
+};
 
 export class LoadWatch {
   #leases: ReadonlyMap<string, Watched> = new Map();
   /** The replicas, workers and leases, to notice a change. */
   #fleet = '';
-  #calmSinceMs = 0;
+  #stableSinceMs = 0;
   #seenMs = 0;
   /** The owners before the swap in progress. */
   #settled: ReadonlyMap<string, string | null> | null = null;
@@ -45,12 +49,12 @@ export class LoadWatch {
       this.#leases.get(lease.leaseKey)?.owner !== currentOwner(lease);
     const isOther = fleet !== this.#fleet;
     const moving = new Set(leases.filter(isMoving));
-    const isSettled = nowMs - this.#calmSinceMs >= settledMs;
+    const isSettled = nowMs - this.#stableSinceMs >= settledMs;
     if (isOther || isSettled) this.#settled = null;
     if (!isOther && isSettled && moving.size > 0) {
       this.#settled = new Map([...this.#leases].map(([key, { owner }]) => [key, owner]));
     }
-    if (isOther || moving.size > 0) this.#calmSinceMs = nowMs;
+    if (isOther || moving.size > 0) this.#stableSinceMs = nowMs;
     const weight = 1 - Math.exp(-(nowMs - this.#seenMs) / averageMs);
     this.#leases = new Map(
       leases.map((lease) => {
@@ -58,28 +62,28 @@ export class LoadWatch {
         const seenKBps = lease.throughputKBps ?? 0;
         const kbps = known === undefined ? seenKBps : known.kbps + weight * (seenKBps - known.kbps);
         const isSwapped = this.#settled !== null && moving.has(lease);
-        const restedMs = isSwapped ? nowMs + restMs : (known?.restedMs ?? nowMs);
-        return [lease.leaseKey, { owner: currentOwner(lease), kbps, restedMs }];
+        const cooldownUntilMs = isSwapped ? nowMs + cooldownMs : (known?.cooldownUntilMs ?? nowMs);
+        return [lease.leaseKey, { owner: currentOwner(lease), kbps, cooldownUntilMs }];
       }),
     );
     this.#fleet = fleet;
     this.#seenMs = nowMs;
   }
 
-  isCalm(nowMs: number): boolean {
-    return nowMs - this.#calmSinceMs >= calmMs;
+  isStable(nowMs: number): boolean {
+    return nowMs - this.#stableSinceMs >= stableMs;
   }
 
   /** All possible swaps are done, so no worker waits for a quick reaction from the others. */
-  isAtRest(nowMs: number): boolean {
-    return nowMs - this.#calmSinceMs >= restAfterMs;
+  isSteady(nowMs: number): boolean {
+    return nowMs - this.#stableSinceMs >= steadyAfterMs;
   }
 
-  getLoad(leaseKey: string): Pick<LeaseView, 'isRested' | 'settledOwner' | 'throughputKBps'> {
+  getLoad(leaseKey: string): Pick<LeaseView, 'isSwappable' | 'settledOwner' | 'throughputKBps'> {
     const watched = this.#leases.get(leaseKey);
     return {
       throughputKBps: watched?.kbps ?? null,
-      isRested: watched !== undefined && watched.restedMs <= this.#seenMs,
+      isSwappable: watched !== undefined && watched.cooldownUntilMs <= this.#seenMs,
       settledOwner: this.#settled?.get(leaseKey) ?? null,
     };
   }

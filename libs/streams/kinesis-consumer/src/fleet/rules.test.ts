@@ -48,7 +48,7 @@ describe('a view of the fleet', () => {
   ])('expects renewals of a lease with the checkpoint %j: %s', (checkpoint, isLate) => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'lease' });
     view.sawLeases([buildLease('shardId-000000000000', { owner: 'other', checkpoint })], 0);
-    expect(view.isAnybodyLate(9_000)).toBe(isLate);
+    expect(view.isAnyWorkerLate(9_000)).toBe(isLate);
   });
 
   it('counts a worker as long dead after ten failover times, but never itself', () => {

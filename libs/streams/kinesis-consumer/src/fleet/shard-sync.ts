@@ -17,7 +17,7 @@ import type { ConsumerPorts } from '../ports/index.ts';
 import { parentsFirst } from './parents-first.ts';
 
 /** Rows written at the same time. Far below the limit of any table. */
-const writesAtOnce = 20;
+const concurrentWritesMax = 20;
 
 /**
  * If the list lacks shards that the table has, it is outdated, or there is a new stream with the
@@ -145,7 +145,7 @@ export class ShardSync {
 
   async #create(missing: readonly NewLease[]): Promise<boolean> {
     const { leases, observe } = this.#deps.ports;
-    for (const group of parentsFirst(missing, writesAtOnce)) {
+    for (const group of parentsFirst(missing, concurrentWritesMax)) {
       const outcomes = await Promise.all(
         group.map(async (lease) => {
           const outcome = await leases.insert(lease);

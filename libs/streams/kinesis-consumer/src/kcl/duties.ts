@@ -24,7 +24,7 @@ const metricsMs = 10_000;
 const lockMs = 30_000;
 
 /** From noticing a KCL worker to releasing the lock. Our workers write their metrics meanwhile. */
-const patienceMs = 5_000;
+const lockReleaseDelayMs = 5_000;
 
 type KclDutiesDeps = {
   readonly ports: Pick<ConsumerPorts, 'kcl' | 'observe' | 'time'>;
@@ -67,7 +67,7 @@ export class KclDuties {
    */
   async forget(worker: string, nowMs: number): Promise<void> {
     const { ports, presence } = this.#deps;
-    const row = presence.silentRow(worker, nowMs);
+    const row = presence.findStaleRow(worker, nowMs);
     if (row === null) return;
     const forgotten = await ports.kcl.forgetWorker(row);
     if (!forgotten.ok) this.#reportFailure('worker metrics', forgotten.error.reason);
@@ -97,7 +97,7 @@ export class KclDuties {
     else if (this.#metricsSentMs === null || nowMs - this.#metricsSentMs >= metricsMs) {
       await this.#saveMetrics(nowMs);
     }
-    if (nowMs - this.#liveSinceMs >= patienceMs) await this.#release();
+    if (nowMs - this.#liveSinceMs >= lockReleaseDelayMs) await this.#release();
   }
 
   async #saveMetrics(nowMs: number): Promise<void> {

@@ -32,7 +32,7 @@ const firstRenewalAfter = 2;
 const movesMin = 2;
 
 /** In failover times. Our workers leave free leases to KCL's leader for this long. */
-const leaderPatience = 2;
+const leaderGracePeriod = 2;
 
 export const noKclRows: KclRows = { workers: [], lock: null, assigns: false, hasHistory: false };
 
@@ -56,7 +56,7 @@ export class KclPresence {
   readonly #counters = new Map<string, Counted>();
   readonly #moves = new Map<string, { readonly count: number; readonly lastMs: number }>();
   /** When each worker last wrote anything. */
-  readonly #signs = new Map<string, number>();
+  readonly #lastWrites = new Map<string, number>();
   /** When each worker last renewed a lease. */
   readonly #renewals = new Map<string, number>();
   #rows = noKclRows;
@@ -108,14 +108,15 @@ export class KclPresence {
   }
 
   /** No lease has changed for the failover time. Metrics don't count: they can be 30 s old. */
-  #isSilent(worker: string, nowMs: number): boolean {
+  #hasStoppedRenewing(worker: string, nowMs: number): boolean {
     const renewedMs = this.#renewals.get(worker);
     return renewedMs === undefined || nowMs - renewedMs >= this.#failoverMs;
   }
 
   /** The metrics of a KCL worker that is silent while other KCL workers are alive. */
-  silentRow(worker: string, nowMs: number): KclWorkerRow | null {
-    if (!this.isLive || this.#isOurs(worker) || !this.#isSilent(worker, nowMs)) return null;
+  findStaleRow(worker: string, nowMs: number): KclWorkerRow | null {
+    if (!this.isLive || this.#isOurs(worker) || !this.#hasStoppedRenewing(worker, nowMs))
+      return null;
     return this.#rows.workers.find((row) => row.workerId === worker) ?? null;
   }
 
@@ -130,7 +131,7 @@ export class KclPresence {
 
   /** The worker isn't one of ours, and hasn't written anything for so long that it must be dead. */
   #isDead(worker: string, nowMs: number): boolean {
-    const seenMs = this.#signs.get(worker) ?? this.#firstMs;
+    const seenMs = this.#lastWrites.get(worker) ?? this.#firstMs;
     return !this.#isFirst && !this.#isOurs(worker) && nowMs - seenMs >= deadMs;
   }
 
@@ -147,15 +148,15 @@ export class KclPresence {
    * renewing its leases: KCL relies on metrics, which show a dead worker as alive for a minute, and
    * assigns leases of one dead worker to another. This was measured to take 52 s, and 176 s if the
    * dead worker was the leader.
-   * @param stillMs how long the lease has been unchanged
+   * @param unchangedMs how long the lease has been unchanged
    */
-  isLeftToUs(lease: Lease, stillMs: number, nowMs: number): boolean {
+  mayTake(lease: Lease, unchangedMs: number, nowMs: number): boolean {
     if (this.#awaitsFirstRenewal(lease, nowMs)) return false;
     if (!this.isLed) return true;
     const owner = currentOwner(lease);
-    if (owner !== null && this.#isSilent(owner, nowMs)) return true;
+    if (owner !== null && this.#hasStoppedRenewing(owner, nowMs)) return true;
     const freeAfterMs = owner === null ? 0 : this.#failoverMs;
-    return stillMs >= freeAfterMs + leaderPatience * this.#failoverMs;
+    return unchangedMs >= freeAfterMs + leaderGracePeriod * this.#failoverMs;
   }
 
   /** KCL has just given it to this owner, so an unchanged counter doesn't mean anything yet. */
@@ -174,10 +175,10 @@ export class KclPresence {
     for (const [worker, untilMs] of this.#liveUntil) {
       if (untilMs <= nowMs) this.#liveUntil.delete(worker);
     }
-    for (const [worker, signMs] of this.#signs) {
-      const isOld = nowMs - signMs >= Math.max(deadMs, this.#failoverMs);
+    for (const [worker, writtenMs] of this.#lastWrites) {
+      const isOld = nowMs - writtenMs >= Math.max(deadMs, this.#failoverMs);
       if (!isOld) continue;
-      this.#signs.delete(worker);
+      this.#lastWrites.delete(worker);
       this.#renewals.delete(worker);
     }
     // Remove our workers while they are known. After they stop, they would look like KCL's.
@@ -210,8 +211,8 @@ export class KclPresence {
       this.#versions.set(key, version);
       // In the first scan, a row may belong to a worker that died long ago.
       if (known === version || this.#isFirst) continue;
-      this.#signs.set(worker, nowMs);
-      this.#lives(worker, nowMs + rowsMs);
+      this.#lastWrites.set(worker, nowMs);
+      this.#markLive(worker, nowMs + rowsMs);
     }
     for (const key of this.#versions.keys()) if (!present.has(key)) this.#versions.delete(key);
   }
@@ -234,18 +235,18 @@ export class KclPresence {
     for (const key of this.#counters.keys()) if (!present.has(key)) this.#counters.delete(key);
     const lastsMs = leasesAfter * this.#failoverMs;
     for (const owner of moved) {
-      this.#signs.set(owner, nowMs);
+      this.#lastWrites.set(owner, nowMs);
       this.#renewals.set(owner, nowMs);
       const count = (this.#moves.get(owner)?.count ?? 0) + 1;
       this.#moves.set(owner, { count, lastMs: nowMs });
-      if (count >= movesMin) this.#lives(owner, nowMs + lastsMs);
+      if (count >= movesMin) this.#markLive(owner, nowMs + lastsMs);
     }
     for (const [owner, { lastMs }] of this.#moves) {
       if (nowMs - lastMs >= lastsMs) this.#moves.delete(owner);
     }
   }
 
-  #lives(worker: string, untilMs: number): void {
+  #markLive(worker: string, untilMs: number): void {
     this.#liveUntil.set(worker, Math.max(untilMs, this.#liveUntil.get(worker) ?? 0));
   }
 }

@@ -7,7 +7,7 @@ import type {
   Lease,
   NewLease,
   ShardEndPlan,
-  ShardNews,
+  ShardStats,
   WorkerMetrics,
   WorkerStatus,
 } from '@windlass/stream-model';
@@ -42,14 +42,14 @@ export type LeaseTable = {
   /** Creates the lease. Conflict if the row already exists. */
   readonly insert: (lease: NewLease) => Promise<LeaseWrite>;
   /** Adds 1 to the counter. Refused while a handover is requested. */
-  readonly renew: (lease: Lease, news: ShardNews) => Promise<LeaseWrite>;
+  readonly renew: (lease: Lease, stats: ShardStats) => Promise<LeaseWrite>;
   /** The same while a handover is requested: the old owner keeps the lease until it has drained. */
   readonly renewDuringHandover: (lease: Lease) => Promise<LeaseWrite>;
   /** Also renews the lease: counter + 1. */
   readonly checkpoint: (
     lease: Lease,
     checkpoint: Checkpoint,
-    news: ShardNews,
+    stats: ShardStats,
   ) => Promise<LeaseWrite>;
   /** Takes an unowned or expired lease. Owner and counter must be as observed. */
   readonly take: (lease: Lease, worker: string) => Promise<LeaseWrite>;

@@ -13,7 +13,7 @@ const recordOverheadBytes = 400;
  */
 const holdMsMax = { stalled: 1_000, moving: 10_000 };
 
-export function weigh({ data }: { readonly data: Uint8Array }): number {
+export function estimateBytes({ data }: { readonly data: Uint8Array }): number {
   return data.length + recordOverheadBytes;
 }
 

@@ -64,8 +64,8 @@ function logModel() {
     last: () => {
       const sequenceNumber = stored.at(-1);
       if (sequenceNumber === undefined) return Promise.resolve(null);
-      const place = { sequenceNumber, subSequenceNumber: 0 };
-      return Promise.resolve({ sequence: stored.length, place });
+      const position = { sequenceNumber, subSequenceNumber: 0 };
+      return Promise.resolve({ sequence: stored.length, place: position });
     },
   };
   return { answers: results, late, log, stored };

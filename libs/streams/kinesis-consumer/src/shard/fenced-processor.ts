@@ -71,8 +71,8 @@ export function fencedProcessor(
 
   /** Skips stored records. A late batch of a former owner may contain more than these records. */
   function notStored(records: readonly ConsumedRecord[]): readonly ConsumedRecord[] {
-    const place = newest?.place ?? null;
-    return place === null ? records : records.filter((record) => isAfter(record, place));
+    const position = newest?.place ?? null;
+    return position === null ? records : records.filter((record) => isAfter(record, position));
   }
 
   async function process(records: readonly ConsumedRecord[], context: ShardContext): Promise<void> {
@@ -88,8 +88,8 @@ export function fencedProcessor(
       );
       if (outcome.kind === 'stored') {
         const { sequenceNumber, subSequenceNumber } = required(rest.at(-1), 'a batch has records');
-        const place = { sequenceNumber, subSequenceNumber };
-        newest = { sequence: outcome.lastSequence, place };
+        const position = { sequenceNumber, subSequenceNumber };
+        newest = { sequence: outcome.lastSequence, place: position };
         return;
       }
       if (outcome.kind === 'failed') throw outcome.error;

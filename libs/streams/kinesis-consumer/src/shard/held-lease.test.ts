@@ -5,7 +5,7 @@ import type { LeaseTable } from '../ports/index.ts';
 import { Link } from '../testing/link.ts';
 import { TablesModel } from '../testing/tables.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
-import { HeldLease, nothingNew } from './held-lease.ts';
+import { HeldLease, noStats } from './held-lease.ts';
 
 const key = 'shardId-000000000000';
 const at = (number: number) => ({ sequenceNumber: String(number), subSequenceNumber: 0 });
@@ -14,7 +14,7 @@ describe('a held lease', () => {
   it('is not written after SHARD_END, even if other writes are waiting', async () => {
     const { held, passed, row } = await holding();
     const finished = held.finish({ childShardIds: [], leases: [] });
-    const late = held.checkpoint(at(7), nothingNew);
+    const late = held.checkpoint(at(7), noStats);
     expect(await passed(finished)).toBe('written');
     expect(await passed(late)).toBe('lost');
     expect(row().checkpoint).toEqual(shardEnd);
@@ -23,7 +23,7 @@ describe('a held lease', () => {
   it('is given to the owner that a leader has chosen, without useless writes', async () => {
     const { held, passed, row, tables } = await holding();
     tables.leases.set(key, { ...row(), owner: 'leader-s-choice', checkpointOwner: 'me' });
-    expect(await passed(held.renew(nothingNew))).toBe('handover');
+    expect(await passed(held.renew(noStats))).toBe('handover');
     expect(await passed(held.giveTo('mine', at(7)))).toBe('handover');
     expect(await passed(held.completeHandover(at(7)))).toBe('written');
     expect(row()).toMatchObject({ owner: 'leader-s-choice', checkpoint: at(7) });
@@ -39,7 +39,7 @@ describe('a held lease', () => {
         return Promise.resolve({ kind: 'conflict', current, mayHaveHappened: true });
       },
     }));
-    expect(await passed(held.renew(nothingNew))).toBe('handover');
+    expect(await passed(held.renew(noStats))).toBe('handover');
     expect(held.signal.aborted).toBe(false);
   });
 
@@ -53,7 +53,7 @@ describe('a held lease', () => {
   it('continues after a write without an answer', async () => {
     const { held, link, passed, row, time } = await holding();
     link.trouble.silenceRatio = 1;
-    const written = held.checkpoint(at(7), nothingNew);
+    const written = held.checkpoint(at(7), noStats);
     await time.pass(100);
     link.heal();
     expect(await passed(written)).toBe('written');
@@ -63,7 +63,7 @@ describe('a held lease', () => {
   it('is lost if the counter is one ahead because of another write', async () => {
     const { held, link, passed, row, tables, time } = await holding();
     link.trouble.isCut = true;
-    const written = held.checkpoint(at(7), nothingNew);
+    const written = held.checkpoint(at(7), noStats);
     await time.pass(100);
     // Another process with this name has taken the lease and made more progress.
     tables.leases.set(key, { ...row(), counter: row().counter + 1, checkpoint: at(9) });
@@ -75,7 +75,7 @@ describe('a held lease', () => {
   it('is lost if others had it during a pause, even if they gave it back', async () => {
     const { held, link, passed, process, row, tables, time } = await holding();
     link.trouble.isCut = true;
-    const written = held.checkpoint(at(7), nothingNew);
+    const written = held.checkpoint(at(7), noStats);
     await time.pass(1_400);
     tables.leases.set(key, { ...row(), counter: row().counter + 1, checkpoint: at(7) });
     // The answer to the second attempt is in flight when the pause starts.

@@ -14,7 +14,7 @@ import {
   isShardEnd,
   type Lease,
   type ShardEndPlan,
-  type ShardNews,
+  type ShardStats,
   shardEnd,
 } from '@windlass/stream-model';
 import type { LeaseTable, LeaseWrite, Time } from '../ports/index.ts';
@@ -56,7 +56,7 @@ const plainWrite = {
   isLast: false,
 } as const;
 
-export const nothingNew: ShardNews = { throughputKBps: null, readUntil: null };
+export const noStats: ShardStats = { throughputKBps: null, readUntil: null };
 
 export class HeldLease {
   readonly leaseKey: string;
@@ -115,20 +115,20 @@ export class HeldLease {
     this.#lost.abort();
   }
 
-  renew(news: ShardNews): Promise<HeldWrite> {
+  renew(stats: ShardStats): Promise<HeldWrite> {
     const { table } = this.#deps;
     return this.#write({
       ...plainWrite,
       attempt: (row) =>
-        row.checkpointOwner === null ? table.renew(row, news) : table.renewDuringHandover(row),
+        row.checkpointOwner === null ? table.renew(row, stats) : table.renewDuringHandover(row),
     });
   }
 
-  checkpoint(checkpoint: Checkpoint, news: ShardNews): Promise<HeldWrite> {
+  checkpoint(checkpoint: Checkpoint, stats: ShardStats): Promise<HeldWrite> {
     const { table } = this.#deps;
     return this.#write({
       ...plainWrite,
-      attempt: (row) => table.checkpoint(row, checkpoint, news),
+      attempt: (row) => table.checkpoint(row, checkpoint, stats),
       checkpoint,
     });
   }
@@ -150,7 +150,7 @@ export class HeldLease {
   /** The same if a leader has already written the next owner to the row. */
   async completeHandover(checkpoint: Checkpoint): Promise<HeldWrite> {
     const { table, worker } = this.#deps;
-    const saved = await this.checkpoint(checkpoint, nothingNew);
+    const saved = await this.checkpoint(checkpoint, noStats);
     if (saved === 'lost') return 'lost';
     return this.#write({
       ...plainWrite,

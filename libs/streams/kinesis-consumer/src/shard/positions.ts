@@ -15,10 +15,10 @@ import type { ConsumedRecord } from '../ports/index.ts';
  * Tolerance for timestamps. Records appear and get their timestamps within about a second, but the
  * clocks of the Kinesis servers may differ.
  */
-const stampsMsMax = 60_000;
+const timestampToleranceMs = 60_000;
 
 /** All in milliseconds since 1970. */
-type Beginnings = {
+type StartContext = {
   /** Has the time for AT_TIMESTAMP. */
   readonly initial: InitialPosition;
   /** When the application first started. null if unknown. */
@@ -42,13 +42,17 @@ type Beginnings = {
  */
 export function computeStartPosition(
   { checkpoint, readUntil }: Pick<Lease, 'checkpoint' | 'readUntil'>,
-  { beganMs, initial, serviceMs }: Beginnings,
+  { beganMs, initial, serviceMs }: StartContext,
 ): Position {
   const { sequenceNumber } = checkpoint;
-  const isOfIt = readUntil !== null && compareCheckpoints(readUntil.checkpoint, checkpoint) === 0;
-  if (isOfIt && readUntil.ms <= (serviceMs ?? 0)) {
+  const isForCheckpoint =
+    readUntil !== null && compareCheckpoints(readUntil.checkpoint, checkpoint) === 0;
+  if (isForCheckpoint && readUntil.ms <= (serviceMs ?? 0)) {
     const sinceMs = sequenceNumber === Sentinel.Latest ? (beganMs ?? 0) : 0;
-    return { kind: 'at-timestamp', timestampMs: Math.max(sinceMs, readUntil.ms - stampsMsMax) };
+    return {
+      kind: 'at-timestamp',
+      timestampMs: Math.max(sinceMs, readUntil.ms - timestampToleranceMs),
+    };
   }
   if (!isSentinel(sequenceNumber)) return { kind: 'at-sequence', sequenceNumber };
   switch (sequenceNumber) {
@@ -78,7 +82,7 @@ export function computeReadUntil(
 ): ReadUntil | null {
   // AT_TIMESTAMP refers to a time in the settings, which can change.
   const isSetting = checkpoint.sequenceNumber === Sentinel.AtTimestamp;
-  if (ms === null || isSetting || ms - stampsMsMax <= lastArrivalMs) return null;
+  if (ms === null || isSetting || ms - timestampToleranceMs <= lastArrivalMs) return null;
   return { checkpoint, ms };
 }
 

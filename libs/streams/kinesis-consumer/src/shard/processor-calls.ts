@@ -44,7 +44,7 @@ export class ProcessorCalls {
     this.#handed = from;
     this.#accepted = from;
     this.#processed = from;
-    this.#context = { ...deps.context, checkpoint: (place) => this.#checkpoint(place) };
+    this.#context = { ...deps.context, checkpoint: (position) => this.#checkpoint(position) };
   }
 
   get handed(): Checkpoint {
@@ -60,9 +60,9 @@ export class ProcessorCalls {
   start(): Promise<boolean> {
     return this.#retry('start', async () => {
       this.#processor ??= this.#deps.processorOf(this.#context.shardId);
-      const stored = await this.#processor.start?.(this.#context, toPlace(this.#processed));
+      const stored = await this.#processor.start?.(this.#context, toCheckpoint(this.#processed));
       if (!stored || !isAfter(stored, this.#processed)) return;
-      this.#handed = toPlace(stored);
+      this.#handed = toCheckpoint(stored);
       this.#accepted = this.#handed;
       this.#processed = this.#handed;
     });
@@ -82,14 +82,14 @@ export class ProcessorCalls {
       if (ending.aborted) return false;
       const batch = rest.slice(0, size);
       const last = required(batch.at(-1), 'a batch has records');
-      if (isAfter(last, this.#handed)) this.#handed = toPlace(last);
+      if (isAfter(last, this.#handed)) this.#handed = toCheckpoint(last);
       const called = await this.#call('process', () =>
         processor.process(batch.map(copyRecord), this.#context),
       );
       // The processor may have returned early because of the signal.
       if (this.#context.signal.aborted) return false;
       if (called.ok) {
-        this.#accepted = toPlace(last);
+        this.#accepted = toCheckpoint(last);
         if (processor.flush === undefined) this.#checkpoint(last);
         rest = rest.slice(batch.length);
         size = 2 * batch.length;
@@ -139,10 +139,10 @@ export class ProcessorCalls {
     this.#report(new Error(`${running.name} has made no progress for ${stalledMs / 1_000} s`));
   }
 
-  #checkpoint(place: Checkpoint): void {
-    assert(compareCheckpoints(place, this.#handed) <= 0, 'only what was handed out is stored');
-    if (compareCheckpoints(place, this.#processed) > 0) {
-      this.#processed = toPlace(place);
+  #checkpoint(position: Checkpoint): void {
+    assert(compareCheckpoints(position, this.#handed) <= 0, 'only what was handed out is stored');
+    if (compareCheckpoints(position, this.#processed) > 0) {
+      this.#processed = toCheckpoint(position);
       if (this.#running !== null) this.#running.progressMs = this.#deps.time.monotonicMs();
     }
     const parked = this.#parked;
@@ -160,7 +160,7 @@ export class ProcessorCalls {
       return !this.#context.signal.aborted;
     });
     if (!parked.ok || !parked.value) return false;
-    this.#parked = { after: this.#accepted, until: toPlace(record) };
+    this.#parked = { after: this.#accepted, until: toCheckpoint(record) };
     this.#checkpoint(this.#processed);
     return true;
   }
@@ -199,7 +199,7 @@ export class ProcessorCalls {
   }
 }
 
-function toPlace({ sequenceNumber, subSequenceNumber }: Checkpoint): Checkpoint {
+function toCheckpoint({ sequenceNumber, subSequenceNumber }: Checkpoint): Checkpoint {
   return { sequenceNumber, subSequenceNumber };
 }
 

@@ -8,7 +8,7 @@
 import { type BackoffPolicy, backoffDelayMs, required } from '@windlass/base';
 import type { Position, ShardRead, ShardReader, ShardRecord } from '@windlass/kinesis';
 import type { ConsumerPorts } from '../ports/index.ts';
-import { type BytesBudget, weigh } from './bytes-budget.ts';
+import { type BytesBudget, estimateBytes } from './bytes-budget.ts';
 
 /** If the processor fails or the stream is unavailable, retry soon, but not too often. */
 export const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
@@ -117,9 +117,10 @@ export class ShardBuffer {
     let count = 0;
     let bytes = 0;
     for (const record of this.#records) {
-      if (count >= Math.max(1, this.#returned) && bytes + weigh(record) > budget.shareBytes) break;
+      if (count >= Math.max(1, this.#returned) && bytes + estimateBytes(record) > budget.shareBytes)
+        break;
       count += 1;
-      bytes += weigh(record);
+      bytes += estimateBytes(record);
     }
     if (this.#records.splice(count).length > 0 || this.#ahead !== null) {
       this.#stopReading();
@@ -179,7 +180,7 @@ export class ShardBuffer {
     const result = await this.#reader.next(signal, isProbe ? 1 : this.#recordsMax);
     if (signal.aborted) return { result: { kind: 'aborted' }, taken };
     if (result.kind === 'records') {
-      const bytes = result.records.reduce((sum, record) => sum + weigh(record), 0);
+      const bytes = result.records.reduce((sum, record) => sum + estimateBytes(record), 0);
       const bytesMin = result.millisBehindLatest > 0 ? backlogBytesMin : fetchBytesMin;
       if (!isProbe) this.#expectedBytes = Math.max(bytesMin, Math.min(fetchBytesMax, 2 * bytes));
       this.#failures = 0;

@@ -182,8 +182,8 @@ function createReader(given: readonly ShardRecord[]) {
     next: (signal: AbortSignal) => {
       if (records.length === 0) return untilAborted(signal);
       const end = { isEnd: false, childShards: [], isExpired: false };
-      const place = { millisBehindLatest: 0, readUntilMs: null };
-      const result = { kind: 'records', records, ...place, ...end } as const;
+      const position = { millisBehindLatest: 0, readUntilMs: null };
+      const result = { kind: 'records', records, ...position, ...end } as const;
       records = [];
       return Promise.resolve(result);
     },

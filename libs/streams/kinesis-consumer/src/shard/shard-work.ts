@@ -8,7 +8,7 @@ import { type Checkpoint, compareCheckpoints, type ReadUntil } from '@windlass/s
 import { within } from '../concurrency.ts';
 import type { ConsumedRecord, ConsumerPorts } from '../ports/index.ts';
 import type { ConsumerSettings } from '../settings.ts';
-import { type BytesBudget, weigh } from './bytes-budget.ts';
+import { type BytesBudget, estimateBytes } from './bytes-budget.ts';
 import type { HeldLease } from './held-lease.ts';
 import { computeReadUntil, computeStartPosition } from './positions.ts';
 import { ProcessorCalls, type ProcessorCallsDeps } from './processor-calls.ts';
@@ -218,7 +218,7 @@ function* toChunks(
     const isFull =
       chunk.length >= batchRecordsMax ||
       bytes + record.data.length > chunkBytesMax ||
-      weight + weigh(record) > budget.shareBytes;
+      weight + estimateBytes(record) > budget.shareBytes;
     if (isFull && chunk.length > 0) {
       yield { records: chunk, bytes };
       chunk = [];
@@ -227,7 +227,7 @@ function* toChunks(
     }
     chunk.push(record);
     bytes += record.data.length;
-    weight += weigh(record);
+    weight += estimateBytes(record);
   }
   if (chunk.length > 0) yield { records: chunk, bytes };
 }

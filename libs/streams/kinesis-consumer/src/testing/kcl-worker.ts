@@ -60,7 +60,11 @@ const firstRenewal = { min: 0.75, max: 1.2 };
 /** Delay between reading the rows and writing what follows from them. */
 const decisionMsMax = 300;
 
-type Sight = { readonly counter: number; readonly owner: string | null; readonly sinceMs: number };
+type Observation = {
+  readonly counter: number;
+  readonly owner: string | null;
+  readonly sinceMs: number;
+};
 
 export class KclWorkerModel {
   readonly name: string;
@@ -69,7 +73,7 @@ export class KclWorkerModel {
   readonly #held = new Map<string, Lease>();
   /** When each lease is renewed for the first time. */
   readonly #renewsFrom = new Map<string, number>();
-  readonly #sights = new Map<string, Sight>();
+  readonly #observations = new Map<string, Observation>();
   /** Handovers as seen by the leader, by lease key, with the time when each is forced. */
   readonly #forceAt = new Map<string, { readonly next: string | null; readonly atMs: number }>();
   #isOver = false;
@@ -218,9 +222,9 @@ export class KclWorkerModel {
     return leases.filter((lease) => {
       const { counter, leaseKey } = lease;
       const owner = currentOwner(lease);
-      const known = this.#sights.get(leaseKey);
+      const known = this.#observations.get(leaseKey);
       if (known?.counter !== counter || known.owner !== owner) {
-        this.#sights.set(leaseKey, { counter, owner, sinceMs: time.nowMs });
+        this.#observations.set(leaseKey, { counter, owner, sinceMs: time.nowMs });
         return owner === null;
       }
       return owner === null || time.nowMs - known.sinceMs >= failoverMs;
@@ -270,7 +274,7 @@ export class KclWorkerModel {
   /** Like the leader of 3.x. */
   #assign(): void {
     if (!this.leads || this.#isIdle) {
-      this.#sights.clear();
+      this.#observations.clear();
       this.#forceAt.clear();
       return;
     }

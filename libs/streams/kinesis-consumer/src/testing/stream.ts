@@ -11,7 +11,7 @@ const recordsPerCall = 500;
 /** As in the polling reader. */
 const readTimeoutMs = 15_000;
 
-type Kept = {
+type StoredShard = {
   shard: Shard;
   /** null: the shard is open. */
   closedMs: number | null;
@@ -42,7 +42,7 @@ export class StreamModel {
   /** Reads of these shards time out. */
   readonly unreadable = new Set<string>();
   readonly #time: VirtualTime;
-  readonly #shards = new Map<string, Kept>();
+  readonly #shards = new Map<string, StoredShard>();
   #lists: { readonly sinceMs: number; readonly shards: readonly Shard[] }[] = [];
   #sequence = 1_000n;
   #shardNumber = 0;
@@ -95,11 +95,11 @@ export class StreamModel {
 
   /** @param lateMs how long after its timestamp the record appears */
   put(hashKey: bigint, content: string | Uint8Array, lateMs = 0): void {
-    const kept = [...this.#shards.values()].find(
+    const stored = [...this.#shards.values()].find(
       ({ end, shard, start }) =>
         shard.endingSequenceNumber === null && start <= hashKey && hashKey <= end,
     );
-    required(kept, 'some open shard takes every key').records.push({
+    required(stored, 'some open shard takes every key').records.push({
       sequenceNumber: this.#next(),
       approximateArrivalMs: beginningMs + this.#time.nowMs - lateMs,
       partitionKey: String(hashKey),
@@ -129,7 +129,7 @@ export class StreamModel {
       ({ closedMs, isGone }) =>
         !isGone && closedMs !== null && this.#time.nowMs - closedMs >= retentionMs,
     );
-    for (const kept of old) kept.isGone = true;
+    for (const stored of old) stored.isGone = true;
     if (old.length > 0) this.#note();
     return old.map(({ shard }) => shard.shardId);
   }
@@ -150,7 +150,7 @@ export class StreamModel {
       serviceMs: () => beginningMs + this.#time.nowMs,
       firstReadBytes: this.firstReadBytes,
       open: ({ from, shardId }) => {
-        let place: Place | null = null;
+        let cursor: Cursor | null = null;
         return {
           next: async (signal, recordsMax = recordsPerCall) => {
             if (this.unreadable.has(shardId)) {
@@ -158,12 +158,12 @@ export class StreamModel {
               return failedRead('timed out');
             }
             const called = await link.call(() =>
-              this.#shards.has(shardId) ? this.#read(shardId, from, place, recordsMax) : null,
+              this.#shards.has(shardId) ? this.#read(shardId, from, cursor, recordsMax) : null,
             );
             if (!called.ok) return failedRead(called.error);
             if (called.value === null) return failedRead('the shard is of a deleted stream');
             const { next, result } = called.value;
-            place = next;
+            cursor = next;
             if (result.records.length === 0 && !result.isEnd) {
               await link.process.time.sleep(this.idleMs, signal);
             }
@@ -177,12 +177,12 @@ export class StreamModel {
   #read(
     shardId: string,
     from: Position,
-    place: Place | null,
+    cursor: Cursor | null,
     recordsMax: number,
-  ): { readonly result: Records; readonly next: Place } {
+  ): { readonly result: Records; readonly next: Cursor } {
     const { isGone, records, shard } = required(this.#shards.get(shardId), shardId);
     const all = isGone ? [] : records;
-    const { at, ms } = place ?? toCursor(all, from);
+    const { at, ms } = cursor ?? toCursor(all, from);
     const nowMs = beginningMs + this.#time.nowMs;
     const untilMs = Math.min(nowMs, ms + this.stretchMs);
     if (untilMs < nowMs && (all[at]?.approximateArrivalMs ?? nowMs) > untilMs) {
@@ -210,11 +210,11 @@ export class StreamModel {
   }
 
   #close(shardId: string): { readonly start: bigint; readonly end: bigint } {
-    const kept = this.#shards.get(shardId);
-    assert(kept !== undefined && kept.shard.endingSequenceNumber === null, 'the shard is open');
-    kept.shard = { ...kept.shard, endingSequenceNumber: this.#next() };
-    kept.closedMs = this.#time.nowMs;
-    return kept;
+    const stored = this.#shards.get(shardId);
+    assert(stored !== undefined && stored.shard.endingSequenceNumber === null, 'the shard is open');
+    stored.shard = { ...stored.shard, endingSequenceNumber: this.#next() };
+    stored.closedMs = this.#time.nowMs;
+    return stored;
   }
 
   #add(start: bigint, end: bigint, parent: string | null, adjacent: string | null): void {
@@ -263,9 +263,9 @@ function failedRead(message: string): ShardRead {
 }
 
 /** The next record, and until when there was none before it. */
-type Place = { readonly at: number; readonly ms: number };
+type Cursor = { readonly at: number; readonly ms: number };
 
-function toCursor(records: readonly ShardRecord[], from: Position): Place {
+function toCursor(records: readonly ShardRecord[], from: Position): Cursor {
   const at = findStartIndex(records, from);
   const ms =
     from.kind === 'at-timestamp'
@@ -302,8 +302,8 @@ function findStartIndex(records: readonly ShardRecord[], from: Position): number
 
 function firstFrom(
   records: readonly ShardRecord[],
-  isThere: (record: ShardRecord) => boolean,
+  matches: (record: ShardRecord) => boolean,
 ): number {
-  const at = records.findIndex(isThere);
+  const at = records.findIndex(matches);
   return at === -1 ? records.length : at;
 }

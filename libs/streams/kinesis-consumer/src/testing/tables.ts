@@ -5,7 +5,7 @@ import {
   type Coordination,
   type Lease,
   type NewLease,
-  type ShardNews,
+  type ShardStats,
   shardEnd,
   unownedLease,
   type WorkerStatus,
@@ -63,12 +63,12 @@ export class TablesModel {
     const showsNoHandover = ({ checkpointOwner }: Lease) =>
       checkpointOwner === null || this.bugs.ignoreHandovers === true;
     const insert = (lease: NewLease) => call(() => this.insert(writer, lease));
-    const withStats = (now: Lease, { readUntil, throughputKBps }: ShardNews) => ({
+    const withStats = (now: Lease, { readUntil, throughputKBps }: ShardStats) => ({
       readUntil: readUntil ?? now.readUntil,
       throughputKBps: throughputKBps ?? now.throughputKBps,
     });
-    const checkpointed = (lease: Lease, checkpoint: Checkpoint, news: ShardNews) =>
-      write(lease, always, (now) => ({ checkpoint, ...withStats(now, news) }));
+    const checkpointed = (lease: Lease, checkpoint: Checkpoint, stats: ShardStats) =>
+      write(lease, always, (now) => ({ checkpoint, ...withStats(now, stats) }));
     return {
       scan: async () => {
         const byKey = (a: Lease, b: Lease) => (a.leaseKey < b.leaseKey ? -1 : 1);
@@ -80,7 +80,7 @@ export class TablesModel {
         return this.#called(link, scan);
       },
       insert,
-      renew: (lease, news) => write(lease, showsNoHandover, (now) => withStats(now, news)),
+      renew: (lease, stats) => write(lease, showsNoHandover, (now) => withStats(now, stats)),
       renewDuringHandover: (lease) => write(lease, always, () => ({})),
       checkpoint: checkpointed,
       take: (lease, owner) => {

@@ -6,4 +6,4 @@ export {
   rereadFiles,
   withFreshCredentials,
 } from './fresh-credentials.ts';
-export { needlessMiddleware } from './needless-middleware.ts';
+export { unusedMiddleware } from './needless-middleware.ts';

@@ -2,7 +2,7 @@
  * Middleware that isn't needed: X-Ray's header for Lambda, unused log lines (which copy each row of
  * a scan), and the user agent.
  */
-export const needlessMiddleware = [
+export const unusedMiddleware = [
   'recursionDetectionMiddleware',
   'loggerMiddleware',
   'getUserAgentMiddleware',

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { callRepeatedly } from './call.ts';
+import { callWithRetries } from './call.ts';
 import { systemTiming } from './timing.ts';
 
 it('names whole milliseconds, because people read this in the overview', async () => {
-  const result = await callRepeatedly(() => new Promise(() => undefined), {
+  const result = await callWithRetries(() => new Promise(() => undefined), {
     attemptTimeoutMs: 1.25,
     deadlineMs: 1.75,
     signal: new AbortController().signal,

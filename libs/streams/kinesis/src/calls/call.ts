@@ -11,7 +11,7 @@ export type Send<Output> = (options: SendOptions) => Promise<Output>;
 /** Enough for short errors, but few enough to report an outage within seconds. */
 const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
-const repeatDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
+const retryDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
 /**
  * Tries once. Returns at once when the signal aborts, even while the SDK reads the response body.
@@ -64,7 +64,7 @@ export type RetryOptions = {
  * Retries with full jitter: after throttling until the deadline, and up to five tries if Kinesis is
  * unavailable. Use it only for idempotent calls.
  */
-export async function callRepeatedly<Output>(
+export async function callWithRetries<Output>(
   send: Send<Output>,
   call: RetryOptions,
 ): Promise<Result<Output, KinesisFailure>> {
@@ -79,7 +79,7 @@ export async function callRepeatedly<Output>(
     if (kind !== 'throttled' && kind !== 'unavailable') return result;
     if (kind === 'unavailable') unavailable += 1;
     if (unavailable >= unavailableAttemptsMax) return result;
-    const pauseMs = fullJitterMs(failures, repeatDelays, timing.random);
+    const pauseMs = fullJitterMs(failures, retryDelays, timing.random);
     if (timing.clock.monotonicMs() + pauseMs >= endMs) {
       return fail({
         kind: 'deadline',

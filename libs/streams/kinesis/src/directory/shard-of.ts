@@ -3,17 +3,17 @@ import { required } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 
 /** If Kinesis leaves a field out, the stand-in may return null instead. */
-export function toShard(given: SdkShard): Shard {
+export function toShard(sdkShard: SdkShard): Shard {
   return {
-    shardId: required(given.ShardId, 'ShardId'),
-    parentShardId: given.ParentShardId ?? null,
-    adjacentParentShardId: given.AdjacentParentShardId ?? null,
-    startingHashKey: required(given.HashKeyRange?.StartingHashKey, 'StartingHashKey'),
-    endingHashKey: required(given.HashKeyRange?.EndingHashKey, 'EndingHashKey'),
+    shardId: required(sdkShard.ShardId, 'ShardId'),
+    parentShardId: sdkShard.ParentShardId ?? null,
+    adjacentParentShardId: sdkShard.AdjacentParentShardId ?? null,
+    startingHashKey: required(sdkShard.HashKeyRange?.StartingHashKey, 'StartingHashKey'),
+    endingHashKey: required(sdkShard.HashKeyRange?.EndingHashKey, 'EndingHashKey'),
     startingSequenceNumber: required(
-      given.SequenceNumberRange?.StartingSequenceNumber,
+      sdkShard.SequenceNumberRange?.StartingSequenceNumber,
       'StartingSequenceNumber',
     ),
-    endingSequenceNumber: given.SequenceNumberRange?.EndingSequenceNumber ?? null,
+    endingSequenceNumber: sdkShard.SequenceNumberRange?.EndingSequenceNumber ?? null,
   };
 }

@@ -9,7 +9,7 @@ import {
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, ok, type Result, required, unreachable } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
-import { callRepeatedly, type RetryOptions, type Send } from '../calls/call.ts';
+import { callWithRetries, type RetryOptions, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -36,7 +36,7 @@ export type StreamOptions = {
 const attemptTimeoutMs = 10_000;
 /** With 1,000 shards each, this is more than an account can have. Prevents endless paging. */
 const pagesMax = 200;
-const pageSizeByDefault = 1_000;
+const defaultPageSize = 1_000;
 /** A stream changes within seconds. DescribeStreamSummary allows 20 calls per second. */
 const activePollMs = 250;
 
@@ -51,7 +51,7 @@ export function streamDirectory(
   { client }: KinesisConnection,
   options: StreamOptions,
 ): StreamDirectory {
-  const { pageSize = pageSizeByDefault, streamName, timing = systemTiming } = options;
+  const { pageSize = defaultPageSize, streamName, timing = systemTiming } = options;
   const address = streamAddress(streamName);
   const directory: Directory = { client, address, timing, pageSize };
   return {
@@ -70,7 +70,7 @@ function callsUntil({ timing }: Directory, { deadlineMs, signal }: WaitOptions) 
   const leftMs = () => endMs - timing.clock.monotonicMs();
   const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> => {
     const repeated: RetryOptions = { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing };
-    return callRepeatedly(send, repeated);
+    return callWithRetries(send, repeated);
   };
   const late = (waitedFor: string): KinesisFailure => {
     return { kind: 'deadline', message: `${waitedFor}: timeout after ${deadlineMs} ms` };
@@ -94,7 +94,9 @@ async function listShards(
   let input = first;
   for (let pages = 1; pages <= pagesMax; pages += 1) {
     if (leftMs() <= 0) return fail(late('ListShards'));
-    const page = await call((how) => client.send(new ListShardsCommand(input), how));
+    const page = await call((sendOptions) =>
+      client.send(new ListShardsCommand(input), sendOptions),
+    );
     if (!page.ok && page.error.kind === 'expired-token') {
       // The token of a page expires after 300 s. Start the list again.
       shards.clear();
@@ -102,8 +104,8 @@ async function listShards(
       continue;
     }
     if (!page.ok) return page;
-    for (const given of page.value.Shards ?? []) {
-      const shard = toShard(given);
+    for (const sdk of page.value.Shards ?? []) {
+      const shard = toShard(sdk);
       shards.set(shard.shardId, shard);
     }
     const { NextToken } = page.value;
@@ -128,7 +130,7 @@ async function ensure(
   );
   const command = new CreateStreamCommand({ ...address, ShardCount: shardCount });
   const { call } = callsUntil(directory, options);
-  const response = await call((how) => client.send(command, how));
+  const response = await call((sendOptions) => client.send(command, sendOptions));
   return response.ok || response.error.kind === 'conflict' ? ok(null) : response;
 }
 
@@ -139,7 +141,7 @@ async function describe(
   const { address, client } = directory;
   const command = new DescribeStreamSummaryCommand(address);
   const { call } = callsUntil(directory, options);
-  const response = await call((how) => client.send(command, how));
+  const response = await call((sendOptions) => client.send(command, sendOptions));
   if (!response.ok) return response;
   return ok(
     toStreamSummary(required(response.value.StreamDescriptionSummary, 'the stream summary')),
@@ -182,14 +184,14 @@ function toShardFilter(filter: ShardListFilter): ShardFilter {
   }
 }
 
-function toStreamSummary(given: StreamDescriptionSummary): StreamSummary {
+function toStreamSummary(sdk: StreamDescriptionSummary): StreamSummary {
   return {
-    streamName: required(given.StreamName, 'StreamName'),
-    streamArn: required(given.StreamARN, 'StreamARN'),
-    status: parseStreamStatus(required(given.StreamStatus, 'StreamStatus')),
-    openShardCount: required(given.OpenShardCount, 'OpenShardCount'),
-    retentionHours: required(given.RetentionPeriodHours, 'RetentionPeriodHours'),
-    createdMs: given.StreamCreationTimestamp?.getTime() ?? 0,
+    streamName: required(sdk.StreamName, 'StreamName'),
+    streamArn: required(sdk.StreamARN, 'StreamARN'),
+    status: parseStreamStatus(required(sdk.StreamStatus, 'StreamStatus')),
+    openShardCount: required(sdk.OpenShardCount, 'OpenShardCount'),
+    retentionHours: required(sdk.RetentionPeriodHours, 'RetentionPeriodHours'),
+    createdMs: sdk.StreamCreationTimestamp?.getTime() ?? 0,
   };
 }
 

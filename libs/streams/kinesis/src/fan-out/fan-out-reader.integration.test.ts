@@ -12,8 +12,8 @@ import { eventFrame, exceptionFrame } from '../testing/event-frames.ts';
 import {
   inTurn,
   inUse,
+  longWait,
   nextEvent,
-  patience,
   quickPacing,
   readTexts,
   streamFault,
@@ -124,7 +124,7 @@ describe('reading', () => {
     await reading;
     const streams = proxy.calls.filter(({ action }) => action === 'SubscribeToShard');
     expect(streams.length).toBeGreaterThan(1);
-    await eventually(() => expect(streams.every(({ isOver }) => isOver)).toBe(true), patience);
+    await eventually(() => expect(streams.every(({ isOver }) => isOver)).toBe(true), longWait);
   });
 });
 
@@ -155,8 +155,8 @@ describe('a subscription that ends too early', () => {
         ? streamFault(1, then)
         : null,
     );
-    const silence = then === 'silence' ? { silenceMs: 2_500 } : {};
-    const reader = openReader(directory, shardId, silence);
+    const timeout = then === 'silence' ? { eventTimeoutMs: 2_500 } : {};
+    const reader = openReader(directory, shardId, timeout);
     expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(10));
     await put(10, 10);
     expect(await readTexts(reader, 10)).toEqual(texts(10, 10));
@@ -206,7 +206,7 @@ describe("a shard's end", () => {
     expect(await reader.next(wait.signal)).toMatchObject(ended);
     expect(await reader.next(wait.signal)).toMatchObject(ended);
     expect(subscriptions()).toHaveLength(1);
-    await eventually(() => expect(subscriptions()[0]?.isOver).toBe(true), patience);
+    await eventually(() => expect(subscriptions()[0]?.isOver).toBe(true), longWait);
   });
 
   it('is not assumed because an event has no next position', async () => {
@@ -278,7 +278,7 @@ describe('an abort', () => {
     harness().proxy.setRule(inTurn({ kind: 'hold', ms: 60_000 }));
     const inCall = new AbortController();
     const called = reader.next(inCall.signal);
-    await eventually(() => expect(subscriptions()).toHaveLength(1), patience);
+    await eventually(() => expect(subscriptions()).toHaveLength(1), longWait);
     inCall.abort();
     expect(await called).toEqual({ kind: 'aborted' });
 
@@ -289,7 +289,7 @@ describe('an abort', () => {
     expect(await waiting).toEqual({ kind: 'aborted' });
     await eventually(
       () => expect(subscriptions().every(({ isOver }) => isOver)).toBe(true),
-      patience,
+      longWait,
     );
 
     await put(3, 3);
@@ -305,7 +305,7 @@ describe('an abort', () => {
     between.abort();
     await eventually(
       () => expect(subscriptions().every(({ isOver }) => isOver)).toBe(true),
-      patience,
+      longWait,
     );
     expect(await reader.next(between.signal)).toEqual({ kind: 'aborted' });
   });
@@ -334,7 +334,7 @@ describe('a reader that is slow', () => {
     expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(1));
     const [subscription] = subscriptions();
     const sentBytes = () => subscription?.responseBytes ?? 0;
-    await eventually(() => expect(sentBytes()).toBeGreaterThan(0), patience);
+    await eventually(() => expect(sentBytes()).toBeGreaterThan(0), longWait);
     // It sends as long as the client accepts data. After a second without a byte, it has stopped.
     for (let before = -1; sentBytes() > before; ) {
       before = sentBytes();
@@ -346,7 +346,7 @@ describe('a reader that is slow', () => {
       const [text] = decodeTexts((await nextEvent(reader)).records);
       expect(text?.trimEnd()).toBe(`key/${n}`);
     }
-    await eventually(() => expect(sentBytes()).toBeGreaterThan(stoppedBytes), patience);
+    await eventually(() => expect(sentBytes()).toBeGreaterThan(stoppedBytes), longWait);
     expect(subscriptions()).toHaveLength(1);
   });
 });

@@ -24,8 +24,8 @@ import {
   toChildShards,
   toShardRecord,
 } from '../reader/answers.ts';
-import { judgeMissing } from '../reader/missing-shard.ts';
-import { OneRead } from '../reader/one-read.ts';
+import { checkMissingShard } from '../reader/missing-shard.ts';
+import { ReadGuard } from '../reader/one-read.ts';
 import { positionAfterRejection, positionAfterRequest } from '../reader/place.ts';
 import type {
   ChildShard,
@@ -50,7 +50,7 @@ export type FanOutOptions = {
   readonly signal: AbortSignal;
   readonly pacing?: Partial<SubscribePacingSettings>;
   /** A subscription counts as dead after this time without an event. Default: 35 s. */
-  readonly silenceMs?: number;
+  readonly eventTimeoutMs?: number;
   readonly timing?: Timing;
 };
 
@@ -61,7 +61,7 @@ export type FanOutOptions = {
 const firstReadBytes = 1024 * 1024;
 
 /** Events arrive every few seconds, even without records. The KCL waits for the same time. */
-const silenceMsByDefault = 35_000;
+const defaultEventTimeoutMs = 35_000;
 
 type Source = {
   readonly connection: KinesisConnection;
@@ -70,7 +70,7 @@ type Source = {
   readonly pacing: SubscribePacingSettings;
   readonly registration: ConsumerRegistration;
   readonly closedShards: ClosedShards;
-  readonly silenceMs: number;
+  readonly eventTimeoutMs: number;
 };
 
 /** The directory provides the stream's ARN, and shows whether a shard is closed or deleted. */
@@ -88,7 +88,7 @@ export function fanOutSource(
     pacing: { ...defaultSubscribePacing, ...pacing },
     registration: new ConsumerRegistration({ client, directory, consumer, timing, signal }),
     closedShards: new ClosedShards(directory, timing.clock, signal),
-    silenceMs: options.silenceMs ?? silenceMsByDefault,
+    eventTimeoutMs: options.eventTimeoutMs ?? defaultEventTimeoutMs,
   };
   return { firstReadBytes, open: (shard) => new FanOutReader(source, shard) };
 }
@@ -98,7 +98,7 @@ const registrationWaitMs = 60_000;
 /** After this many quiet events (15 s with Kinesis), the list of shards is checked. */
 const idleEventsUntilCheck = 3;
 /** A closed shard is finished after this many quiet events of a new subscription. */
-const quietEventsToEnd = 2;
+const idleEventsUntilEnd = 2;
 
 type OpenSubscription = {
   readonly stream: Subscription;
@@ -111,7 +111,7 @@ class FanOutReader implements ShardReader {
   readonly shardId: string;
   readonly #source: Source;
   readonly #pacing: SubscribePacing;
-  readonly #oneRead: OneRead;
+  readonly #guard: ReadGuard;
   #position: Position;
   #subscription: OpenSubscription | null = null;
   /** Its abort closes the subscription, even between two reads. */
@@ -120,26 +120,26 @@ class FanOutReader implements ShardReader {
   #end: ShardEnd | null = null;
   /** Set when the list shows that the shard is closed. After that, a new subscription starts. */
   #closed: { readonly childShards: readonly ChildShard[] } | null = null;
-  #quietEvents = 0;
+  #idleEvents = 0;
 
   constructor(source: Source, { from, shardId }: OpenShard) {
     const nowMs = source.timing.clock.monotonicMs();
     this.shardId = shardId;
-    this.#oneRead = new OneRead(shardId);
+    this.#guard = new ReadGuard(shardId);
     this.#source = source;
     this.#pacing = new SubscribePacing(source.pacing, source.timing.random, nowMs);
     this.#position = from;
   }
 
   next(signal: AbortSignal): Promise<ShardRead> {
-    return this.#oneRead.run(() => {
+    return this.#guard.run(() => {
       this.#watch(signal);
       return this.#read(signal);
     });
   }
 
   close(): void {
-    this.#oneRead.close();
+    this.#guard.close();
     this.#unsubscribe();
     this.#watch(null);
   }
@@ -159,7 +159,7 @@ class FanOutReader implements ShardReader {
     if (signal.aborted) return { kind: 'aborted' };
     const subscription = this.#subscription;
     if (subscription === null) return this.#subscribe(signal);
-    const read = await subscription.stream.next(this.#source.silenceMs, signal);
+    const read = await subscription.stream.next(this.#source.eventTimeoutMs, signal);
     if (read.ok && read.value.kind === 'event') {
       subscription.hasEvents = true;
       return this.#onEvent(read.value.event, subscription, signal);
@@ -189,10 +189,10 @@ class FanOutReader implements ShardReader {
       return this.#onFailure(opened.error, arn.value, signal);
     }
     this.#pacing.onSubscribed(this.#nowMs());
-    this.#quietEvents = 0;
+    this.#idleEvents = 0;
     this.#subscription = { stream: opened.value, requestedAtMs: serviceMs, hasEvents: false };
     // Aborted during the call, so close it here.
-    if (signal.aborted || this.#oneRead.isClosed) this.#unsubscribe();
+    if (signal.aborted || this.#guard.isClosed) this.#unsubscribe();
     return null;
   }
 
@@ -205,7 +205,7 @@ class FanOutReader implements ShardReader {
     const childShards = continuation === null ? this.#childrenAtEnd(event) : null;
     if (continuation === null && childShards === null) {
       this.#unsubscribe();
-      return this.#onFailure(leadsNowhere, null, signal);
+      return this.#onFailure(incompleteEvent, null, signal);
     }
     const records = (event.Records ?? []).map(toShardRecord);
     const lastSequenceNumber = records.at(-1)?.sequenceNumber ?? null;
@@ -214,7 +214,7 @@ class FanOutReader implements ShardReader {
     if (sequenceNumber !== null) this.#position = { kind: 'after-sequence', sequenceNumber };
     const millisBehindLatest = event.MillisBehindLatest ?? 0;
     this.#pacing.onEvent();
-    if (childShards === null) this.#onQuiet(records.length === 0 && millisBehindLatest === 0);
+    if (childShards === null) this.#onIdle(records.length === 0 && millisBehindLatest === 0);
     else this.#finish({ childShards, isExpired: false });
     return {
       kind: 'records',
@@ -239,14 +239,14 @@ class FanOutReader implements ShardReader {
    * list of shards is checked. Waiting events can be from before the shard was closed. So only
    * events of a later subscription count.
    */
-  #onQuiet(isQuiet: boolean): void {
-    this.#quietEvents = isQuiet ? this.#quietEvents + 1 : 0;
+  #onIdle(isIdle: boolean): void {
+    this.#idleEvents = isIdle ? this.#idleEvents + 1 : 0;
     if (this.#closed !== null) {
-      if (this.#quietEvents >= quietEventsToEnd)
+      if (this.#idleEvents >= idleEventsUntilEnd)
         this.#finish({ ...this.#closed, isExpired: false });
       return;
     }
-    if (this.#quietEvents < idleEventsUntilCheck) return;
+    if (this.#idleEvents < idleEventsUntilCheck) return;
     const childShards = this.#source.closedShards.childrenIfClosed(this.shardId);
     if (childShards === null) return;
     this.#closed = { childShards };
@@ -295,7 +295,7 @@ class FanOutReader implements ShardReader {
     signal: AbortSignal,
   ): Promise<ShardRead> {
     const { directory, registration } = this.#source;
-    const missing = await judgeMissing(directory, this.shardId, failure, signal);
+    const missing = await checkMissingShard(directory, this.shardId, failure, signal);
     if (missing.kind === 'aborted') return missing;
     if (missing.kind === 'failed') {
       if (consumerArn !== null) registration.forget(consumerArn);
@@ -338,7 +338,7 @@ const withoutEvents: KinesisFailure = {
   message: 'the subscription ended without an event',
 };
 
-const leadsNowhere: KinesisFailure = {
+const incompleteEvent: KinesisFailure = {
   kind: 'unavailable',
   message: 'an event has neither a next position nor child shards',
 };

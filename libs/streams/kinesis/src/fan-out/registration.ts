@@ -10,7 +10,7 @@ import {
   RegisterStreamConsumerCommand,
 } from '@aws-sdk/client-kinesis';
 import { fail, ok, type Result, required } from '@windlass/base';
-import { callRepeatedly, type Send } from '../calls/call.ts';
+import { callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -74,13 +74,13 @@ export class ConsumerRegistration {
     const { client, directory, signal, timing } = this.#deps;
     const leftMs = () => endMs - timing.clock.monotonicMs();
     const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> =>
-      callRepeatedly(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
+      callWithRetries(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
     const stream = await directory.describe({ deadlineMs: leftMs(), signal });
     if (!stream.ok) return stream;
     const named = { StreamARN: stream.value.streamArn, ConsumerName };
     while (leftMs() > 0 && !signal.aborted) {
-      const described = await call((how) =>
-        client.send(new DescribeStreamConsumerCommand(named), how),
+      const described = await call((sendOptions) =>
+        client.send(new DescribeStreamConsumerCommand(named), sendOptions),
       );
       if (described.ok) {
         const { ConsumerARN, ConsumerStatus } = required(
@@ -89,8 +89,8 @@ export class ConsumerRegistration {
         );
         if (ConsumerStatus === 'ACTIVE') return ok(required(ConsumerARN, 'ConsumerARN'));
       } else if (described.error.kind === 'not-found') {
-        const made = await call((how) =>
-          client.send(new RegisterStreamConsumerCommand(named), how),
+        const made = await call((sendOptions) =>
+          client.send(new RegisterStreamConsumerCommand(named), sendOptions),
         );
         // A conflict means that another worker was faster.
         if (!made.ok && made.error.kind !== 'conflict') return made;

@@ -32,15 +32,15 @@ export class Subscription {
   }
 
   /**
-   * Waits for the next event. Returns `unavailable` after `silenceMs` without one. Close the
+   * Waits for the next event. Returns `unavailable` after `eventTimeoutMs` without one. Close the
    * subscription after any result other than an event. Never rejects.
    */
   async next(
-    silenceMs: number,
+    eventTimeoutMs: number,
     signal: AbortSignal,
   ): Promise<Result<SubscriptionRead, KinesisFailure>> {
     for (;;) {
-      const pulled = await callOnce(() => this.#events.next(), silenceMs, signal);
+      const pulled = await callOnce(() => this.#events.next(), eventTimeoutMs, signal);
       if (!pulled.ok) return pulled;
       if (pulled.value.done === true) return ok({ kind: 'over' });
       const event = pulled.value.value.SubscribeToShardEvent;
@@ -79,8 +79,8 @@ export async function subscribe(
   // Needed after the call too, to close the stream.
   const controller = new AbortController();
   const opened = await callOnce(
-    (how) => {
-      how.abortSignal.addEventListener('abort', () => controller.abort(), { once: true });
+    (sendOptions) => {
+      sendOptions.abortSignal.addEventListener('abort', () => controller.abort(), { once: true });
       return client.send(command, { abortSignal: controller.signal });
     },
     openTimeoutMs,

@@ -46,7 +46,7 @@ export type PacedResponse = {
 };
 
 /** Used until the first records arrive. */
-const recordBytesAtFirst = 1_024;
+const initialRecordBytes = 1_024;
 /** Weight of the newest response in the moving average. It adapts after a few responses. */
 const newestWeight = 0.5;
 /**
@@ -66,7 +66,7 @@ export class ShardPacing {
   readonly #settings: PacingSettings;
   readonly #calls: TokenBucket;
   readonly #bytes: TokenBucket;
-  #recordBytes = recordBytesAtFirst;
+  #recordBytes = initialRecordBytes;
   #pauseMs = 0;
   #throttle = { pauseMs: 0, untilMs: 0 };
   #lastCallMs: number;

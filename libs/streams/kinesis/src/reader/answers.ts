@@ -3,17 +3,17 @@ import type { ChildShard as SdkChildShard, _Record as SdkRecord } from '@aws-sdk
 import { required } from '@windlass/base';
 import type { ChildShard, ShardRead, ShardRecord } from './types.ts';
 
-export function toShardRecord(given: SdkRecord): ShardRecord {
+export function toShardRecord(sdk: SdkRecord): ShardRecord {
   return {
-    sequenceNumber: required(given.SequenceNumber, 'SequenceNumber'),
-    approximateArrivalMs: given.ApproximateArrivalTimestamp?.getTime() ?? 0,
-    partitionKey: required(given.PartitionKey, 'PartitionKey'),
-    data: required(given.Data, 'Data'),
+    sequenceNumber: required(sdk.SequenceNumber, 'SequenceNumber'),
+    approximateArrivalMs: sdk.ApproximateArrivalTimestamp?.getTime() ?? 0,
+    partitionKey: required(sdk.PartitionKey, 'PartitionKey'),
+    data: required(sdk.Data, 'Data'),
   };
 }
 
-export function toChildShards(given: readonly SdkChildShard[]): readonly ChildShard[] {
-  return given
+export function toChildShards(sdk: readonly SdkChildShard[]): readonly ChildShard[] {
+  return sdk
     .map((child) => ({
       shardId: required(child.ShardId, 'ShardId'),
       parentShardIds: (child.ParentShards ?? []).toSorted(),

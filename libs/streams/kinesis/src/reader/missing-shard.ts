@@ -18,7 +18,7 @@ export type MissingShard =
   | { readonly kind: 'aborted' };
 
 /** @param failure the `not-found` error of the call */
-export async function judgeMissing(
+export async function checkMissingShard(
   directory: StreamDirectory,
   shardId: string,
   failure: KinesisFailure,

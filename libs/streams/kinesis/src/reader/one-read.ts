@@ -2,7 +2,7 @@
 import { assert } from '@windlass/base';
 import type { ShardRead } from './types.ts';
 
-export class OneRead {
+export class ReadGuard {
   readonly #shardId: string;
   #isReading = false;
   #isClosed = false;

@@ -1,6 +1,6 @@
 /** Where a reader continues when it has lost its iterator. */
 import { describe, expect, it } from 'vitest';
-import { Place } from './place.ts';
+import { ShardCursor } from './place.ts';
 
 const minuteMs = 60_000;
 const openedMs = 1_000 * minuteMs;
@@ -12,37 +12,37 @@ const last = {
 };
 const quiet = { last: null, nextIterator: 'next', millisBehindLatest: 0 };
 
-function placeAt(from: ConstructorParameters<typeof Place>[0]): Place {
-  const place = new Place(from);
-  place.onIterator('first', openedMs);
-  return place;
+function cursorAt(from: ConstructorParameters<typeof ShardCursor>[0]): ShardCursor {
+  const cursor = new ShardCursor(from);
+  cursor.onIterator('first', openedMs);
+  return cursor;
 }
 
 describe('the position after a quiet time', () => {
   it('is that time, and not the last record, which may have expired', () => {
-    const place = placeAt({ kind: 'trim-horizon' });
-    place.onRead({ ...quiet, last, readUntilMs: null });
-    place.onRead({ ...quiet, readUntilMs: openedMs + 100 * minuteMs });
-    expect(place.position).toEqual({
+    const cursor = cursorAt({ kind: 'trim-horizon' });
+    cursor.onRead({ ...quiet, last, readUntilMs: null });
+    cursor.onRead({ ...quiet, readUntilMs: openedMs + 100 * minuteMs });
+    expect(cursor.position).toEqual({
       kind: 'at-timestamp',
       timestampMs: openedMs + 99 * minuteMs,
     });
   });
 
   it('is still the last record if that has just arrived', () => {
-    const place = placeAt({ kind: 'trim-horizon' });
-    place.onRead({ ...quiet, last, readUntilMs: null });
-    place.onRead({ ...quiet, readUntilMs: openedMs + 2 * minuteMs });
-    expect(place.position).toEqual({ kind: 'after-sequence', sequenceNumber: '42' });
+    const cursor = cursorAt({ kind: 'trim-horizon' });
+    cursor.onRead({ ...quiet, last, readUntilMs: null });
+    cursor.onRead({ ...quiet, readUntilMs: openedMs + 2 * minuteMs });
+    expect(cursor.position).toEqual({ kind: 'after-sequence', sequenceNumber: '42' });
   });
 
   it.each([
     { kind: 'after-sequence', sequenceNumber: '7' },
     { kind: 'at-timestamp', timestampMs: openedMs },
   ] as const)('is never before the start: $kind', (from) => {
-    const place = placeAt(from);
-    place.onRead({ ...quiet, readUntilMs: openedMs + minuteMs });
-    expect(place.position).toEqual(from);
+    const cursor = cursorAt(from);
+    cursor.onRead({ ...quiet, readUntilMs: openedMs + minuteMs });
+    expect(cursor.position).toEqual(from);
   });
 });
 
@@ -53,11 +53,11 @@ describe('an expired position that Kinesis accepts', () => {
 
   /** @param behindMs of each read */
   function positionAfter(behindMs: (read: number) => number) {
-    const place = placeAt(from);
-    for (let read = 0; read < reads && place.iterator !== null; read += 1) {
-      place.onRead({ ...quiet, millisBehindLatest: behindMs(read), readUntilMs: null });
+    const cursor = cursorAt(from);
+    for (let read = 0; read < reads && cursor.iterator !== null; read += 1) {
+      cursor.onRead({ ...quiet, millisBehindLatest: behindMs(read), readUntilMs: null });
     }
-    return { position: place.position, iterator: place.iterator };
+    return { position: cursor.position, iterator: cursor.iterator };
   }
 
   it('is given up if reads return nothing, and get no closer to the end', () => {

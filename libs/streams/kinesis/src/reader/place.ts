@@ -39,7 +39,7 @@ export type Progress = {
   readonly readUntilMs: number | null;
 };
 
-export class Place {
+export class ShardCursor {
   #position: Position;
   #iterator: string | null = null;
   /**

@@ -20,7 +20,7 @@ import type { ShardRead, ShardReader, ShardSource } from './types.ts';
 let harness: Harness;
 
 /** These waits take about a second, but much longer on a busy machine. */
-const patience = { deadlineMs: 60_000 } as const;
+const longWait = { deadlineMs: 60_000 } as const;
 vi.setConfig({ testTimeout: 300_000 });
 
 beforeAll(async () => {
@@ -249,7 +249,7 @@ describe('a reader during errors', () => {
     const callsBefore = harness.proxy.calls.length;
     const reading = reader.next(controller.signal);
     const calls = () => harness.proxy.calls.slice(callsBefore).map(({ action }) => action);
-    await eventually(() => expect(calls()).toContain('GetRecords'), patience);
+    await eventually(() => expect(calls()).toContain('GetRecords'), longWait);
     controller.abort();
     expect(await reading).toEqual({ kind: 'aborted' });
     expect(calls().filter((action) => action === 'GetRecords')).toHaveLength(1);

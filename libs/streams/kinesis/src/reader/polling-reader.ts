@@ -23,9 +23,9 @@ import {
   toChildShards,
   toShardRecord,
 } from './answers.ts';
-import { judgeMissing } from './missing-shard.ts';
-import { OneRead } from './one-read.ts';
-import { iteratorInput, Place } from './place.ts';
+import { checkMissingShard } from './missing-shard.ts';
+import { ReadGuard } from './one-read.ts';
+import { iteratorInput, ShardCursor } from './place.ts';
 import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 
 export type PollingOptions = {
@@ -69,8 +69,8 @@ class PollingReader implements ShardReader {
   readonly shardId: string;
   readonly #source: Source;
   readonly #pacing: ShardPacing;
-  readonly #place: Place;
-  readonly #oneRead: OneRead;
+  readonly #cursor: ShardCursor;
+  readonly #guard: ReadGuard;
   #end: ShardEnd | null = null;
   #failuresInRow = 0;
   #notBeforeMs: number;
@@ -78,20 +78,20 @@ class PollingReader implements ShardReader {
   constructor(source: Source, { from, shardId }: OpenShard) {
     const nowMs = source.timing.clock.monotonicMs();
     this.shardId = shardId;
-    this.#oneRead = new OneRead(shardId);
+    this.#guard = new ReadGuard(shardId);
     this.#source = source;
     this.#pacing = new ShardPacing(source.pacing, nowMs);
-    this.#place = new Place(from);
+    this.#cursor = new ShardCursor(from);
     this.#notBeforeMs = nowMs;
   }
 
   next(signal: AbortSignal, recordsMax = Number.POSITIVE_INFINITY): Promise<ShardRead> {
-    return this.#oneRead.run(() => this.#read(signal, recordsMax));
+    return this.#guard.run(() => this.#read(signal, recordsMax));
   }
 
   close(): void {
-    this.#oneRead.close();
-    this.#place.loseIterator();
+    this.#guard.close();
+    this.#cursor.loseIterator();
   }
 
   async #read(signal: AbortSignal, recordsMax: number): Promise<ShardRead> {
@@ -100,7 +100,7 @@ class PollingReader implements ShardReader {
       if (this.#end !== null) return endRead(this.#end);
       await this.#wait(signal);
       if (signal.aborted) return { kind: 'aborted' };
-      const { iterator } = this.#place;
+      const { iterator } = this.#cursor;
       const result =
         iterator === null
           ? await this.#request(signal)
@@ -112,7 +112,7 @@ class PollingReader implements ShardReader {
       const failure = result.error;
       if (failure.kind === 'expired-iterator' && renewals < renewalsMax) {
         renewals += 1;
-        this.#place.loseIterator();
+        this.#cursor.loseIterator();
         continue;
       }
       const told = await this.#onFailure(failure, attempts === attemptsMax, signal);
@@ -139,20 +139,20 @@ class PollingReader implements ShardReader {
     const command = new GetShardIteratorCommand({
       ...directory.address,
       ShardId: this.shardId,
-      ...iteratorInput(this.#place.position),
+      ...iteratorInput(this.#cursor.position),
     });
     const response = await callOnce(
-      (how) => connection.client.send(command, how),
+      (sendOptions) => connection.client.send(command, sendOptions),
       attemptTimeoutMs,
       signal,
     );
     if (!response.ok) {
-      if (response.error.kind === 'invalid') this.#place.onRejected();
+      if (response.error.kind === 'invalid') this.#cursor.onRejected();
       return response;
     }
     const { ShardIterator } = response.value;
     assert(ShardIterator !== undefined, 'GetShardIterator returns an iterator');
-    this.#place.onIterator(ShardIterator, requestedAtMs);
+    this.#cursor.onIterator(ShardIterator, requestedAtMs);
     return ok(null);
   }
 
@@ -172,7 +172,11 @@ class PollingReader implements ShardReader {
       Limit: recordsLimit,
     });
     this.#pacing.onCall(this.#nowMs());
-    const response = await callOnce((how) => client.send(command, how), attemptTimeoutMs, signal);
+    const response = await callOnce(
+      (sendOptions) => client.send(command, sendOptions),
+      attemptTimeoutMs,
+      signal,
+    );
     if (!response.ok) return response;
     const nextIterator = response.value.NextShardIterator ?? null;
     const childShards = toChildShards(response.value.ChildShards ?? []);
@@ -186,7 +190,7 @@ class PollingReader implements ShardReader {
     this.#pacing.onResponse({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
     const readUntilMs = millisBehindLatest === 0 ? requestedAtMs : null;
     const last = records.at(-1) ?? null;
-    this.#place.onRead({ last, nextIterator, millisBehindLatest, readUntilMs });
+    this.#cursor.onRead({ last, nextIterator, millisBehindLatest, readUntilMs });
     this.#failuresInRow = 0;
     if (nextIterator === null) this.#end = { childShards, isExpired: false };
     return ok({
@@ -206,7 +210,7 @@ class PollingReader implements ShardReader {
     signal: AbortSignal,
   ): Promise<Step> {
     if (failure.kind === 'aborted') return { kind: 'aborted' };
-    if (failure.kind === 'not-found') return this.#judgeMissing(failure, signal);
+    if (failure.kind === 'not-found') return this.#checkMissingShard(failure, signal);
     this.#backOff();
     switch (failure.kind) {
       case 'throttled':
@@ -219,9 +223,9 @@ class PollingReader implements ShardReader {
     }
   }
 
-  async #judgeMissing(failure: KinesisFailure, signal: AbortSignal): Promise<ShardRead> {
+  async #checkMissingShard(failure: KinesisFailure, signal: AbortSignal): Promise<ShardRead> {
     const { directory } = this.#source;
-    const missing = await judgeMissing(directory, this.shardId, failure, signal);
+    const missing = await checkMissingShard(directory, this.shardId, failure, signal);
     if (missing.kind === 'aborted') return missing;
     if (missing.kind === 'failed') {
       this.#backOff();

@@ -5,7 +5,7 @@ import {
   UpdateShardCountCommand,
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, type Result } from '@windlass/base';
-import { callRepeatedly, type Send } from '../calls/call.ts';
+import { callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -48,7 +48,11 @@ export async function reshardTo(
       TargetShardCount: target,
       ScalingType: 'UNIFORM_SCALING',
     });
-    summary = await change(stream, (how) => stream.connection.client.send(command, how), options);
+    summary = await change(
+      stream,
+      (sendOptions) => stream.connection.client.send(command, sendOptions),
+      options,
+    );
     if (!summary.ok) return summary;
     options.onStep?.(target);
   }
@@ -71,7 +75,11 @@ export async function splitShard(
     ShardToSplit: shardId,
     NewStartingHashKey: middle.toString(),
   });
-  return change(stream, (how) => stream.connection.client.send(command, how), options);
+  return change(
+    stream,
+    (sendOptions) => stream.connection.client.send(command, sendOptions),
+    options,
+  );
 }
 
 /** Merges two open shards with adjacent hash keys. */
@@ -86,7 +94,11 @@ export function mergeShards(
     ShardToMerge: shardId,
     AdjacentShardToMerge: adjacentShardId,
   });
-  return change(stream, (how) => stream.connection.client.send(command, how), options);
+  return change(
+    stream,
+    (sendOptions) => stream.connection.client.send(command, sendOptions),
+    options,
+  );
 }
 
 async function change<Output>(
@@ -96,7 +108,7 @@ async function change<Output>(
 ): Promise<Changed> {
   const { deadlineMs, signal } = options;
   const call = { attemptTimeoutMs, deadlineMs, signal, timing: systemTiming };
-  const sent = await callRepeatedly(send, call);
+  const sent = await callWithRetries(send, call);
   return sent.ok ? directory.whenActive(options) : sent;
 }
 

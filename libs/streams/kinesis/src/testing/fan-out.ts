@@ -18,7 +18,7 @@ export const quickPacing = {
 export const inUse = { kind: 'refuse', status: 400, exception: 'ResourceInUseException' } as const;
 
 /** These waits take about a second, but much longer on a busy machine. */
-export const patience = { deadlineMs: 60_000 } as const;
+export const longWait = { deadlineMs: 60_000 } as const;
 
 const readsMax = 300;
 

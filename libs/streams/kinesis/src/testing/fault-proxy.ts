@@ -95,9 +95,9 @@ export async function startFaultProxy(
         call.isOver = true;
       });
       const fault = rule(action, body);
-      const hurting = { targetUrl, incoming, bytes, response, call };
-      if (fault === null) forward(hurting, passThrough(hurting));
-      else hurt(fault, hurting);
+      const exchange = { targetUrl, incoming, bytes, response, call };
+      if (fault === null) forward(exchange, passThrough(exchange));
+      else injectFault(fault, exchange);
     });
   };
   const { address, close, connectionsCount } = await listen(onRequest, tls);
@@ -140,7 +140,7 @@ async function listen(
   return { address, close, connectionsCount: () => sockets.size };
 }
 
-type Hurt = {
+type Exchange = {
   readonly targetUrl: string;
   readonly incoming: Incoming;
   readonly bytes: Buffer;
@@ -148,12 +148,12 @@ type Hurt = {
   readonly call: ProxyCall;
 };
 
-function hurt(fault: Fault, hurting: Hurt): void {
-  const { response } = hurting;
+function injectFault(fault: Fault, exchange: Exchange): void {
+  const { response } = exchange;
   switch (fault.kind) {
     case 'refuse': {
       const body = { __type: fault.exception, message: 'by the test', ...fault.fields };
-      begin(response, fault.status, { 'content-type': hurting.incoming.headers['content-type'] });
+      begin(response, fault.status, { 'content-type': exchange.incoming.headers['content-type'] });
       finish(response, JSON.stringify(body));
       return;
     }
@@ -161,19 +161,19 @@ function hurt(fault: Fault, hurting: Hurt): void {
       response.destroy();
       return;
     case 'lose-answer':
-      forward(hurting, () => response.destroy());
+      forward(exchange, () => response.destroy());
       return;
     case 'cut-answer':
-      forward(hurting, cutting(response));
+      forward(exchange, cutOff(response));
       return;
     case 'hold':
       // Otherwise, a subscription would stay open after its client has gone.
       setTimeout(() => {
-        if (!hurting.call.isOver) forward(hurting, passThrough(hurting));
+        if (!exchange.call.isOver) forward(exchange, passThrough(exchange));
       }, fault.ms).unref();
       return;
     case 'stream':
-      forward(hurting, endAfterEvents(hurting, fault.events, fault.end));
+      forward(exchange, endAfterEvents(exchange, fault.events, fault.end));
       return;
     default:
       fault satisfies never;
@@ -183,7 +183,7 @@ function hurt(fault: Fault, hurting: Hurt): void {
 /** Handles a response of the stand-in. */
 type UpstreamHandler = (upstream: IncomingMessage) => void;
 
-function passThrough({ call, response }: Hurt): UpstreamHandler {
+function passThrough({ call, response }: Exchange): UpstreamHandler {
   return (upstream) => {
     // Before the listener of pipe(), so that data which the client doesn't accept isn't read.
     upstream.on('data', (chunk: Buffer) => {
@@ -193,7 +193,7 @@ function passThrough({ call, response }: Hurt): UpstreamHandler {
   };
 }
 
-function cutting(response: Response): UpstreamHandler {
+function cutOff(response: Response): UpstreamHandler {
   return (upstream) => {
     upstream.once('data', (chunk: Buffer) => {
       send(response, chunk.subarray(0, Math.max(1, chunk.length >> 1)), () => response.destroy());
@@ -202,7 +202,11 @@ function cutting(response: Response): UpstreamHandler {
 }
 
 /** Sends the first events, and then ends as the test says. */
-function endAfterEvents({ call, response }: Hurt, events: number, end: StreamEnd): UpstreamHandler {
+function endAfterEvents(
+  { call, response }: Exchange,
+  events: number,
+  end: StreamEnd,
+): UpstreamHandler {
   return (upstream) => {
     const splitter = new FrameSplitter();
     let seen = 0;
@@ -253,7 +257,7 @@ function send(response: Response, bytes: Buffer, sent: () => void = () => undefi
 }
 
 function forward(
-  { bytes, incoming, response, targetUrl }: Hurt,
+  { bytes, incoming, response, targetUrl }: Exchange,
   onUpstream: UpstreamHandler,
 ): void {
   const { hostname, port } = new URL(targetUrl);

@@ -168,7 +168,7 @@ async function sendWithRetries<Output>(
     }
     const classified = classifyError(cause);
     attempts.push(classified.kind);
-    if (!isWorthATry(classified)) {
+    if (!isTransient(classified)) {
       return { tries: attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
@@ -190,7 +190,7 @@ type TransientError = Extract<
   { kind: 'throttled' | 'clock-corrected' | 'unavailable' }
 >;
 
-function isWorthATry(classified: ErrorClass): classified is TransientError {
+function isTransient(classified: ErrorClass): classified is TransientError {
   return ['throttled', 'clock-corrected', 'unavailable'].includes(classified.kind);
 }
 

@@ -3,7 +3,7 @@ import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { DynamoDBClient, type DynamoDBClientConfig } from '@aws-sdk/client-dynamodb';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
-import { needlessMiddleware, rereadFiles, withFreshCredentials } from '@windlass/kinesis/aws';
+import { rereadFiles, unusedMiddleware, withFreshCredentials } from '@windlass/kinesis/aws';
 import { type Caller, type CallerOptions, newCaller } from './calls.ts';
 import { attemptDeadlineMs, connectDeadlineMs, socketsMax } from './limits.ts';
 
@@ -44,7 +44,7 @@ export function connectDynamodb(options: DynamodbOptions = {}): Dynamodb {
       httpsAgent: new HttpsAgent({ keepAlive: true, maxSockets: socketsMax }),
     }),
   });
-  for (const name of needlessMiddleware) client.middlewareStack.remove(name);
+  for (const name of unusedMiddleware) client.middlewareStack.remove(name);
   const fresh = withFreshCredentials(client.config.credentials);
   client.middlewareStack.add((next) => (args) => fresh(() => next(args)), { step: 'initialize' });
   return { ...newCaller(options), client, close: () => client.destroy() };

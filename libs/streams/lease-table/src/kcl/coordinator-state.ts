@@ -6,7 +6,7 @@ import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure } from '../client/failures.ts';
 import type { RowProblem } from '../rows/attributes.ts';
 import { scanRows } from '../rows/row-store.ts';
-import type { KclPlace } from './layout.ts';
+import type { KclLocation } from './layout.ts';
 import { decodeLeader, leaderKey } from './leader-row.ts';
 import { findClientVersion } from './migration-rows.ts';
 
@@ -26,17 +26,17 @@ export type CoordinatorState =
  */
 export async function scanCoordinatorState(
   dynamodb: Dynamodb,
-  place: KclPlace,
+  location: KclLocation,
   options?: CallOptions,
 ): Promise<CoordinatorState> {
-  const result = await scanRows(dynamodb, 'scan-coordinator-state', place, options);
+  const result = await scanRows(dynamodb, 'scan-coordinator-state', location, options);
   if (result.kind !== 'read') return result;
   const problems: RowProblem[] = [];
   let leader: LeaderLock | null = null;
   let kclClientVersion: string | null = null;
   for (const row of result.rows) {
-    kclClientVersion ??= findClientVersion(row, place.keyName);
-    if (row[place.keyName]?.S !== leaderKey) continue;
+    kclClientVersion ??= findClientVersion(row, location.keyName);
+    if (row[location.keyName]?.S !== leaderKey) continue;
     const lock = decodeLeader(row);
     if (lock.ok) leader = lock.value;
     else problems.push(lock.error);

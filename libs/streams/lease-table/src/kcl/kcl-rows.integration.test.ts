@@ -2,17 +2,17 @@
 import { DeleteItemCommand, PutItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { openLeaseTable } from '../lease/lease-table.ts';
-import { leaseTableForm } from '../tables/forms.ts';
-import { kclRequest, rowsOfFile } from '../testing/golden.ts';
+import { leaseTableSchema } from '../tables/forms.ts';
+import { kclRequest, readGoldenRows } from '../testing/golden.ts';
 import { newName, newTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import { scanCoordinatorState } from './coordinator-state.ts';
-import { buildKclLayout, detectKclLayout, type KclLayout, type KclPlace } from './layout.ts';
+import { buildKclLayout, detectKclLayout, type KclLayout, type KclLocation } from './layout.ts';
 import { openLeaderLock } from './leader-lock.ts';
 import { removeWorkerMetrics, scanWorkerMetrics, writeWorkerMetrics } from './worker-metrics.ts';
 
 const server = testServer();
 
-async function place(keyName = 'leaseKey', marksEntityType = true): Promise<KclPlace> {
+async function createLocation(keyName = 'leaseKey', marksEntityType = true): Promise<KclLocation> {
   const tableName = newName();
   await newTable(server.dynamodb(), { tableName, keyName, index: null });
   return { tableName, keyName, marksEntityType };
@@ -20,9 +20,9 @@ async function place(keyName = 'leaseKey', marksEntityType = true): Promise<KclP
 
 async function olderTables(): Promise<string> {
   const application = newName();
-  await newTable(server.dynamodb(), leaseTableForm(application));
-  const { leaderPlaces, metricsPlace } = buildKclLayout(application, 'none');
-  for (const { tableName, keyName } of [...leaderPlaces, metricsPlace]) {
+  await newTable(server.dynamodb(), leaseTableSchema(application));
+  const { leaderLocations, metricsLocation } = buildKclLayout(application, 'none');
+  for (const { tableName, keyName } of [...leaderLocations, metricsLocation]) {
     await newTable(server.dynamodb(), { tableName, keyName, index: null });
   }
   return application;
@@ -43,8 +43,8 @@ describe('the leader lock', () => {
     ['Put key IF', 'key', false],
   ])('is taken and renewed as KCL does: %s', async (kind, keyName, marksEntityType) => {
     const [theirs, ours] = [
-      await place(keyName, marksEntityType),
-      await place(keyName, marksEntityType),
+      await createLocation(keyName, marksEntityType),
+      await createLocation(keyName, marksEntityType),
     ];
     const { request } = kclRequest('PutItem', kind);
     const put = new PutItemCommand({
@@ -87,7 +87,7 @@ describe('the leader lock', () => {
   });
 
   it('goes to one of 20 workers, and the others see who has it', async () => {
-    const at = await place();
+    const at = await createLocation();
     const results = await Promise.all(
       Array.from({ length: 20 }, (_, index) =>
         openLeaderLock(server.dynamodb(), at).take({
@@ -105,7 +105,7 @@ describe('the leader lock', () => {
   });
 
   it('cannot be taken after a renewal, and cannot be renewed after it was lost', async () => {
-    const at = await place();
+    const at = await createLocation();
     const lock = openLeaderLock(server.dynamodb(), at);
     const first = await lock.take({ ownerName: 'A', leaseDurationMs, seen });
     if (first.kind !== 'done') throw new Error(first.kind);
@@ -122,7 +122,7 @@ describe('the leader lock', () => {
   });
 
   it('can be released with a request of KCL', async () => {
-    const at = await place();
+    const at = await createLocation();
     const { request } = kclRequest('DeleteItem', 'DeleteItem IF');
     const values = request['ExpressionAttributeValues'] as { ':rvn': { S: string } };
     const ours = openLeaderLock(server.dynamodb(), at, () => values[':rvn'].S);
@@ -138,8 +138,8 @@ describe('the leader lock', () => {
 describe('worker metrics', () => {
   it('are the same as those of a KCL worker without metrics', async () => {
     const layout = buildKclLayout(newName(), 'complete');
-    const theirs = await place();
-    await newTable(server.dynamodb(), leaseTableForm(layout.metricsPlace.tableName));
+    const theirs = await createLocation();
+    await newTable(server.dynamodb(), leaseTableSchema(layout.metricsLocation.tableName));
     const { request } = kclRequest('UpdateItem', 'Update SET #AMZN_MAPPED_opr  IF');
     const values = request['ExpressionAttributeValues'] as object;
     await server.dynamodb().client.send(
@@ -157,7 +157,7 @@ describe('worker metrics', () => {
     const nowMs = 1_795_190_683_999;
     const written = await writeWorkerMetrics(server.dynamodb(), layout, { workerId: 'A', nowMs });
     expect(written).toEqual({ kind: 'done' });
-    const { tableName } = layout.metricsPlace;
+    const { tableName } = layout.metricsLocation;
     const expected = await rawRow(server.dynamodb(), theirs.tableName, 'A');
     expect(await rawRow(server.dynamodb(), tableName, 'A')).toEqual(expected);
     const view = await openLeaseTable(server.dynamodb(), { tableName }).scan();
@@ -173,8 +173,8 @@ describe('worker metrics', () => {
     const layout = await layoutNow(await olderTables());
     const nowMs = 1_795_190_792_000;
     await writeWorkerMetrics(server.dynamodb(), layout, { workerId: 'A', nowMs });
-    const row = await rawRow(server.dynamodb(), layout.metricsPlace.tableName, 'A', 'wid');
-    expect([row]).toEqual(rowsOfFile('kcl342-WorkerMetricStats.json'));
+    const row = await rawRow(server.dynamodb(), layout.metricsLocation.tableName, 'A', 'wid');
+    expect([row]).toEqual(readGoldenRows('kcl342-WorkerMetricStats.json'));
     expect(await scanWorkerMetrics(server.dynamodb(), layout)).toMatchObject({
       workers: [{ workerId: 'A', supportCode: null }],
       problems: [],
@@ -185,7 +185,7 @@ describe('worker metrics', () => {
 describe('detectKclLayout', () => {
   it('finds a single table if there are no others', async () => {
     const application = newName();
-    await newTable(server.dynamodb(), leaseTableForm(application));
+    await newTable(server.dynamodb(), leaseTableSchema(application));
     expect(await layoutNow(application)).toEqual(buildKclLayout(application, 'complete'));
   });
 
@@ -194,7 +194,7 @@ describe('detectKclLayout', () => {
     ['kcl351-on-342-tables-CoordinatorState.json', 'init'],
   ] as const)('finds the older tables of %s', async (file, step) => {
     const application = await olderTables();
-    for (const row of rowsOfFile(file)) {
+    for (const row of readGoldenRows(file)) {
       await putRow(server.dynamodb(), `${application}-CoordinatorState`, row);
     }
     expect(await layoutNow(application)).toEqual(buildKclLayout(application, step));
@@ -221,11 +221,14 @@ describe('detectKclLayout', () => {
 describe('scanCoordinatorState', () => {
   it('returns the leader and the client version of KCL 3.4', async () => {
     const application = await olderTables();
-    const [at] = buildKclLayout(application, 'none').leaderPlaces;
+    const [at] = buildKclLayout(application, 'none').leaderLocations;
     if (at === undefined) throw new Error('no place');
-    const nobody = { leader: null, kclClientVersion: null, problems: [] };
-    expect(await scanCoordinatorState(server.dynamodb(), at)).toEqual({ kind: 'read', ...nobody });
-    for (const row of rowsOfFile('kcl342-CoordinatorState.json')) {
+    const noLeader = { leader: null, kclClientVersion: null, problems: [] };
+    expect(await scanCoordinatorState(server.dynamodb(), at)).toEqual({
+      kind: 'read',
+      ...noLeader,
+    });
+    for (const row of readGoldenRows('kcl342-CoordinatorState.json')) {
       await putRow(server.dynamodb(), at.tableName, row);
     }
     expect(await scanCoordinatorState(server.dynamodb(), at)).toMatchObject({

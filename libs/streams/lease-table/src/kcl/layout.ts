@@ -12,7 +12,7 @@ import { leaseKeyName } from '../lease/codec.ts';
 import { readRow } from '../rows/row-store.ts';
 import { decodeTableMigration, type TableMigration, tableMigrationKey } from './migration-rows.ts';
 
-export type KclPlace = {
+export type KclLocation = {
   readonly tableName: string;
   readonly keyName: string;
   /** Whether rows in this table have an entity type. */
@@ -24,11 +24,11 @@ export type KclLayout = {
   readonly kind: 'single-table' | 'three-tables';
   readonly tableMigration: TableMigration;
   /** All locks that a leader must hold, in the order in which it takes them. */
-  readonly leaderPlaces: readonly KclPlace[];
+  readonly leaderLocations: readonly KclLocation[];
   /** Where a worker writes its metrics. */
-  readonly metricsPlace: KclPlace;
+  readonly metricsLocation: KclLocation;
   /** Where to read metrics. A worker can be in several tables: its latest row counts. */
-  readonly metricsPlaces: readonly KclPlace[];
+  readonly metricsLocations: readonly KclLocation[];
 };
 
 export type DetectedLayout =
@@ -41,19 +41,19 @@ export async function detectKclLayout(
   application: string,
   options?: CallOptions,
 ): Promise<DetectedLayout> {
-  const places = listLocations(application);
-  const command = new DescribeTableCommand({ TableName: places.olderLeader.tableName });
+  const locations = listLocations(application);
+  const command = new DescribeTableCommand({ TableName: locations.olderLeader.tableName });
   const described = await dynamodb.call(
-    { operation: 'detect-layout', tableName: places.olderLeader.tableName, access: 'table' },
+    { operation: 'detect-layout', tableName: locations.olderLeader.tableName, access: 'table' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
     options,
   );
   if (described.kind === 'table-missing') return detected(application, 'complete');
   if (described.kind === 'throttled' || described.kind === 'access-denied') return described;
-  const older = await readMigration(dynamodb, places.olderLeader, options);
+  const older = await readMigration(dynamodb, locations.olderLeader, options);
   if (older.kind !== 'read') return older;
   // While the migration is pending, this row is in the lease table, like all others.
-  const newer = await readMigration(dynamodb, places.leaseTable, options);
+  const newer = await readMigration(dynamodb, locations.leaseTable, options);
   if (newer.kind === 'table-missing') return detected(application, older.migration);
   if (newer.kind !== 'read') return newer;
   return detected(application, newer.migration === 'none' ? older.migration : newer.migration);
@@ -65,7 +65,7 @@ type ReadMigration =
 
 async function readMigration(
   dynamodb: Dynamodb,
-  { tableName, keyName }: KclPlace,
+  { tableName, keyName }: KclLocation,
   options?: CallOptions,
 ): Promise<ReadMigration> {
   const address = { tableName, keyName, key: tableMigrationKey };
@@ -85,18 +85,18 @@ export function buildKclLayout(application: string, tableMigration: TableMigrati
     return {
       kind: 'single-table',
       tableMigration,
-      leaderPlaces: [leaseTable],
-      metricsPlace: leaseTable,
-      metricsPlaces: [leaseTable],
+      leaderLocations: [leaseTable],
+      metricsLocation: leaseTable,
+      metricsLocations: [leaseTable],
     };
   }
   const pending = tableMigration === 'pending';
   return {
     kind: 'three-tables',
     tableMigration,
-    leaderPlaces: pending ? [leaseTable, olderLeader] : [olderLeader],
-    metricsPlace: pending ? leaseTable : olderMetrics,
-    metricsPlaces: pending ? [leaseTable, olderMetrics] : [olderMetrics],
+    leaderLocations: pending ? [leaseTable, olderLeader] : [olderLeader],
+    metricsLocation: pending ? leaseTable : olderMetrics,
+    metricsLocations: pending ? [leaseTable, olderMetrics] : [olderMetrics],
   };
 }
 
@@ -113,5 +113,5 @@ function listLocations(application: string) {
       keyName: 'wid',
       marksEntityType: false,
     },
-  } satisfies Record<string, KclPlace>;
+  } satisfies Record<string, KclLocation>;
 }

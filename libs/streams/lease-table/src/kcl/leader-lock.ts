@@ -6,10 +6,10 @@ import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { ofText, problemText } from '../rows/attributes.ts';
-import { deleteRow, updateRow, type WrittenRow, written } from '../rows/row-store.ts';
+import { describeRowProblem, ofText } from '../rows/attributes.ts';
+import { decodeWritten, deleteRow, updateRow, type WrittenRow } from '../rows/row-store.ts';
 import type { Condition } from '../rows/row-update.ts';
-import type { KclPlace } from './layout.ts';
+import type { KclLocation } from './layout.ts';
 import { decodeLeader, encodeLeader, leaderEntityType, leaderKey } from './leader-row.ts';
 
 type LeaderConflict = { readonly kind: 'conflict'; readonly current: LeaderLock | null };
@@ -41,19 +41,19 @@ export type LeaderLockRow = {
 /** @param newVersion returns a record version number; default: a random UUID */
 export function openLeaderLock(
   dynamodb: Dynamodb,
-  place: KclPlace,
+  location: KclLocation,
   newVersion: () => string = randomUUID,
 ): LeaderLockRow {
-  const address = { tableName: place.tableName, keyName: place.keyName, key: leaderKey };
-  const exists: Condition = { attribute: place.keyName, is: 'present' };
+  const address = { tableName: location.tableName, keyName: location.keyName, key: leaderKey };
+  const exists: Condition = { attribute: location.keyName, is: 'present' };
   return {
     take: async ({ ownerName, leaseDurationMs, seen }, options) => {
       const lock = { ownerName, leaseDurationMs, recordVersionNumber: newVersion() };
-      const mark = place.marksEntityType ? { [entityTypeName]: ofText(leaderEntityType) } : {};
+      const mark = location.marksEntityType ? { [entityTypeName]: ofText(leaderEntityType) } : {};
       const update = {
         set: { ...encodeLeader(lock), ...mark },
         remove: ['isReleased'],
-        when: seen === null ? [absent(place.keyName)] : [exists, versionUnchanged(seen)],
+        when: seen === null ? [absent(location.keyName)] : [exists, versionUnchanged(seen)],
       };
       return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update, options));
     },
@@ -93,7 +93,7 @@ function ownerUnchanged(lock: LeaderLock): Condition {
 }
 
 function toLeaderWritten(result: WrittenRow): LeaderWritten {
-  const outcome = written(result, decodeLockOrThrow);
+  const outcome = decodeWritten(result, decodeLockOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', lock: outcome.value } : outcome;
 }
 
@@ -105,5 +105,8 @@ function toConflict(row: DynamodbRow | null): LeaderConflict {
 function decodeLockOrThrow(row: DynamodbRow): LeaderLock {
   const lock = decodeLeader(row);
   if (lock.ok) return lock.value;
-  throw new WindlassError('conflict', `the leader lock can't be read: ${problemText(lock.error)}`);
+  throw new WindlassError(
+    'conflict',
+    `the leader lock can't be read: ${describeRowProblem(lock.error)}`,
+  );
 }

@@ -53,8 +53,8 @@ describe('buildKclLayout', () => {
   it('uses only the lease table after the migration', () => {
     const layout = buildKclLayout('app', 'complete');
     expect(layout.kind).toBe('single-table');
-    expect(layout.leaderPlaces.map(({ tableName }) => tableName)).toEqual(['app']);
-    expect(layout.metricsPlace).toMatchObject({ tableName: 'app', keyName: 'leaseKey' });
+    expect(layout.leaderLocations.map(({ tableName }) => tableName)).toEqual(['app']);
+    expect(layout.metricsLocation).toMatchObject({ tableName: 'app', keyName: 'leaseKey' });
   });
 
   it.each(['none', 'init', 'deployed', 'unknown'] as const)(
@@ -62,19 +62,19 @@ describe('buildKclLayout', () => {
     (step) => {
       const layout = buildKclLayout('app', step);
       expect(layout.kind).toBe('three-tables');
-      expect(layout.leaderPlaces).toEqual([
+      expect(layout.leaderLocations).toEqual([
         { tableName: 'app-CoordinatorState', keyName: 'key', marksEntityType: false },
       ]);
-      expect(layout.metricsPlace.tableName).toBe('app-WorkerMetricStats');
+      expect(layout.metricsLocation.tableName).toBe('app-WorkerMetricStats');
     },
   );
 
   it('during the migration, needs both locks, writes to the lease table and reads both', () => {
     const layout = buildKclLayout('app', 'pending');
-    const names = layout.leaderPlaces.map(({ tableName }) => tableName);
+    const names = layout.leaderLocations.map(({ tableName }) => tableName);
     expect(names).toEqual(['app', 'app-CoordinatorState']);
-    expect(layout.metricsPlace.tableName).toBe('app');
-    expect(layout.metricsPlaces.map(({ tableName }) => tableName)).toEqual([
+    expect(layout.metricsLocation.tableName).toBe('app');
+    expect(layout.metricsLocations.map(({ tableName }) => tableName)).toEqual([
       'app',
       'app-WorkerMetricStats',
     ]);

@@ -14,7 +14,7 @@ import {
   type WrittenRow,
 } from '../rows/row-store.ts';
 import type { Condition } from '../rows/row-update.ts';
-import type { KclLayout, KclPlace } from './layout.ts';
+import type { KclLayout, KclLocation } from './layout.ts';
 import {
   decodeWorkerMetrics,
   encodeWorkerMetrics,
@@ -43,7 +43,7 @@ export async function writeWorkerMetrics(
   { workerId, nowMs }: { readonly workerId: string; readonly nowMs: number },
   options?: CallOptions,
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
-  const { tableName, keyName, marksEntityType } = layout.metricsPlace;
+  const { tableName, keyName, marksEntityType } = layout.metricsLocation;
   const nowSeconds = Math.floor(nowMs / 1_000);
   const metrics: WorkerMetrics = {
     workerId,
@@ -70,13 +70,13 @@ export async function scanWorkerMetrics(
 ): Promise<WorkerMetricsScanned> {
   const newest = new Map<string, WorkerMetrics>();
   const problems: RowProblem[] = [];
-  for (const place of layout.metricsPlaces) {
-    const result = await scanRows(dynamodb, 'scan-worker-metrics', place, options);
+  for (const location of layout.metricsLocations) {
+    const result = await scanRows(dynamodb, 'scan-worker-metrics', location, options);
     // KCL creates this table some time after the one for the leader.
     if (result.kind === 'table-missing') continue;
     if (result.kind !== 'read') return result;
-    for (const row of result.rows.filter((candidate) => isMetricsRow(candidate, place))) {
-      const metrics = decodeWorkerMetrics(row, place.keyName);
+    for (const row of result.rows.filter((candidate) => isMetricsRow(candidate, location))) {
+      const metrics = decodeWorkerMetrics(row, location.keyName);
       if (metrics.ok) keepNewest(newest, metrics.value);
       else problems.push(metrics.error);
     }
@@ -85,10 +85,10 @@ export async function scanWorkerMetrics(
   return { kind: 'read', workers: byWorker.map(([, metrics]) => metrics), problems };
 }
 
-function isMetricsRow(row: DynamodbRow, place: KclPlace): boolean {
+function isMetricsRow(row: DynamodbRow, location: KclLocation): boolean {
   const entityType = row[entityTypeName]?.S;
   // In a separate table, rows need no entity type.
-  return entityType === workerMetricsEntityType || (!place.marksEntityType && !entityType);
+  return entityType === workerMetricsEntityType || (!location.marksEntityType && !entityType);
 }
 
 function keepNewest(newest: Map<string, WorkerMetrics>, metrics: WorkerMetrics): void {
@@ -105,7 +105,7 @@ export async function removeWorkerMetrics(
   workerId: string,
   options?: CallOptions,
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
-  const { tableName, keyName } = layout.metricsPlace;
+  const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: workerId };
   return unconditional(await deleteRow(dynamodb, 'remove-worker-metrics', address, [], options));
 }
@@ -114,7 +114,7 @@ export async function removeWorkerMetrics(
  * Deletes the row of a dead worker, as KCL's leader does after a day. Condition: the row hasn't
  * been written since it was seen. A live worker writes it again within 30 s.
  */
-export async function removeSilentWorkerMetrics(
+export async function removeStaleWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,
   seen: Pick<WorkerMetrics, 'lastUpdateSeconds' | 'workerId'>,
@@ -122,7 +122,7 @@ export async function removeSilentWorkerMetrics(
 ): Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure> {
   const value = ofInteger(seen.lastUpdateSeconds);
   const when: readonly Condition[] = [{ attribute: 'lut', is: 'equal', value }];
-  const { tableName, keyName } = layout.metricsPlace;
+  const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: seen.workerId };
   return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when, options);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { goldenRows, rowsOfFile } from '../testing/golden.ts';
+import { goldenRows, readGoldenRows } from '../testing/golden.ts';
 import { withSortedSets } from '../testing/rows.ts';
 import { decodeLease, encodeLease, isLeaseRow } from './codec.ts';
 import { toLeaseTableView } from './table-view.ts';
@@ -27,7 +27,7 @@ describe('decodeLease and encodeLease', () => {
   });
 
   it('distinguishes the two owners during a handover', () => {
-    const [before, during, after] = rowsOfFile('kcl351-handover-lease.json').map(decodeLease);
+    const [before, during, after] = readGoldenRows('kcl351-handover-lease.json').map(decodeLease);
     expect(before).toMatchObject({ value: { owner: 'A', checkpointOwner: null, counter: 36 } });
     expect(during).toMatchObject({ value: { owner: 'B', checkpointOwner: 'A', counter: 36 } });
     expect(after).toMatchObject({ value: { owner: 'B', checkpointOwner: null, counter: 40 } });
@@ -122,7 +122,7 @@ describe('decodeLease and encodeLease', () => {
 
 describe('toLeaseTableView', () => {
   it('recognizes leases, and all other rows of a table of KCL 3.5', () => {
-    const view = toLeaseTableView(rowsOfFile('kcl351-3workers-lease.json'));
+    const view = toLeaseTableView(readGoldenRows('kcl351-3workers-lease.json'));
     expect(view.leases).toHaveLength(30);
     expect(view.problems).toEqual([]);
     expect(view.leader).toMatchObject({ ownerName: 'A', leaseDurationMs: 120_000 });
@@ -132,7 +132,7 @@ describe('toLeaseTableView', () => {
 
   it('reads leases without an entity type, and skips rows with unknown types', () => {
     const rows = [
-      ...rowsOfFile('kcl342-lease.json'),
+      ...readGoldenRows('kcl342-lease.json'),
       { entityType: { S: 'NEW' }, leaseKey: { S: 'x' } },
     ];
     const view = toLeaseTableView(rows);

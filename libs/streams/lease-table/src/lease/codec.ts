@@ -11,12 +11,11 @@ import {
   isSequenceNumber,
   type Lease,
   type ReadUntil,
-  type ShardNews,
+  type ShardStats,
 } from '@windlass/stream-model';
 import type { DynamodbRow } from '../client/failures.ts';
 import {
   decodeRow,
-  demand,
   integer,
   ofBytes,
   ofInteger,
@@ -28,6 +27,7 @@ import {
   optionalNumber,
   optionalText,
   type RowProblem,
+  requireValid,
   text,
   texts,
 } from '../rows/attributes.ts';
@@ -88,8 +88,8 @@ function ofReadUntil({ checkpoint, ms }: ReadUntil) {
 /** Anybody can write to the table, but the planner compares checkpoints and hash keys by value. */
 function decodeCheckpoint(row: DynamodbRow): Checkpoint {
   const sequenceNumber = text(row, 'checkpoint');
-  const isPlace = isSequenceNumber(sequenceNumber) || isSentinel(sequenceNumber);
-  demand(isPlace, 'checkpoint', 'must be a sequence number or a value such as LATEST');
+  const isValid = isSequenceNumber(sequenceNumber) || isSentinel(sequenceNumber);
+  requireValid(isValid, 'checkpoint', 'must be a sequence number or a value such as LATEST');
   const subSequenceNumber = optionalInteger(row, 'checkpointSubSequenceNumber') ?? 0;
   return { sequenceNumber, subSequenceNumber };
 }
@@ -97,10 +97,10 @@ function decodeCheckpoint(row: DynamodbRow): Checkpoint {
 function decodeHashKeys(row: DynamodbRow): Pick<Lease, 'endingHashKey' | 'startingHashKey'> {
   const startingHashKey = optionalText(row, 'startingHashKey');
   const endingHashKey = optionalText(row, 'endingHashKey');
-  demand(isHashKey(startingHashKey ?? '0'), 'startingHashKey', 'must be a hash key');
-  demand(isHashKey(endingHashKey ?? '0'), 'endingHashKey', 'must be a hash key');
+  requireValid(isHashKey(startingHashKey ?? '0'), 'startingHashKey', 'must be a hash key');
+  requireValid(isHashKey(endingHashKey ?? '0'), 'endingHashKey', 'must be a hash key');
   const isRange = BigInt(startingHashKey ?? 0) <= BigInt(endingHashKey ?? hashKeyMax);
-  demand(isRange, 'endingHashKey', 'must not be below startingHashKey');
+  requireValid(isRange, 'endingHashKey', 'must not be below startingHashKey');
   return { startingHashKey, endingHashKey };
 }
 
@@ -127,11 +127,11 @@ export function encodeLease(lease: Lease): DynamodbRow {
     ...(lease.childShardIds.length === 0 ? {} : { childShardIds: ofTexts(lease.childShardIds) }),
     ...(lease.startingHashKey === null ? {} : { startingHashKey: ofText(lease.startingHashKey) }),
     ...(lease.endingHashKey === null ? {} : { endingHashKey: ofText(lease.endingHashKey) }),
-    ...encodeNews(lease),
+    ...encodeStats(lease),
   };
 }
 
-export function encodeNews({ readUntil, throughputKBps }: Partial<ShardNews>): DynamodbRow {
+export function encodeStats({ readUntil, throughputKBps }: Partial<ShardStats>): DynamodbRow {
   return {
     ...(typeof throughputKBps === 'number' ? { throughputKBps: ofThroughput(throughputKBps) } : {}),
     ...(readUntil ? { readUntil: ofReadUntil(readUntil) } : {}),

@@ -9,14 +9,14 @@ import {
   type Lease,
   type NewLease,
   type ShardEndPlan,
-  type ShardNews,
+  type ShardStats,
   shardEnd,
 } from '@windlass/stream-model';
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { problemText, type RowProblem } from '../rows/attributes.ts';
-import { deleteRow, scanRows, updateRow, type Written, written } from '../rows/row-store.ts';
+import { describeRowProblem, type RowProblem } from '../rows/attributes.ts';
+import { decodeWritten, deleteRow, scanRows, updateRow, type Written } from '../rows/row-store.ts';
 import type { RowAddress, RowUpdate } from '../rows/row-update.ts';
 import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
 import {
@@ -46,7 +46,7 @@ type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
 /** News about the shard. Missing values aren't written. */
-type RenewOptions = CallOptions & Partial<ShardNews>;
+type RenewOptions = CallOptions & Partial<ShardStats>;
 
 export type LeaseTable = {
   readonly tableName: string;
@@ -116,7 +116,7 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     callOptions?: CallOptions,
   ): Promise<LeaseWritten> => {
     const result = await updateRow(dynamodb, operation, address(leaseKey), update, callOptions);
-    const outcome = written(result, decodeLeaseOrThrow);
+    const outcome = decodeWritten(result, decodeLeaseOrThrow);
     return outcome.kind === 'done' ? { kind: 'done', lease: outcome.value } : outcome;
   };
   const insert: LeaseTable['insert'] = (lease, to) =>
@@ -182,5 +182,5 @@ function decodeLeaseOrThrow(row: DynamodbRow): Lease {
 }
 
 function unreadable(problem: RowProblem): WindlassError {
-  return new WindlassError('conflict', `a lease can't be read: ${problemText(problem)}`);
+  return new WindlassError('conflict', `a lease can't be read: ${describeRowProblem(problem)}`);
 }

@@ -10,7 +10,7 @@ import {
   type Checkpoint,
   type Lease,
   type NewLease,
-  type ShardNews,
+  type ShardStats,
   unownedLease,
 } from '@windlass/stream-model';
 import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
@@ -18,7 +18,7 @@ import { type Condition, equalOrAbsent, type RowUpdate } from '../rows/row-updat
 import {
   encodeCheckpoint,
   encodeLease,
-  encodeNews,
+  encodeStats,
   entityTypeName,
   leaseEntityType,
   leaseKeyName,
@@ -64,18 +64,21 @@ export function insertUpdate(lease: NewLease, marksEntityType: boolean): RowUpda
 }
 
 /** Condition: counter unchanged, and no handover has started. */
-export function renewUpdate(lease: Lease, news: Partial<ShardNews> = {}): RowUpdate {
+export function renewUpdate(lease: Lease, stats: Partial<ShardStats> = {}): RowUpdate {
   return {
-    set: { ...nextCounter(lease), ...encodeNews(news) },
+    set: { ...nextCounter(lease), ...encodeStats(stats) },
     when: [counterUnchanged(lease), noHandover],
     proof: ownersUnchanged(lease),
   };
 }
 
 /** For the old owner during a handover, until it has drained. Condition: counter unchanged. */
-export function renewDuringHandoverUpdate(lease: Lease, news: Partial<ShardNews> = {}): RowUpdate {
+export function renewDuringHandoverUpdate(
+  lease: Lease,
+  stats: Partial<ShardStats> = {},
+): RowUpdate {
   return {
-    set: { ...nextCounter(lease), ...encodeNews(news) },
+    set: { ...nextCounter(lease), ...encodeStats(stats) },
     when: [counterUnchanged(lease)],
     proof: ownersUnchanged(lease),
   };
@@ -85,10 +88,10 @@ export function renewDuringHandoverUpdate(lease: Lease, news: Partial<ShardNews>
 export function checkpointUpdate(
   lease: Lease,
   checkpoint: Checkpoint,
-  news: Partial<ShardNews> = {},
+  stats: Partial<ShardStats> = {},
 ): RowUpdate {
   return {
-    set: { ...nextCounter(lease), ...checkpointed(checkpoint), ...encodeNews(news) },
+    set: { ...nextCounter(lease), ...checkpointed(checkpoint), ...encodeStats(stats) },
     remove: pendingNames,
     when: [counterUnchanged(lease)],
     proof: ownersUnchanged(lease),

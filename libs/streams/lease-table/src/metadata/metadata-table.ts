@@ -5,8 +5,14 @@ import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-mo
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { ofInteger, ofText, problemText, type RowProblem } from '../rows/attributes.ts';
-import { deleteRow, scanRows, updateRow, type WrittenRow, written } from '../rows/row-store.ts';
+import { describeRowProblem, ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
+import {
+  decodeWritten,
+  deleteRow,
+  scanRows,
+  updateRow,
+  type WrittenRow,
+} from '../rows/row-store.ts';
 import {
   type Condition,
   equalOrAbsent,
@@ -227,25 +233,28 @@ function equalText(attribute: string, value: string): Condition {
 }
 
 function coordinatorWritten(result: WrittenRow): CoordinatorWritten {
-  const outcome = written(result, decodeCoordinatorOrThrow);
+  const outcome = decodeWritten(result, decodeCoordinatorOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
 }
 
 function workerWritten(result: WrittenRow): WorkerWritten {
-  const outcome = written(result, decodeWorkerOrThrow);
+  const outcome = decodeWritten(result, decodeWorkerOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', worker: outcome.value } : outcome;
 }
 
 function decodeCoordinatorOrThrow(row: DynamodbRow): CoordinatorRow {
-  return readable(decodeCoordinator(row));
+  return unwrapDecoded(decodeCoordinator(row));
 }
 
 function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
-  return readable(decodeWorker(row));
+  return unwrapDecoded(decodeWorker(row));
 }
 
 /** @throws WindlassError `conflict` if the row can't be read */
-function readable<Row>(decoded: Result<Row, RowProblem>): Row {
+function unwrapDecoded<Row>(decoded: Result<Row, RowProblem>): Row {
   if (decoded.ok) return decoded.value;
-  throw new WindlassError('conflict', `metadata can't be read: ${problemText(decoded.error)}`);
+  throw new WindlassError(
+    'conflict',
+    `metadata can't be read: ${describeRowProblem(decoded.error)}`,
+  );
 }

@@ -32,7 +32,7 @@ export function decodeRow<Value>(rowKey: string, decode: () => Value): Result<Va
   }
 }
 
-export function problemText({ rowKey, attribute, message }: RowProblem): string {
+export function describeRowProblem({ rowKey, attribute, message }: RowProblem): string {
   return `row ${rowKey}: ${attribute} ${message}`;
 }
 
@@ -48,7 +48,7 @@ export function text(row: DynamodbRow, attribute: string): string {
 }
 
 /** @param message comes after the name of the attribute */
-export function demand(holds: boolean, attribute: string, message: string): void {
+export function requireValid(holds: boolean, attribute: string, message: string): void {
   if (!holds) throw new UnreadableAttribute(attribute, message);
 }
 

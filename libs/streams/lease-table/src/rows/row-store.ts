@@ -92,7 +92,7 @@ export async function updateRow(
     return { kind: 'done', row: required(result.output.Attributes, 'the row after the update') };
   }
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await rowNow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
   if (current.kind !== 'read') return current;
   const { row } = current;
   if (!result.mayHaveHappened) return { kind: 'conflict', row };
@@ -122,7 +122,7 @@ export async function deleteRow(
   );
   if (result.kind === 'done') return { kind: 'done' };
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await rowNow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
   if (current.kind !== 'read') return current;
   return current.row === null && result.mayHaveHappened
     ? { kind: 'done' }
@@ -161,7 +161,7 @@ export async function scanRows(
   throw new WindlassError('internal', `the table ${tableName} has more than ${pagesMax} pages`);
 }
 
-async function rowNow(
+async function getCurrentRow(
   dynamodb: Dynamodb,
   operation: string,
   address: RowAddress,
@@ -183,7 +183,7 @@ function unconditional(result: Unexpected | DynamodbFailure): DynamodbFailure {
 }
 
 /** @param decode may throw if the row can't be read */
-export function written<Value>(
+export function decodeWritten<Value>(
   result: WrittenRow,
   decode: (row: DynamodbRow) => Value,
 ): Written<Value> {

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import { connectTo, newName } from '../testing/harness.ts';
 import { ensureTable } from './ensure-table.ts';
-import { leaseTableForm, metadataTableForm } from './forms.ts';
+import { leaseTableSchema, metadataTableSchema } from './forms.ts';
 
 let dynamodb: Dynamodb;
 let stop = async () => {};
@@ -32,10 +32,10 @@ afterAll(async () => {
 
 describe('ensureTable', () => {
   it('creates the lease table with the keys and the index of KCL, and waits until it is active', async () => {
-    const form = leaseTableForm(newName());
-    const result = await ensureTable(dynamodb, form);
+    const schema = leaseTableSchema(newName());
+    const result = await ensureTable(dynamodb, schema);
     expect(result).toEqual({ kind: 'ready', created: true, since: expect.any(Date) });
-    const command = new DescribeTableCommand({ TableName: form.tableName });
+    const command = new DescribeTableCommand({ TableName: schema.tableName });
     const { Table } = await dynamodb.client.send(command);
     const golden = JSON.parse(
       readFileSync(new URL('../testdata/kcl351-lease.schema.json', import.meta.url), 'utf8'),
@@ -48,53 +48,55 @@ describe('ensureTable', () => {
   });
 
   it('works for 5 workers at the same time: one creates the table, and all can use it', async () => {
-    const form = metadataTableForm(newName());
-    const results = await Promise.all(Array.from({ length: 5 }, () => ensureTable(dynamodb, form)));
+    const schema = metadataTableSchema(newName());
+    const results = await Promise.all(
+      Array.from({ length: 5 }, () => ensureTable(dynamodb, schema)),
+    );
     expect(results.map(({ kind }) => kind)).toEqual(Array(5).fill('ready'));
     const created = results.filter((result) => result.kind === 'ready' && result.created);
     expect(created).toHaveLength(1);
   });
 
   it('creates a table again that is being deleted', async () => {
-    const form = metadataTableForm(newName());
-    await ensureTable(dynamodb, form);
-    await dynamodb.client.send(new DeleteTableCommand({ TableName: form.tableName }));
-    const again = await ensureTable(dynamodb, form);
+    const schema = metadataTableSchema(newName());
+    await ensureTable(dynamodb, schema);
+    await dynamodb.client.send(new DeleteTableCommand({ TableName: schema.tableName }));
+    const again = await ensureTable(dynamodb, schema);
     expect(again).toMatchObject({ kind: 'ready', created: true });
   });
 
   it('rejects a table with other keys', async () => {
-    const form = metadataTableForm(newName());
-    await ensureTable(dynamodb, form);
+    const schema = metadataTableSchema(newName());
+    await ensureTable(dynamodb, schema);
     expect(
-      await ensureTable(dynamodb, { ...leaseTableForm(''), tableName: form.tableName }),
+      await ensureTable(dynamodb, { ...leaseTableSchema(''), tableName: schema.tableName }),
     ).toEqual({
       kind: 'other-keys',
-      tableName: form.tableName,
+      tableName: schema.tableName,
       keyNames: ['worker_id'],
     });
   });
 
   it('uses a table while it is being changed', async () => {
-    const form = metadataTableForm(newName());
-    await ensureTable(dynamodb, form);
+    const schema = metadataTableSchema(newName());
+    await ensureTable(dynamodb, schema);
     const ProvisionedThroughput = { ReadCapacityUnits: 5, WriteCapacityUnits: 5 };
     const command = {
-      TableName: form.tableName,
+      TableName: schema.tableName,
       BillingMode: 'PROVISIONED',
       ProvisionedThroughput,
     } as const;
     const { TableDescription } = await dynamodb.client.send(new UpdateTableCommand(command));
     expect(TableDescription?.TableStatus).toBe('UPDATING');
     calls = [];
-    expect(await ensureTable(dynamodb, form)).toMatchObject({ kind: 'ready', created: false });
+    expect(await ensureTable(dynamodb, schema)).toMatchObject({ kind: 'ready', created: false });
     // A second one would mean that it waited for the end of the change.
     expect(calls).toEqual(['describe-table']);
   });
 
   it('ends at its deadline', async () => {
-    const form = metadataTableForm(newName());
-    const late = ensureTable(dynamodb, form, { deadlineMs: 50 });
+    const schema = metadataTableSchema(newName());
+    const late = ensureTable(dynamodb, schema, { deadlineMs: 50 });
     await expect(late).rejects.toMatchObject({ code: 'deadline' });
   });
 });

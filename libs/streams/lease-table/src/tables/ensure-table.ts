@@ -19,7 +19,7 @@ export type EnsureOptions = CallOptions & {
   readonly deadlineMs?: number;
 };
 
-export type TableForm = {
+export type TableSchema = {
   readonly tableName: string;
   /** The hash key, a string. There is no range key. */
   readonly keyName: string;
@@ -49,7 +49,7 @@ export type TableEnsured =
 /** @throws WindlassError `deadline` if the table isn't ready in time */
 export async function ensureTable(
   dynamodb: Dynamodb,
-  form: TableForm,
+  schema: TableSchema,
   options: EnsureOptions = {},
 ): Promise<TableEnsured> {
   const deadline = AbortSignal.timeout(options.deadlineMs ?? tableDeadlineMs);
@@ -57,17 +57,17 @@ export async function ensureTable(
     options.signal === undefined ? deadline : AbortSignal.any([options.signal, deadline]);
   let created = false;
   while (!signal.aborted) {
-    const seen = await describe(dynamodb, form.tableName, { signal });
+    const seen = await describe(dynamodb, schema.tableName, { signal });
     const status = seen.kind === 'described' ? seen.description.TableStatus : undefined;
     if (seen.kind === 'described' && isUsable(status)) {
       const keyNames = listKeyNames(seen.description);
-      if (keyNames.length !== 1 || keyNames[0] !== form.keyName) {
-        return { kind: 'other-keys', tableName: form.tableName, keyNames };
+      if (keyNames.length !== 1 || keyNames[0] !== schema.keyName) {
+        return { kind: 'other-keys', tableName: schema.tableName, keyNames };
       }
       return { kind: 'ready', created, since: seen.description.CreationDateTime ?? null };
     }
     if (seen.kind === 'table-missing' && !created) {
-      const made = await create(dynamodb, form, signal);
+      const made = await create(dynamodb, schema, signal);
       if (made.kind === 'done') created = true;
       else if (made.kind !== 'table-busy') return made;
     } else if (seen.kind === 'throttled' || seen.kind === 'access-denied') {
@@ -75,7 +75,7 @@ export async function ensureTable(
     }
     await pause(tablePollMs, signal);
   }
-  throw new WindlassError('deadline', `the table ${form.tableName} was not ready in time`, {
+  throw new WindlassError('deadline', `the table ${schema.tableName} was not ready in time`, {
     cause: signal.reason,
   });
 }
@@ -109,10 +109,14 @@ async function describe(
 /** `table-busy`: another worker is creating the table. */
 type Created = { readonly kind: 'done' } | { readonly kind: 'table-busy' } | DynamodbFailure;
 
-async function create(dynamodb: Dynamodb, form: TableForm, signal: AbortSignal): Promise<Created> {
-  const command = new CreateTableCommand(creation(form));
+async function create(
+  dynamodb: Dynamodb,
+  schema: TableSchema,
+  signal: AbortSignal,
+): Promise<Created> {
+  const command = new CreateTableCommand(toCreateTableInput(schema));
   const result = await dynamodb.call(
-    { operation: 'create-table', tableName: form.tableName, access: 'table' },
+    { operation: 'create-table', tableName: schema.tableName, access: 'table' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
     { signal },
   );
@@ -120,7 +124,7 @@ async function create(dynamodb: Dynamodb, form: TableForm, signal: AbortSignal):
   return result.kind === 'done' ? { kind: 'done' } : result;
 }
 
-function creation({ tableName, keyName, index }: TableForm): CreateTableCommandInput {
+function toCreateTableInput({ tableName, keyName, index }: TableSchema): CreateTableCommandInput {
   const names = new Set([
     keyName,
     ...(index === null ? [] : [index.hashKeyName, index.rangeKeyName]),

@@ -1,10 +1,10 @@
 /** The keys and indexes of the tables that this library creates. */
 import { leaseKeyName } from '../lease/codec.ts';
 import { workerIdName } from '../metadata/rows.ts';
-import type { TableForm } from './ensure-table.ts';
+import type { TableSchema } from './ensure-table.ts';
 
 /** Named after the application, as in KCL. Has the index that KCL 3.x needs to find its leases. */
-export function leaseTableForm(application: string): TableForm {
+export function leaseTableSchema(application: string): TableSchema {
   return {
     tableName: application,
     keyName: leaseKeyName,
@@ -20,6 +20,6 @@ export function metadataTableName(application: string): string {
   return `${application}-metadata`;
 }
 
-export function metadataTableForm(application: string): TableForm {
+export function metadataTableSchema(application: string): TableSchema {
   return { tableName: metadataTableName(application), keyName: workerIdName, index: null };
 }

@@ -13,7 +13,7 @@ export function goldenRows(): readonly GoldenRow[] {
   return files.toSorted().flatMap((file) => extractRows(parse(file)).map((row) => ({ file, row })));
 }
 
-export function rowsOfFile(file: string): readonly DynamodbRow[] {
+export function readGoldenRows(file: string): readonly DynamodbRow[] {
   return extractRows(parse(file));
 }
 

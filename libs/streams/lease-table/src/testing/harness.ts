@@ -9,8 +9,8 @@ import type { DynamodbRow } from '../client/failures.ts';
 import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
 import { openMetadataTable } from '../metadata/metadata-table.ts';
 import { readRow } from '../rows/row-store.ts';
-import { ensureTable, type TableForm } from '../tables/ensure-table.ts';
-import { leaseTableForm, metadataTableForm } from '../tables/forms.ts';
+import { ensureTable, type TableSchema } from '../tables/ensure-table.ts';
+import { leaseTableSchema, metadataTableSchema } from '../tables/forms.ts';
 import { withSortedSets } from './rows.ts';
 
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
@@ -60,19 +60,19 @@ export function newName(): string {
   return `app-${randomBytes(6).toString('hex')}`;
 }
 
-export async function newTable(dynamodb: Dynamodb, form: TableForm): Promise<string> {
-  const result = await ensureTable(dynamodb, form);
+export async function newTable(dynamodb: Dynamodb, schema: TableSchema): Promise<string> {
+  const result = await ensureTable(dynamodb, schema);
   expect(result).toMatchObject({ kind: 'ready', created: true });
-  return form.tableName;
+  return schema.tableName;
 }
 
 export async function newLeaseTable(dynamodb: Dynamodb) {
-  const tableName = await newTable(dynamodb, leaseTableForm(newName()));
+  const tableName = await newTable(dynamodb, leaseTableSchema(newName()));
   return openLeaseTable(dynamodb, { tableName });
 }
 
 export async function newMetadataTable(dynamodb: Dynamodb) {
-  return openMetadataTable(dynamodb, await newTable(dynamodb, metadataTableForm(newName())));
+  return openMetadataTable(dynamodb, await newTable(dynamodb, metadataTableSchema(newName())));
 }
 
 export function newLease(leaseKey: string): NewLease {

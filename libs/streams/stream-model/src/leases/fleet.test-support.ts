@@ -17,7 +17,7 @@ export function pods(count: number): readonly WorkerView[] {
 export function lease(number: number, fields: Partial<LeaseView> = {}): LeaseView {
   const leaseKey = `shardId-${String(number).padStart(12, '0')}`;
   const empty = { owner: null, expired: false, nextOwner: null };
-  const idle = { throughputKBps: null, isRested: true, settledOwner: null };
+  const idle = { throughputKBps: null, isSwappable: true, settledOwner: null };
   return { leaseKey, ...empty, ...idle, ...fields };
 }
 
@@ -27,7 +27,7 @@ export function owned(count: number, owner: string | null, first = 0): readonly 
 }
 
 /** The view after all moves were made, and all leases above a strict maximum were released. */
-export function carriedOut(view: PlanView, plan: LeasePlan): PlanView {
+export function applyPlan(view: PlanView, plan: LeasePlan): PlanView {
   const moves = new Map(plan.moves.map((move) => [move.leaseKey, move.to]));
   const released = new Set(
     plan.unassigned.filter(({ reason }) => reason === 'over-maximum').map((each) => each.leaseKey),

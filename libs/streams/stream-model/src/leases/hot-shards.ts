@@ -22,7 +22,7 @@ type Load = {
 };
 
 /** Returns two moves, or none. */
-export function swapFor(slots: readonly Slot[], policy: HotShardPolicy): readonly Move[] {
+export function planSwap(slots: readonly Slot[], policy: HotShardPolicy): readonly Move[] {
   const loads = slots
     .filter(({ worker }) => !worker.isSurplus)
     .map(({ worker, movable }) => computeLoad(worker.workerId, movable))
@@ -63,7 +63,7 @@ export function pickLeasesToReturn(
     const { settledOwner } = arrival;
     if (settledOwner === null || settledOwner === workerId) continue;
     const difference = (settled.get(settledOwner) ?? 0) - (settled.get(workerId) ?? 0);
-    const getImbalance = (lease: LeaseView) => restAfter(difference, arrival, lease);
+    const getImbalance = (lease: LeaseView) => computeImbalance(difference, arrival, lease);
     const [first, ...others] = own;
     if (first === undefined) break;
     const closest = others.reduce(
@@ -83,9 +83,9 @@ function bestPair(busiest: Load, idlest: Load, gainMin: number): Pair | null {
   const difference = busiest.totalKBps - idlest.totalKBps;
   let best: Pair | null = null;
   let bestGain = gainMin;
-  for (const hot of busiest.leases.filter(({ isRested }) => isRested)) {
-    for (const cool of idlest.leases.filter(({ isRested }) => isRested)) {
-      const gain = difference - restAfter(difference, hot, cool);
+  for (const hot of busiest.leases.filter(({ isSwappable }) => isSwappable)) {
+    for (const cool of idlest.leases.filter(({ isSwappable }) => isSwappable)) {
+      const gain = difference - computeImbalance(difference, hot, cool);
       if (gain > bestGain) [best, bestGain] = [{ hot, cool }, gain];
     }
   }
@@ -93,7 +93,7 @@ function bestPair(busiest: Load, idlest: Load, gainMin: number): Pair | null {
 }
 
 /** The difference between the loads of two workers after they have swapped these leases. */
-function restAfter(difference: number, one: LeaseView, other: LeaseView): number {
+function computeImbalance(difference: number, one: LeaseView, other: LeaseView): number {
   return Math.abs(difference - 2 * (getThroughput(one) - getThroughput(other)));
 }
 

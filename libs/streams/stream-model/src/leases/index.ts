@@ -5,7 +5,7 @@ export {
   type Lease,
   nextOwner,
   type ReadUntil,
-  type ShardNews,
+  type ShardStats,
   unownedLease,
 } from './lease.ts';
 export { leasesPerWorkerMax, maxLeasesPerWorker, recommendedReplicas } from './maximum.ts';

@@ -34,7 +34,7 @@ export type Lease = {
 };
 
 /** What an owner writes about its shard when it renews the lease; null: no change. */
-export type ShardNews = Pick<Lease, 'readUntil' | 'throughputKBps'>;
+export type ShardStats = Pick<Lease, 'readUntil' | 'throughputKBps'>;
 
 /** A new lease, without an owner. */
 export function unownedLease(lease: NewLease): Lease {

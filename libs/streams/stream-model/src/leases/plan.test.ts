@@ -1,7 +1,7 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import {
-  carriedOut,
+  applyPlan,
   countLeases,
   coverage,
   lease,
@@ -16,7 +16,7 @@ import type { LeasePlan, PlanView } from './types.ts';
 const listReasons = (plan: LeasePlan) => [...new Set(plan.moves.map(({ reason }) => reason))];
 
 function after(view: PlanView, policy = coverage): readonly number[] {
-  const counts = countLeases(carriedOut(view, planLeases(view, policy)));
+  const counts = countLeases(applyPlan(view, planLeases(view, policy)));
   return view.workers.map(({ workerId }) => counts.get(workerId) ?? 0);
 }
 
@@ -29,7 +29,7 @@ describe("the leases of a worker that can't read", () => {
     const view = { leases, workers: unable(['kds-1']), replicas: 3 };
     expect(after(view)).toEqual([15, 0, 15]);
     expect(listReasons(planLeases(view, coverage))).toEqual(['unable']);
-    const later = carriedOut(view, planLeases(view, coverage));
+    const later = applyPlan(view, planLeases(view, coverage));
     expect(planLeases(later, coverage).moves).toEqual([]);
     expect(after({ ...later, workers: pods(3) })).toEqual([10, 10, 10]);
   });
@@ -186,7 +186,7 @@ describe('hot shards', () => {
       plan.moves.map(({ leaseKey, to, reason }) => `${leaseKey.at(-1)} ${to} ${reason}`),
     ).toEqual(['1 kds-1 hot', '3 kds-0 hot']);
     expect(after(view, hot)).toEqual([3, 3]);
-    expect(planLeases(carriedOut(view, plan), hot).moves).toEqual([]);
+    expect(planLeases(applyPlan(view, plan), hot).moves).toEqual([]);
     expect(planLeases(view, coverage).moves).toEqual([]);
   });
 
@@ -231,7 +231,7 @@ describe('hot shards', () => {
       for (let plan = planLeases(view, hot); plan.moves.length > 0; plan = planLeases(view, hot)) {
         expect(plan.moves).toHaveLength(2);
         expect(new Set(plan.moves.map(({ leaseKey }) => leaseKey)).size).toBe(plan.moves.length);
-        const next = carriedOut(view, plan);
+        const next = applyPlan(view, plan);
         expect(new Set(countLeases(next).values())).toEqual(new Set([6]));
         expect(unevenness(next)).toBeLessThan(unevenness(view));
         view = next;
@@ -243,7 +243,7 @@ describe('hot shards', () => {
 
   it("aren't swapped again soon", () => {
     const [first, ...others] = heats([900, 700, 10], 'kds-0', 0);
-    const leases = [{ ...first, isRested: false }, ...others, ...heats([1, 2, 3], 'kds-1', 3)];
+    const leases = [{ ...first, isSwappable: false }, ...others, ...heats([1, 2, 3], 'kds-1', 3)];
     const view = {
       leases: leases.map((each, at) => lease(at, each)),
       workers: pods(2),

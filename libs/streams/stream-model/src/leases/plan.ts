@@ -17,9 +17,9 @@
  * reads, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { required } from '@windlass/base';
-import { pickLeasesToReturn, settledLoads, swapFor } from './hot-shards.ts';
+import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
-import { quotasForAble } from './quotas.ts';
+import { computeQuotas } from './quotas.ts';
 import type {
   Alert,
   LeasePlan,
@@ -33,21 +33,21 @@ import type {
 import { listCandidates, type Slot } from './workers.ts';
 
 export function planLeases(view: PlanView, policy: PlanPolicy): LeasePlan {
-  const standing = computeAllocation(view, policy);
-  const { moves, unassigned } = placed(standing, policy);
-  const isSettled = moves.length === 0 && unassigned.length === 0 && standing.underWay === 0;
+  const allocation = computeAllocation(view, policy);
+  const { moves, unassigned } = assignLeases(allocation, policy);
+  const isSettled = moves.length === 0 && unassigned.length === 0 && allocation.underWay === 0;
   const swaps =
-    isSettled && policy.hotShards !== null ? swapFor(standing.slots, policy.hotShards) : [];
+    isSettled && policy.hotShards !== null ? planSwap(allocation.slots, policy.hotShards) : [];
   return {
     moves: [...moves, ...swaps].toSorted(byLease),
     unassigned: unassigned.toSorted(byLease),
-    alerts: computeAlerts(standing, unassigned, policy),
-    quotas: new Map(standing.slots.map(({ worker, quota }) => [worker.workerId, quota])),
+    alerts: computeAlerts(allocation, unassigned, policy),
+    quotas: new Map(allocation.slots.map(({ worker, quota }) => [worker.workerId, quota])),
     recommendedReplicas: recommendedReplicas(view.leases.length, policy.leasesPerWorkerMax),
   };
 }
 
-type Standing = {
+type Allocation = {
   readonly leases: readonly LeaseView[];
   readonly slots: readonly Slot[];
   /** Leases that a worker must take, because they are unowned or expired. */
@@ -60,7 +60,7 @@ type Standing = {
   readonly capacity: number;
 };
 
-function computeAllocation(view: PlanView, policy: PlanPolicy): Standing {
+function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
   const candidates = listCandidates(view);
   const known = new Set(candidates.map(({ workerId }) => workerId));
   const held = new Map<string, number>();
@@ -90,7 +90,7 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Standing {
   const capacity = inEffect.length * policy.leasesPerWorkerMax;
   // If there are too many leases for all workers, `coverage` spreads them evenly, and `strict` leaves some unread.
   const assignable = view.leases.length;
-  const quotas = quotasForAble(
+  const quotas = computeQuotas(
     inEffect.map((member) => ({ ...member, isAble: member.worker.isAble })),
     policy.mode === 'strict' ? Math.min(assignable, capacity) : assignable,
     policy.leasesPerWorkerMax,
@@ -112,14 +112,14 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Standing {
 
 type Waiting = { readonly lease: LeaseView; readonly reason: MoveReason };
 
-function placed(standing: Standing, policy: PlanPolicy) {
-  const { slots } = standing;
-  const moves: Move[] = [...standing.orphaned];
+function assignLeases(allocation: Allocation, policy: PlanPolicy) {
+  const { slots } = allocation;
+  const moves: Move[] = [...allocation.orphaned];
   const unassigned: Unassigned[] = [];
   const given = new Map<string, number>();
   const receivers = slots.filter(({ worker }) => !worker.isSurplus);
   let at = 0;
-  for (const waiting of buildQueue(standing, policy)) {
+  for (const waiting of buildQueue(allocation, policy)) {
     let receiver = receivers[at];
     while (receiver !== undefined && countPlanned(receiver) >= receiver.quota) {
       at += 1;
@@ -152,12 +152,12 @@ function placed(standing: Standing, policy: PlanPolicy) {
 }
 
 /** The leases to place, in the order in which they get room. */
-function buildQueue(standing: Standing, policy: PlanPolicy): readonly Waiting[] {
-  const free = standing.free.map((lease): Waiting => {
+function buildQueue(allocation: Allocation, policy: PlanPolicy): readonly Waiting[] {
+  const free = allocation.free.map((lease): Waiting => {
     return { lease, reason: lease.owner === null ? 'unowned' : 'expired' };
   });
-  const settled = settledLoads(standing.leases);
-  const owned = standing.slots.flatMap((slot) => shedBy(slot, settled, policy));
+  const settled = settledLoads(allocation.leases);
+  const owned = allocation.slots.flatMap((slot) => pickExcessLeases(slot, settled, policy));
   const order: readonly MoveReason[] =
     policy.mode === 'strict'
       ? ['unowned', 'expired', 'unable', 'over-maximum', 'scale-down']
@@ -173,7 +173,7 @@ function buildQueue(standing: Standing, policy: PlanPolicy): readonly Waiting[] 
 }
 
 /** The leases above a worker's share: first those that it owes in a swap, then its last ones by rank. */
-function shedBy(
+function pickExcessLeases(
   slot: Slot,
   settled: ReadonlyMap<string, number>,
   policy: PlanPolicy,
@@ -200,11 +200,11 @@ function countExcess({ held, quota, movable }: Slot): number {
 }
 
 function computeAlerts(
-  standing: Standing,
+  allocation: Allocation,
   unassigned: readonly Unassigned[],
   policy: PlanPolicy,
 ): readonly Alert[] {
-  const { leases, capacity } = standing;
+  const { leases, capacity } = allocation;
   const leaseCount = leases.length;
   const alerts: Alert[] = [];
   if (leaseCount > capacity) {

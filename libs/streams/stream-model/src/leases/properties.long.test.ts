@@ -1,7 +1,7 @@
 /** Properties that must hold for every view, tested with thousands of random ones. */
 import { assert, type Random, required, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { carriedOut, countLeases, coverage, randomView, strict } from './fleet.test-support.ts';
+import { applyPlan, countLeases, coverage, randomView, strict } from './fleet.test-support.ts';
 import { planLeases } from './plan.ts';
 import type { LeasePlan, PlanPolicy, PlanView } from './types.ts';
 import { listCandidates } from './workers.ts';
@@ -77,7 +77,7 @@ describe('a plan', () => {
     const views = forViews('balance', ({ view, policy, plan }) => {
       // A lease that is being handed over can't move again, so a worker may have to stay above its share.
       if (view.leases.some(({ nextOwner }) => nextOwner !== null)) return;
-      const after = countLeases(carriedOut(view, plan));
+      const after = countLeases(applyPlan(view, plan));
       const counts = inEffect(view).map((id) => after.get(id) ?? 0);
       if (counts.length === 0) return;
       const [most, least] = [Math.max(...counts), Math.min(...counts)];
@@ -129,7 +129,7 @@ describe('a plan', () => {
 
   it('moves nothing after it was carried out', () => {
     const views = forViews('idempotent', ({ view, policy, plan }) => {
-      const again = planLeases(carriedOut(view, plan), policy);
+      const again = planLeases(applyPlan(view, plan), policy);
       same(again.moves, []);
     });
     expect(views).toBe(viewsPerProperty);

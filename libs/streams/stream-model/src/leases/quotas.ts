@@ -10,19 +10,22 @@ export type Member = {
  * The shares if some workers can't read. The others take over their leases, up to the maximum. The rest stays where
  * it is. If no worker can read, nothing moves.
  */
-export function quotasForAble(
+export function computeQuotas(
   members: readonly (Member & { readonly isAble: boolean })[],
   leaseCount: number,
   leasesPerWorkerMax: number,
 ): ReadonlyMap<string, number> {
-  const shares = quotasFor(members, leaseCount);
+  const shares = splitEvenly(members, leaseCount);
   const able = members.filter(({ isAble }) => isAble);
   if (able.length === 0 || able.length === members.length) return shares;
   const shareOfAble = able.reduce((sum, { workerId }) => sum + (shares.get(workerId) ?? 0), 0);
   const room = Math.max(shareOfAble, able.length * leasesPerWorkerMax);
   const assignable = Math.min(leaseCount, room);
   const others = members.filter(({ isAble }) => !isAble);
-  return new Map([...quotasFor(able, assignable), ...quotasFor(others, leaseCount - assignable)]);
+  return new Map([
+    ...splitEvenly(able, assignable),
+    ...splitEvenly(others, leaseCount - assignable),
+  ]);
 }
 
 /**
@@ -30,7 +33,7 @@ export function quotasForAble(
  * already have more, so that fewer leases move, then the others, both in the given order. They aren't sorted
  * by their number of leases: this order changes while leases move, so views of different age would disagree.
  */
-function quotasFor(members: readonly Member[], leaseCount: number): ReadonlyMap<string, number> {
+function splitEvenly(members: readonly Member[], leaseCount: number): ReadonlyMap<string, number> {
   if (members.length === 0) return new Map();
   const level = Math.floor(leaseCount / members.length);
   const first = [

@@ -12,7 +12,7 @@ export type LeaseView = {
   /** Average throughput; null: unknown, which counts as 0. */
   readonly throughputKBps: number | null;
   /** True if it can be swapped, because it wasn't swapped recently. */
-  readonly isRested: boolean;
+  readonly isSwappable: boolean;
   /** Its owner before the current swap started; null if there is no swap. */
   readonly settledOwner: string | null;
 };

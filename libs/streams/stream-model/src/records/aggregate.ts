@@ -41,14 +41,14 @@ export function aggregate(
   let batch = newBatch();
   for (const [index, record] of records.entries()) {
     if (batch.entries.length > 0 && bytesWith(batch, record) > bytesMax) {
-      aggregates.push(written(batch, md5));
+      aggregates.push(encodeBatch(batch, md5));
       batch = newBatch();
     }
     const bytes = bytesWith(batch, record);
     if (bytes > bytesMax) return fail({ kind: 'too-large', index, bytes });
     add(batch, record);
   }
-  if (batch.entries.length > 0) aggregates.push(written(batch, md5));
+  if (batch.entries.length > 0) aggregates.push(encodeBatch(batch, md5));
   return ok(aggregates);
 }
 
@@ -133,7 +133,7 @@ function internKey(table: KeyTable, key: string): number {
   return index;
 }
 
-function written(batch: Batch, md5: Md5): AggregatedRecord {
+function encodeBatch(batch: Batch, md5: Md5): AggregatedRecord {
   const end = magic.length + batch.messageBytes;
   const data = new Uint8Array(end + digestBytes);
   data.set(magic);

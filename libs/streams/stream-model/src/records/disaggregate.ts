@@ -12,7 +12,7 @@
  * is read four times, and each key is hashed once.
  */
 import { assert } from '@windlass/base';
-import { createHashKeyMatcher, type HashKeyJudge, type Verdict } from './hash-keys.ts';
+import { createHashKeyMatcher, type HashKeyMatcher, type KeyMatch } from './hash-keys.ts';
 import {
   AggregateField,
   digestBytes,
@@ -100,9 +100,9 @@ function* splitAggregate(
   if (sizes === null) return 'malformed';
   if (sizes.records > subRecordsMax) return 'too-many';
   const aggregate = yield* readTables(data, end, sizes, work);
-  const judgement = createKeyChecks(aggregate, createHashKeyMatcher(shard, md5), work);
-  if (!(yield* areSound(aggregate, judgement, work))) return 'malformed';
-  yield* subRecords(aggregate, judgement, work);
+  const checks = createKeyChecks(aggregate, createHashKeyMatcher(shard, md5), work);
+  if (!(yield* areRecordsValid(aggregate, checks, work))) return 'malformed';
+  yield* subRecords(aggregate, checks, work);
   return null;
 }
 
@@ -111,7 +111,7 @@ const working: Part = { kind: 'working' };
 /** Work since the last `working`, in fields. */
 type Work = { done: number; readonly max: number };
 
-function isMuch(work: Work): boolean {
+function shouldYield(work: Work): boolean {
   work.done += 1;
   if (work.done < work.max) return false;
   work.done = 0;
@@ -129,7 +129,7 @@ function* countEntries(cursor: Cursor, work: Work): Generator<Part, Sizes | null
   const counts = [0, 0, 0, 0];
   let step = nextField(cursor);
   for (; step === 'field'; step = nextField(cursor)) {
-    if (isMuch(work)) yield working;
+    if (shouldYield(work)) yield working;
     const { number, isDelimited } = cursor.field;
     if (isDelimited && number < counts.length) counts[number] = (counts[number] ?? 0) + 1;
   }
@@ -158,7 +158,7 @@ function* readTables(
   let [partitionKeyCount, explicitHashKeyCount] = [0, 0];
   const cursor = cursorOver(data, magic.length, end);
   for (let at = cursor.at; nextField(cursor) === 'field'; at = cursor.at) {
-    if (isMuch(work)) yield working;
+    if (shouldYield(work)) yield working;
     const { number, isDelimited } = cursor.field;
     if (isDelimited && number === AggregateField.PartitionKey) {
       partitionKeys[partitionKeyCount] = at;
@@ -171,33 +171,33 @@ function* readTables(
   return { data, end, partitionKeys, explicitHashKeys };
 }
 
-type Judgement = {
+type KeyChecks = {
   /** Whether the keys of a record exist and are valid. Hashes nothing. */
   readonly hasKeys: (record: RecordFields) => boolean;
   readonly isInside: (record: RecordFields) => boolean;
 };
 
-function createKeyChecks(aggregate: Aggregate, judge: HashKeyJudge, work: Work): Judgement {
+function createKeyChecks(aggregate: Aggregate, matcher: HashKeyMatcher, work: Work): KeyChecks {
   const { data, end, explicitHashKeys, partitionKeys } = aggregate;
   const entry = cursorOver(data, 0, end);
-  const matchPartitionKey = remembered(partitionKeys, (position) => {
+  const matchPartitionKey = memoize(partitionKeys, (position) => {
     work.done += hashWork;
-    return judge.ofPartitionKey(contentAt(entry, position));
+    return matcher.ofPartitionKey(contentAt(entry, position));
   });
-  const verdictOfExplicit = remembered(explicitHashKeys, (position) =>
-    judge.ofExplicitKey(contentAt(entry, position)),
+  const matchExplicitKey = memoize(explicitHashKeys, (position) =>
+    matcher.ofExplicitKey(contentAt(entry, position)),
   );
   const isShort = (position: number) => contentAt(entry, position).length <= partitionKeyBytesMax;
   return {
     hasKeys: ({ partitionKey, explicitHashKey }) => {
       const position = partitionKeys[partitionKey];
       if (position === undefined || !isShort(position)) return false;
-      return explicitHashKey === none || verdictOfExplicit(explicitHashKey) !== 'not-a-key';
+      return explicitHashKey === none || matchExplicitKey(explicitHashKey) !== 'not-a-key';
     },
     isInside: ({ partitionKey, explicitHashKey }) => {
       const isByPartition = explicitHashKey === none;
       return (
-        (isByPartition ? matchPartitionKey(partitionKey) : verdictOfExplicit(explicitHashKey)) ===
+        (isByPartition ? matchPartitionKey(partitionKey) : matchExplicitKey(explicitHashKey)) ===
         'in'
       );
     },
@@ -205,9 +205,9 @@ function createKeyChecks(aggregate: Aggregate, judge: HashKeyJudge, work: Work):
 }
 
 /** Whether all records are complete, with valid keys. */
-function* areSound(
+function* areRecordsValid(
   aggregate: Aggregate,
-  { hasKeys }: Judgement,
+  { hasKeys }: KeyChecks,
   work: Work,
 ): Generator<Part, boolean> {
   const walk = walkRecords(aggregate, work);
@@ -219,23 +219,23 @@ function* areSound(
 }
 
 /** Stores one byte for each entry of the table, so that a key is hashed only once, even if many records use it. */
-function remembered(
+function memoize(
   table: Uint32Array,
-  verdictAt: (position: number) => Verdict,
-): (index: number) => Verdict {
-  const verdicts: readonly Verdict[] = ['in', 'out', 'not-a-key'];
+  matchAt: (position: number) => KeyMatch,
+): (index: number) => KeyMatch {
+  const matches: readonly KeyMatch[] = ['in', 'out', 'not-a-key'];
   const known = new Uint8Array(table.length);
   return (index) => {
     const position = table[index];
     if (position === undefined) return 'not-a-key';
-    if (known[index] === 0) known[index] = 1 + verdicts.indexOf(verdictAt(position));
-    return verdicts[(known[index] ?? 0) - 1] ?? 'not-a-key';
+    if (known[index] === 0) known[index] = 1 + matches.indexOf(matchAt(position));
+    return matches[(known[index] ?? 0) - 1] ?? 'not-a-key';
   };
 }
 
 function* subRecords(
   aggregate: Aggregate,
-  { isInside }: Judgement,
+  { isInside }: KeyChecks,
   work: Work,
 ): Generator<Part, undefined> {
   const entry = cursorOver(aggregate.data, 0, aggregate.end);
@@ -285,7 +285,7 @@ type RecordWalk = {
   readonly work: Work;
   readonly outer: Cursor;
   readonly inner: Cursor;
-  isAmidRecord: boolean;
+  isInRecord: boolean;
   /** The record that `nextRecord` has read. The object is reused. */
   readonly record: RecordFields;
 };
@@ -295,7 +295,7 @@ function walkRecords({ data, end }: Aggregate, work: Work): RecordWalk {
     work,
     outer: cursorOver(data, magic.length, end),
     inner: cursorOver(data, 0, 0),
-    isAmidRecord: false,
+    isInRecord: false,
     record: { partitionKey: none, explicitHashKey: none, dataStart: none, dataEnd: none },
   };
 }
@@ -303,14 +303,14 @@ function walkRecords({ data, end }: Aggregate, work: Work): RecordWalk {
 /** `working`: call it again. Null: there are no more records. */
 function nextRecord(walk: RecordWalk): RecordFields | 'malformed' | 'working' | null {
   const { outer, inner, record, work } = walk;
-  while (!isMuch(work)) {
-    if (walk.isAmidRecord) {
+  while (!shouldYield(work)) {
+    if (walk.isInRecord) {
       const step = nextField(inner);
       if (step === 'field') {
-        note(inner, record);
+        storeField(inner, record);
         continue;
       }
-      walk.isAmidRecord = false;
+      walk.isInRecord = false;
       const isWhole = record.partitionKey !== none && record.dataStart !== none;
       return step === 'end' && isWhole ? record : 'malformed';
     }
@@ -327,11 +327,11 @@ function begin(walk: RecordWalk): void {
   record.partitionKey = none;
   record.explicitHashKey = none;
   record.dataStart = none;
-  walk.isAmidRecord = true;
+  walk.isInRecord = true;
 }
 
 /** If a field occurs twice, the last one counts, as always in protobuf. Tags are ignored. */
-function note({ field }: Cursor, record: RecordFields): void {
+function storeField({ field }: Cursor, record: RecordFields): void {
   if (field.number === RecordField.Data && field.isDelimited) {
     record.dataStart = field.start;
     record.dataEnd = field.end;

@@ -5,7 +5,7 @@ import { assert, type Random, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { aggregate } from './aggregate.ts';
 import { disaggregate, disaggregationBounds } from './disaggregate.ts';
-import { md5, type Taken, takeApart } from './reference.test-support.ts';
+import { md5, referenceDisaggregate, type Taken } from './reference.test-support.ts';
 import type { UserRecord } from './types.ts';
 
 const seeds = 1_500;
@@ -20,7 +20,7 @@ describe('a damaged aggregate', () => {
       const sound = made(randomRecords(random));
       const neighbours = [sound, damaged(sound, random), sound].map((data) => {
         const result = seen(data, range);
-        const expected = takeApart(data, range.start, range.end);
+        const expected = referenceDisaggregate(data, range.start, range.end);
         const [read, wanted] = [JSON.stringify(result), JSON.stringify(expected)];
         assert(read === wanted, `seed ${seed}: ${read} instead of ${wanted}`);
         return result;

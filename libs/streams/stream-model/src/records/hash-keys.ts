@@ -3,12 +3,12 @@ import { assert } from '@windlass/base';
 import type { Md5, ShardHashRange } from './types.ts';
 import { decodeUtf8 } from './wire.ts';
 
-export type Verdict = 'in' | 'out' | 'not-a-key';
+export type KeyMatch = 'in' | 'out' | 'not-a-key';
 
-export type HashKeyJudge = {
-  readonly ofPartitionKey: (utf8: Uint8Array) => Verdict;
+export type HashKeyMatcher = {
+  readonly ofPartitionKey: (utf8: Uint8Array) => KeyMatch;
   /** @param digits the key's decimal digits */
-  readonly ofExplicitKey: (digits: Uint8Array) => Verdict;
+  readonly ofExplicitKey: (digits: Uint8Array) => KeyMatch;
 };
 
 const hashKeyMax = 2n ** 128n - 1n;
@@ -16,7 +16,7 @@ const explicitKeyPattern = /^\d+$/;
 /** The digits of 2^128 - 1. The limit also avoids the conversion of very long keys. */
 const explicitKeyDigitsMax = 39;
 
-export function createHashKeyMatcher({ start, end }: ShardHashRange, md5: Md5): HashKeyJudge {
+export function createHashKeyMatcher({ start, end }: ShardHashRange, md5: Md5): HashKeyMatcher {
   assert(start >= 0n && start <= end && end <= hashKeyMax, 'not a range of hash keys');
   const isWhole = start === 0n && end === hashKeyMax;
   const [startBytes, endBytes] = [toBytes(start), toBytes(end)];

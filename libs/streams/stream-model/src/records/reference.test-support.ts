@@ -19,7 +19,7 @@ export type Taken = {
 };
 
 /** Null: a plain record. */
-export function takeApart(data: Uint8Array, start: bigint, end: bigint): Taken | null {
+export function referenceDisaggregate(data: Uint8Array, start: bigint, end: bigint): Taken | null {
   const bytes = Buffer.from(data);
   if (bytes.subarray(0, 4).toString('hex') !== 'f3899ac2' || bytes.length <= 20) return null;
   const message = bytes.subarray(4, -16);
@@ -56,9 +56,9 @@ function readMessage(message: Buffer, start: bigint, end: bigint): Taken {
     if (text !== null && !(/^\d{1,39}$/.test(text) && BigInt(text) < 2n ** 128n)) {
       throw new Malformed();
     }
-    const place =
+    const hashValue =
       text === null ? BigInt(`0x${Buffer.from(md5(partitionKey)).toString('hex')}`) : BigInt(text);
-    if (place < start || place > end) {
+    if (hashValue < start || hashValue > end) {
       dropped += 1;
       return [];
     }

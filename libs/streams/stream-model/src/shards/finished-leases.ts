@@ -28,7 +28,7 @@ export function leasesToDelete(
   const listed = new Map(shards.map((shard) => [shard.shardId, shard]));
   const remaining = new Map(leases.map((lease) => [lease.leaseKey, lease]));
   const childIds = childIdsByParent(shards);
-  const mayBeGone = coversHashRange(shards).ok && everyOpenShardIsStoodFor(listed, remaining);
+  const mayBeGone = coversHashRange(shards).ok && areOpenShardsCovered(listed, remaining);
   const deletions: LeaseToDelete[] = [];
   for (const lease of oldestFirst(leases, listed)) {
     const reason = reasonToDelete(lease);
@@ -45,7 +45,8 @@ export function leasesToDelete(
     const children = [
       ...new Set([...lease.childShardIds, ...(childIds.get(lease.leaseKey) ?? [])]),
     ];
-    if (isShardEnd(lease.checkpoint) && isSucceeded(lease, children, remaining)) return 'finished';
+    if (isShardEnd(lease.checkpoint) && haveChildrenStarted(lease, children, remaining))
+      return 'finished';
     const isGone =
       mayBeGone &&
       !listed.has(lease.leaseKey) &&
@@ -68,7 +69,7 @@ function childIdsByParent(shards: readonly Shard[]): ReadonlyMap<string, readonl
   return children;
 }
 
-function isSucceeded(
+function haveChildrenStarted(
   lease: ShardLease,
   children: readonly string[],
   remaining: ReadonlyMap<string, ShardLease>,
@@ -77,26 +78,26 @@ function isSucceeded(
   if (lease.parentShardIds.some((id) => remaining.has(id))) return false;
   return children.every((id) => {
     const child = remaining.get(id);
-    return child !== undefined && hasBegun(child);
+    return child !== undefined && hasStarted(child);
   });
 }
 
-function hasBegun(lease: ShardLease): boolean {
+function hasStarted(lease: ShardLease): boolean {
   const { sequenceNumber } = lease.checkpoint;
   return sequenceNumber !== Sentinel.TrimHorizon && sequenceNumber !== Sentinel.AtTimestamp;
 }
 
-function everyOpenShardIsStoodFor(
+function areOpenShardsCovered(
   listed: ReadonlyMap<string, Shard>,
   leases: ReadonlyMap<string, ShardLease>,
 ): boolean {
-  const stoodFor = new Map<string, boolean>();
+  const covered = new Map<string, boolean>();
   for (const shard of [...listed.values()].toSorted(compareShards)) {
-    const byParent = listParentIds(shard).some((id) => stoodFor.get(id) === true);
-    stoodFor.set(shard.shardId, leases.has(shard.shardId) || byParent);
+    const byParent = listParentIds(shard).some((id) => covered.get(id) === true);
+    covered.set(shard.shardId, leases.has(shard.shardId) || byParent);
   }
   return [...listed.values()].every(
-    (shard) => shard.endingSequenceNumber !== null || stoodFor.get(shard.shardId) === true,
+    (shard) => shard.endingSequenceNumber !== null || covered.get(shard.shardId) === true,
   );
 }
 

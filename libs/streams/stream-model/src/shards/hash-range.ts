@@ -80,11 +80,11 @@ function hole(
   before: NamedRange | null,
   after: NamedRange | null,
 ): CoverageProblem {
-  const places = [
+  const neighbours = [
     ...(before === null ? [] : [`after ${before.shardId}`]),
     ...(after === null ? [] : [`before ${after.shardId}`]),
   ];
-  const where = places.length === 0 ? '' : ` (${places.join(', ')})`;
+  const where = neighbours.length === 0 ? '' : ` (${neighbours.join(', ')})`;
   const message = `no shard has the hash keys ${start} to ${end}${where}`;
   return { kind: 'hole', hashKey: String(start), message };
 }

@@ -96,7 +96,7 @@ function coversParent(
   shards: readonly Shard[],
 ): Result<null, CoverageProblem> {
   const parent = shards.find((shard) => shard.shardId === lease.leaseKey);
-  const range = parent === undefined ? rangeOfLease(lease) : toHashRange(parent);
+  const range = parent === undefined ? findLeaseRange(lease) : toHashRange(parent);
   if (range === null) return ok(null);
   const [first] = children;
   if (children.length > 1 || first === undefined) return covers(children, range);
@@ -113,8 +113,8 @@ type Walk = {
   readonly initial: Checkpoint;
   /** The ranges of unfinished leases whose shards are no longer in the stream. */
   readonly lostRanges: readonly HashRange[];
-  /** Results of `isStoodFor`: whether a lease covers a shard, its own or that of an ancestor. */
-  readonly stoodFor: Map<string, boolean>;
+  /** Results of `isCovered`: whether a lease covers a shard, its own or that of an ancestor. */
+  readonly covered: Map<string, boolean>;
   readonly filled: Set<string>;
   /** By shard id. */
   readonly planned: Map<string, { readonly shard: Shard; readonly checkpoint: Checkpoint }>;
@@ -129,8 +129,8 @@ function startWalk(input: SyncInput): Walk {
     shards,
     leases: new Map(input.leases.map((lease) => [lease.leaseKey, lease])),
     initial: initialCheckpoint(input.initialPosition),
-    lostRanges: lost.map(rangeOfLease).filter((range) => range !== null),
-    stoodFor: new Map(),
+    lostRanges: lost.map(findLeaseRange).filter((range) => range !== null),
+    covered: new Map(),
     filled: new Set(),
     planned: new Map(),
   };
@@ -183,19 +183,19 @@ function plan(walk: Walk, shard: Shard): void {
 
 /** Only with LATEST: whether reading starts at this shard, because no lease covers it. */
 function beginsHere(walk: Walk, shard: Shard): boolean {
-  return walk.initial === latest && !isStoodFor(walk, shard);
+  return walk.initial === latest && !isCovered(walk, shard);
 }
 
-function isStoodFor(walk: Walk, shard: Shard): boolean {
-  const known = walk.stoodFor.get(shard.shardId);
+function isCovered(walk: Walk, shard: Shard): boolean {
+  const known = walk.covered.get(shard.shardId);
   if (known !== undefined) return known;
   const range = toHashRange(shard);
   const result =
     walk.leases.has(shard.shardId) ||
     listParentIds(shard).some((id) => walk.leases.has(id)) ||
     walk.lostRanges.some((lost) => overlap(lost, range)) ||
-    listedParents(walk, shard).some((parent) => isStoodFor(walk, parent));
-  walk.stoodFor.set(shard.shardId, result);
+    listedParents(walk, shard).some((parent) => isCovered(walk, parent));
+  walk.covered.set(shard.shardId, result);
   return result;
 }
 
@@ -237,7 +237,7 @@ function plannedLeases(walk: Walk): readonly NewLease[] {
     }));
 }
 
-function rangeOfLease(lease: ShardLease): HashRange | null {
+function findLeaseRange(lease: ShardLease): HashRange | null {
   const { startingHashKey, endingHashKey } = lease;
   if (startingHashKey === null || endingHashKey === null) return null;
   return toHashRange({ startingHashKey, endingHashKey });

@@ -6,7 +6,7 @@ import {
   type SpecChange,
 } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
-import { isMaker } from './check-operations.ts';
+import { isCreation } from './check-operations.ts';
 import type { ClusterDatabase, DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
 
 type Finding = Pick<Violation, 'rule' | 'detail'>;
@@ -49,7 +49,7 @@ function checkPresent(
   operations: readonly OperationRow[],
 ): readonly Finding[] {
   if (resource === null) {
-    const isExplained = operations.findLast(isMaker)?.status !== 'done';
+    const isExplained = operations.findLast(isCreation)?.status !== 'done';
     if (isExplained && row.health === 'missing') return [];
     return [{ rule: 'absent', detail: `the row says ${row.health}, but there is no resource` }];
   }
@@ -64,9 +64,9 @@ function checkPresent(
     findings.push({ rule: 'health', detail });
   }
   for (const [field, value] of Object.entries(computeDesiredSpec(operations))) {
-    const kept: unknown = Reflect.get(row.spec, field);
-    if (isSameValue(field, value, kept)) continue;
-    const [is, was] = [kept, value].map((each) => JSON.stringify(each));
+    const stored: unknown = Reflect.get(row.spec, field);
+    if (isSameValue(field, value, stored)) continue;
+    const [is, was] = [stored, value].map((each) => JSON.stringify(each));
     const detail = `${field} is ${is}, but the last successful change set it to ${was}`;
     findings.push({ rule: 'forgotten', detail });
   }
@@ -88,7 +88,7 @@ function computeDesiredSpec(operations: readonly OperationRow[]): SpecChange {
   return operations
     .slice(created + 1)
     .filter(({ status }) => status === 'done')
-    .reduce<Partial<DatabaseSpec>>((wish, { change }) => ({ ...wish, ...change }), {});
+    .reduce<Partial<DatabaseSpec>>((spec, { change }) => ({ ...spec, ...change }), {});
 }
 
 function checkDeleted(
@@ -116,13 +116,13 @@ function checkData(
   operations: readonly OperationRow[],
 ): readonly Finding[] {
   const removed = operations.findLastIndex((row) => row.removesData && row.status === 'done');
-  const makers = operations.slice(removed + 1).filter(isMaker);
-  const isThere = volumes.has(resourceName) && credentials.has(resourceName);
-  if (makers.some((row) => row.status === 'done') && !isThere) {
+  const creations = operations.slice(removed + 1).filter(isCreation);
+  const hasData = volumes.has(resourceName) && credentials.has(resourceName);
+  if (creations.some((row) => row.status === 'done') && !hasData) {
     return [{ rule: 'data-lost', detail: 'its data is gone, but nobody requested that' }];
   }
   // A creation that has failed may have left some data.
-  if (makers.length > 0) return [];
+  if (creations.length > 0) return [];
   if (volumes.has(resourceName) || credentials.has(resourceName)) {
     return removed === -1
       ? []

@@ -1,11 +1,11 @@
 /** Checks that every accepted operation has ended, with a valid reason if it wasn't done. Pure. */
 import { toRequestName } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
-import type { Ledger, Meddling } from './ledger.ts';
+import type { Disruption, Ledger } from './ledger.ts';
 import type { DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
 
 /** The effects of direct edits and operator faults can last this much longer. */
-const meddlingEchoMs = 5_000;
+const disruptionMarginMs = 5_000;
 
 export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   const { operations, unsentOutbox } = snapshot;
@@ -19,19 +19,19 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
       detail: `${type} got no answer, although it was repeated`,
       fields: { key },
     })),
-    ...lost(ledger, operations),
-    ...doubled(ledger, operations, databases),
+    ...findLost(ledger, operations),
+    ...findDuplicates(ledger, operations, databases),
     ...operations.flatMap((row) =>
       checkOutcome(ledger, snapshot, row, databases.get(row.databaseId)),
     ),
-    ...needlessRequests(snapshot, databases),
+    ...findNeedlessRequests(snapshot, databases),
     ...(unsentOutbox === 0 ? [] : [{ rule: 'outbox', subject: 'outbox', detail, fields: {} }]),
   ];
 }
 
-function lost({ promised }: Ledger, operations: readonly OperationRow[]): readonly Violation[] {
+function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): readonly Violation[] {
   const known = new Map(operations.map((row) => [row.id, row]));
-  return promised.flatMap((promise) => {
+  return accepted.flatMap((promise) => {
     const { database: subject, type, operationId } = promise;
     const found = known.get(operationId);
     // If the data was kept, a creation becomes a recreation.
@@ -44,12 +44,12 @@ function lost({ promised }: Ledger, operations: readonly OperationRow[]): readon
 }
 
 /** Finds operations of users that no answer has mentioned. */
-function doubled(
-  { promised, rejectedLate, pending }: Ledger,
+function findDuplicates(
+  { accepted, rejectedLate, pending }: Ledger,
   operations: readonly OperationRow[],
   databases: ReadonlyMap<string, DatabaseRow>,
 ): readonly Violation[] {
-  const acceptedIds = new Set(promised.map(({ operationId }) => operationId));
+  const acceptedIds = new Set(accepted.map(({ operationId }) => operationId));
   const open = new Set([...pending.values()].map(({ database }) => database));
   return operations.flatMap((row) => {
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
@@ -68,52 +68,55 @@ function checkOutcome(
 ): readonly Violation[] {
   const { type, status, reason, isSettled, isCancelled, endedAtMs, deadlineMs } = row;
   const violation = (rule: string, detail: string): readonly Violation[] => {
-    const meddlings = ledger.meddlings.filter(
+    const disruptions = ledger.disruptions.filter(
       ({ resourceName }) => resourceName === database?.resourceName,
     );
     const subject = database?.name ?? row.databaseId;
-    return [{ rule, subject, detail, fields: { ...row, meddlings } }];
+    return [{ rule, subject, detail, fields: { ...row, disruptions } }];
   };
   if (!isSettled) return violation('stuck', `${type} is still ${status}: ${reason}`);
   if (status === 'done') return [];
   if (reason === '') return violation('no-reason', `${type} is ${status}, without a reason`);
   const isExplained =
     // A creation is also cancelled if the database is deleted before it exists.
-    (status === 'cancelled' && (isCancelled || isMaker(row))) ||
+    (status === 'cancelled' && (isCancelled || isCreation(row))) ||
     (status === 'deadline' && (endedAtMs ?? 0) >= deadlineMs) ||
-    (status !== 'cancelled' && wasMeddledWith(ledger.meddlings, row, database)) ||
-    !wasThere(operations, row);
+    (status !== 'cancelled' && wasDisrupted(ledger.disruptions, row, database)) ||
+    !hasExisted(operations, row);
   return isExplained
     ? []
     : violation('refused', `${type} is ${status}, although it was valid: ${reason}`);
 }
 
-function wasMeddledWith(
-  meddlings: readonly Meddling[],
+function wasDisrupted(
+  disruptions: readonly Disruption[],
   { createdAtMs, endedAtMs }: OperationRow,
   database: DatabaseRow | undefined,
 ): boolean {
-  return meddlings.some(
+  return disruptions.some(
     ({ resourceName, fromMs, toMs }) =>
       resourceName === database?.resourceName &&
       fromMs <= (endedAtMs ?? Infinity) &&
-      (toMs ?? Infinity) + meddlingEchoMs >= createdAtMs,
+      (toMs ?? Infinity) + disruptionMarginMs >= createdAtMs,
   );
 }
 
 /** If a creation was cancelled or has failed, other operations on the database aren't possible. */
-function wasThere(operations: readonly OperationRow[], { id, databaseId }: OperationRow): boolean {
-  const makers = operations.filter(
-    (row) => row.databaseId === databaseId && row.id < id && isMaker(row),
+function hasExisted(
+  operations: readonly OperationRow[],
+  { id, databaseId }: OperationRow,
+): boolean {
+  const creations = operations.filter(
+    (row) => row.databaseId === databaseId && row.id < id && isCreation(row),
   );
-  return makers.length === 0 || makers.at(-1)?.status === 'done';
+  return creations.length === 0 || creations.at(-1)?.status === 'done';
 }
 
-export function isMaker({ type }: Pick<OperationRow, 'type'>): boolean {
+export function isCreation({ type }: Pick<OperationRow, 'type'>): boolean {
   return type === 'create' || type === 'recreate';
 }
 
-function needlessRequests(
+function findNeedlessRequests(
   { requests, operations }: Snapshot,
   databases: ReadonlyMap<string, DatabaseRow>,
 ): readonly Violation[] {

@@ -1,15 +1,15 @@
-import { type DatabaseSpec, usualSpec } from '@windlass/database-model';
+import { type DatabaseSpec, defaultSpec } from '@windlass/database-model';
 import { describe, expect, it } from 'vitest';
 import type { Violation } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createSideBySide } from './side-by-side.ts';
+import { createConcurrencyCheck } from './side-by-side.ts';
 import type { DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
 
 const name = 'orders';
 const resourceName = 'orders-x7k2p';
-const spec: DatabaseSpec = { ...usualSpec, version: '17.2', replicas: 3 };
+const spec: DatabaseSpec = { ...defaultSpec, version: '17.2', replicas: 3 };
 const database: DatabaseRow = {
   id: 'database-1',
   name,
@@ -53,10 +53,10 @@ const request = {
 };
 
 /** A database that was created and scaled as promised. */
-function sound(): { ledger: Ledger; snapshot: Snapshot } {
+function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
   for (const { id: operationId, type } of [creation, scaling]) {
-    ledger.promised.push({ database: name, key: operationId, type, operationId });
+    ledger.accepted.push({ database: name, key: operationId, type, operationId });
   }
   const snapshot: Snapshot = {
     databases: [database],
@@ -76,15 +76,15 @@ function listRules(violations: readonly Violation[]): readonly string[] {
 
 function operationsBrokenBy(
   change: Partial<Snapshot>,
-  meddle?: (ledger: Ledger) => void,
+  disrupt?: (ledger: Ledger) => void,
 ): readonly string[] {
-  const { ledger, snapshot } = sound();
-  meddle?.(ledger);
+  const { ledger, snapshot } = valid();
+  disrupt?.(ledger);
   return listRules(checkOperations(ledger, { ...snapshot, ...change }));
 }
 
 function databasesBrokenBy(change: Partial<Snapshot>): readonly string[] {
-  return listRules(checkDatabases({ ...sound().snapshot, ...change }));
+  return listRules(checkDatabases({ ...valid().snapshot, ...change }));
 }
 
 describe('the checks of the databases workload', () => {
@@ -121,18 +121,18 @@ describe('the checks of the databases workload', () => {
   });
 
   it('find failures without a reason or a valid cause', () => {
-    const ends = (end: Partial<OperationRow>, meddle?: (ledger: Ledger) => void) =>
-      operationsBrokenBy({ operations: [creation, { ...scaling, ...end }] }, meddle);
+    const ends = (end: Partial<OperationRow>, disrupt?: (ledger: Ledger) => void) =>
+      operationsBrokenBy({ operations: [creation, { ...scaling, ...end }] }, disrupt);
     const failed = { status: 'failed', reason: 'The operator failed.' };
     expect(ends({ ...failed, reason: '' })).toEqual(['no-reason']);
     expect(ends(failed)).toEqual(['refused']);
-    const meddle =
+    const disrupt =
       (fromMs: number, whose = resourceName) =>
-      ({ meddlings }: Ledger) =>
-        void meddlings.push({ resourceName: whose, what: 'failed', fromMs, toMs: fromMs });
-    expect(ends(failed, meddle(creation.createdAtMs))).toEqual([]);
-    expect(ends(failed, meddle(creation.deadlineMs))).toEqual(['refused']);
-    expect(ends(failed, meddle(creation.createdAtMs, 'other'))).toEqual(['refused']);
+      ({ disruptions }: Ledger) =>
+        void disruptions.push({ resourceName: whose, what: 'failed', fromMs, toMs: fromMs });
+    expect(ends(failed, disrupt(creation.createdAtMs))).toEqual([]);
+    expect(ends(failed, disrupt(creation.deadlineMs))).toEqual(['refused']);
+    expect(ends(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['refused']);
     const cancelled = { status: 'cancelled', reason: 'It was cancelled before it began.' };
     expect(ends(cancelled)).toEqual(['refused']);
     expect(ends({ ...cancelled, isCancelled: true })).toEqual([]);
@@ -191,8 +191,8 @@ describe('the checks of the databases workload', () => {
 describe('the check for parallel operations', () => {
   const setUp = () => {
     const violations: Violation[] = [];
-    const judge = createSideBySide((violation) => violations.push(violation));
-    return { judge, rules: () => listRules(violations) };
+    const check = createConcurrencyCheck((violation) => violations.push(violation));
+    return { judge: check, rules: () => listRules(violations) };
   };
 
   it('finds two operations or repairs at once, and reports them once', () => {

@@ -11,8 +11,8 @@ import type { CountedWorkload, SummaryRow } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createMeddler } from './meddler.ts';
-import { watchSideBySide } from './side-by-side.ts';
+import { createDisruptor } from './meddler.ts';
+import { watchConcurrency } from './side-by-side.ts';
 import { type Snapshot, takeSnapshot } from './snapshot.ts';
 import { createUsers } from './users.ts';
 
@@ -48,28 +48,28 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
     ratePerSecond: options.ratePerSecond,
     random: random.child('users'),
   });
-  const meddler = createMeddler({
+  const disruptor = createDisruptor({
     kube,
     ledger,
     targets: users.slots,
     random: random.child('meddler'),
   });
   const source = { kube, databaseUrl, prefix };
-  const watch = watchSideBySide(source, (violation) => ledger.incidents.push(violation));
+  const watch = watchConcurrency(source, (violation) => ledger.incidents.push(violation));
   let last: Snapshot | null = null;
   return {
     name: 'databases',
     faults: [],
     start: () => {
       users.start();
-      meddler.start();
+      disruptor.start();
       return Promise.resolve();
     },
-    stir: users.stir,
+    burst: users.burst,
     stop: async () => {
-      await Promise.all([users.stop(responsesDeadlineMs), meddler.stop()]);
+      await Promise.all([users.stop(responsesDeadlineMs), disruptor.stop()]);
     },
-    progress: () => progress(databaseUrl, prefix, ledger.promised.length),
+    progress: () => progress(databaseUrl, prefix, ledger.accepted.length),
     countFromNow: () => countRowsFromNow(databaseUrl, succeededText, [`${prefix}%`]),
     check: async () => {
       last = await takeSnapshot(source);
@@ -82,7 +82,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
 }
 
 function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
-  const { promised, refused, meddlings, cancellations, retries, retriedRequests } = ledger;
+  const { accepted, refused, disruptions, cancellations, retries, retriedRequests } = ledger;
   const operations = last?.operations ?? [];
   const byStatus = Map.groupBy(operations, ({ status }) => status);
   const repairs = operations.filter(({ origin }) => origin === 'drift').length;
@@ -90,13 +90,13 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
     [...counts].map(([name, count]) => `${count} ${name}`).join(', ') || '0';
   const finished = [...byStatus].map(([status, rows]) => [status, rows.length] as const);
   return [
-    { name: 'database operations accepted', value: String(promised.length) },
+    { name: 'database operations accepted', value: String(accepted.length) },
     { name: 'database operations ended, with repairs', value: counted(finished) },
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
     { name: 'database calls repeated', value: String(retriedRequests) },
     { name: 'database calls refused', value: counted(refused) },
-    { name: 'direct edits and operator faults', value: String(meddlings.length) },
+    { name: 'direct edits and operator faults', value: String(disruptions.length) },
   ];
 }
 

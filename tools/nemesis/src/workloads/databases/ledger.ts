@@ -5,7 +5,7 @@
 import type { OperationType } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 
-type Promised = {
+type AcceptedRequest = {
   readonly database: string;
   /** The X-Request-ID. */
   readonly key: string;
@@ -14,7 +14,7 @@ type Promised = {
 };
 
 /** A direct edit with kubectl, or a fault of the operator. Operations may fail in this time. */
-export type Meddling = {
+export type Disruption = {
   readonly resourceName: string;
   readonly what: string;
   /** Milliseconds since 1970. */
@@ -24,9 +24,9 @@ export type Meddling = {
 };
 
 export type Ledger = {
-  readonly promised: Promised[];
+  readonly accepted: AcceptedRequest[];
   readonly incidents: Violation[];
-  readonly meddlings: Meddling[];
+  readonly disruptions: Disruption[];
   /** Calls without an answer so far, by their X-Request-ID. */
   readonly pending: Map<string, { readonly database: string; readonly type: OperationType }>;
   /**
@@ -43,9 +43,9 @@ export type Ledger = {
 
 export function createLedger(): Ledger {
   return {
-    promised: [],
+    accepted: [],
     incidents: [],
-    meddlings: [],
+    disruptions: [],
     pending: new Map(),
     rejectedLate: new Set(),
     refused: new Map(),

@@ -4,31 +4,31 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pause, type Random } from '@windlass/base';
-import { driverFor, type Engine, Operator } from '@windlass/database-model';
+import { type Engine, getDriver, Operator } from '@windlass/database-model';
 import {
   classifyKubeError,
   type JsonPatchOperation,
   type KubeClient,
   KubeError,
 } from '@windlass/kube';
-import type { Ledger, Meddling } from './ledger.ts';
+import type { Disruption, Ledger } from './ledger.ts';
 
-type MeddlerTarget = {
+type DisruptorTarget = {
   readonly engine: Engine;
   readonly namespace: string;
   readonly resourceName: string | null;
 };
 
-export type Meddler = {
+export type Disruptor = {
   readonly start: () => void;
   /** Ends all faults, and resolves when this is done. */
   readonly stop: () => Promise<void>;
 };
 
-export type MeddlerOptions = {
+export type DisruptorOptions = {
   readonly kube: KubeClient;
   readonly ledger: Ledger;
-  readonly targets: readonly MeddlerTarget[];
+  readonly targets: readonly DisruptorTarget[];
   readonly random: Random;
 };
 
@@ -46,18 +46,18 @@ const faults = [
   { annotation: 'phase', values: ['Critical', 'NotReady'] },
 ] as const;
 
-export function createMeddler({ kube, ledger, targets, random }: MeddlerOptions): Meddler {
+export function createDisruptor({ kube, ledger, targets, random }: DisruptorOptions): Disruptor {
   const stopping = new AbortController();
   const { signal } = stopping;
-  const underWay = new Set<Promise<void>>();
-  const meddledWith = new Set<string>();
+  const inFlight = new Set<Promise<void>>();
+  const disrupted = new Set<string>();
   const edits = new Map<string, number>();
 
-  const meddle = async (target: MeddlerTarget, name: string): Promise<void> => {
-    const begin = (what: string): Meddling => {
-      const meddling = { resourceName: name, what, fromMs: Date.now(), toMs: null };
-      ledger.meddlings.push(meddling);
-      return meddling;
+  const disrupt = async (target: DisruptorTarget, name: string): Promise<void> => {
+    const begin = (what: string): Disruption => {
+      const disruption = { resourceName: name, what, fromMs: Date.now(), toMs: null };
+      ledger.disruptions.push(disruption);
+      return disruption;
     };
     const patch = (operations: readonly JsonPatchOperation[]) =>
       patchOnce(kube, target, name, operations);
@@ -65,45 +65,45 @@ export function createMeddler({ kube, ledger, targets, random }: MeddlerOptions)
     if (edited < editsMax && random.chance(editProbability)) {
       edits.set(name, edited + 1);
       const edit = random.pick(listEdits(target.engine, random));
-      const meddling = begin(`${edit.path} = ${JSON.stringify(edit.value)}`);
+      const disruption = begin(`${edit.path} = ${JSON.stringify(edit.value)}`);
       await patch([edit]);
-      meddling.toMs = Date.now();
+      disruption.toMs = Date.now();
       return;
     }
     const { annotation, values } = random.pick(faults);
     const value = random.pick<string>(values);
-    const meddling = begin(`${annotation} ${value}`);
+    const disruption = begin(`${annotation} ${value}`);
     await patch([annotations({ [`stand-in.windlass.dev/${annotation}`]: value })]);
     const holdMs = random.integer(faultMs.min, faultMs.max);
     await pause(holdMs, signal);
     const endMs = Date.now() + healDeadlineMs;
     while (!(await patch([annotations({})])) && Date.now() < endMs) await sleep(healPauseMs);
-    meddling.toMs = Date.now();
+    disruption.toMs = Date.now();
   };
-  const life = async () => {
+  const loop = async () => {
     while (!signal.aborted) {
       const waitMs = random.integer(pauseMs.min, pauseMs.max);
       await pause(waitMs, signal);
       const target = random.pick(targets);
       const name = target.resourceName;
-      if (signal.aborted || name === null || meddledWith.has(name)) continue;
-      meddledWith.add(name);
-      const done = meddle(target, name).finally(() => {
-        meddledWith.delete(name);
-        underWay.delete(done);
+      if (signal.aborted || name === null || disrupted.has(name)) continue;
+      disrupted.add(name);
+      const done = disrupt(target, name).finally(() => {
+        disrupted.delete(name);
+        inFlight.delete(done);
       });
-      underWay.add(done);
+      inFlight.add(done);
     }
   };
-  let living = Promise.resolve();
+  let running = Promise.resolve();
   return {
     start: () => {
-      living = life();
+      running = loop();
     },
     stop: async () => {
       stopping.abort();
-      await living;
-      await Promise.all(underWay);
+      await running;
+      await Promise.all(inFlight);
     },
   };
 }
@@ -125,11 +125,11 @@ function listEdits(engine: Engine, random: Random) {
 /** False if it must be tried again. If the database is gone, there is nothing to edit. */
 async function patchOnce(
   kube: KubeClient,
-  { engine, namespace }: MeddlerTarget,
+  { engine, namespace }: DisruptorTarget,
   name: string,
   operations: readonly JsonPatchOperation[],
 ): Promise<boolean> {
-  const { resource } = driverFor(engine, Operator.KubeDb);
+  const { resource } = getDriver(engine, Operator.KubeDb);
   try {
     await kube.jsonPatch(resource, { namespace, name }, operations, {
       fieldManager: 'kubectl-edit',

@@ -1,17 +1,17 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { nextOrder, type View } from './orders.ts';
+import { chooseCommand, type View } from './orders.ts';
 
 const subject = { name: 'orders', engine: 'redis' } as const;
 const present: View = { status: 'present', health: 'healthy', version: '7.4.1', isHalted: false };
 
 function typesFor(view: View | null): readonly string[] {
   const random = seededRandom(1);
-  const types = Array.from({ length: 300 }, () => nextOrder(subject, view, '5Gi', random).type);
+  const types = Array.from({ length: 300 }, () => chooseCommand(subject, view, '5Gi', random).type);
   return [...new Set(types)].toSorted();
 }
 
-describe('nextOrder', () => {
+describe('chooseCommand', () => {
   it('asks for what fits the state of the database', () => {
     expect(typesFor(null)).toEqual(['create']);
     expect(typesFor({ ...present, status: 'deleted' })).toEqual(['create', 'delete']);
@@ -30,10 +30,10 @@ describe('nextOrder', () => {
 
   it('restores kept data with its version', () => {
     const random = seededRandom(1);
-    const orders = Array.from({ length: 20 }, () =>
-      nextOrder(subject, { ...present, status: 'deleted', version: '7.2.4' }, '5Gi', random),
+    const commands = Array.from({ length: 20 }, () =>
+      chooseCommand(subject, { ...present, status: 'deleted', version: '7.2.4' }, '5Gi', random),
     );
-    const creation = orders.find(({ type }) => type === 'create');
+    const creation = commands.find(({ type }) => type === 'create');
     expect(creation?.body).toEqual({ ...subject, storage: '5Gi', version: '7.2.4' });
   });
 });

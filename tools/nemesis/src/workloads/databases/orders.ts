@@ -1,7 +1,7 @@
 /** Chooses a user's next request, from what the API shows about the database. Pure. */
 import type { Random } from '@windlass/base';
 import type { Engine, OperationType } from '@windlass/database-model';
-import { type ApiRequest, member } from '../api.ts';
+import { type ApiRequest, getField } from '../api.ts';
 
 /** A database as its user sees it. */
 export type View = {
@@ -11,7 +11,7 @@ export type View = {
   readonly isHalted: boolean;
 };
 
-export type Order = {
+export type Command = {
   readonly type: OperationType;
   readonly method: ApiRequest['method'];
   readonly path: string;
@@ -24,19 +24,19 @@ export type Subject = { readonly name: string; readonly engine: Engine };
 const replicasMax = 3;
 
 /** @param storage more than in any earlier request, because volumes can't shrink */
-export function nextOrder(
+export function chooseCommand(
   subject: Subject,
   view: View | null,
   storage: string,
   random: Random,
-): Order {
+): Command {
   const { name, engine } = subject;
-  const creation = (version: string | null): Order => {
+  const creation = (version: string | null): Command => {
     const body = { name, engine, storage, ...(version === null ? {} : { version }) };
     return { type: 'create', method: 'POST', path: '/databases', body };
   };
   if (view === null) return creation(null);
-  const operation = (type: OperationType, fields: Order['body'] = null): Order => {
+  const operation = (type: OperationType, fields: Command['body'] = null): Command => {
     const path = `/databases/${name}/operations`;
     return { type, method: 'POST', path, body: { type, ...fields } };
   };
@@ -57,18 +57,18 @@ export function nextOrder(
   ]);
 }
 
-export function deletion(name: string, removesData: boolean): Order {
+export function deletion(name: string, removesData: boolean): Command {
   const path = `/databases/${name}${removesData ? '?data=delete' : ''}`;
   return { type: 'delete', method: 'DELETE', path, body: null };
 }
 
 export function toView(body: unknown): View {
-  const spec = member(body, 'spec');
-  const version = member(spec, 'version');
+  const spec = getField(body, 'spec');
+  const version = getField(spec, 'version');
   return {
-    status: String(member(body, 'status')),
-    health: String(member(body, 'healthStatus')),
+    status: String(getField(body, 'status')),
+    health: String(getField(body, 'healthStatus')),
     version: typeof version === 'string' ? version : null,
-    isHalted: member(spec, 'halted') === true,
+    isHalted: getField(spec, 'halted') === true,
   };
 }

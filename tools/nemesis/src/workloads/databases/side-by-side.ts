@@ -5,8 +5,8 @@
 
 import { labelNames, managerName, pause } from '@windlass/base';
 import {
-  driverFor,
   Engine,
+  getDriver,
   getRequestDriver,
   Operator,
   RequestPhase,
@@ -32,23 +32,23 @@ export type OperatorRequest = {
 const pollMs = 700;
 const pollDeadlineMs = 3_000;
 
-export function watchSideBySide(
+export function watchConcurrency(
   { kube, databaseUrl, prefix }: Source,
   report: (violation: Violation) => void,
 ): { readonly stop: () => Promise<void> } {
   const stopping = new AbortController();
   const { signal } = stopping;
-  const judge = createSideBySide(report);
+  const check = createConcurrencyCheck(report);
   const poll = async () => {
     const [rows = []] = await queryOnce<OpenOperations>(
       databaseUrl,
       [[openText, [`${prefix}%`]]],
       pollDeadlineMs,
     );
-    judge.operations(rows);
-    judge.requests(await readRequests(kube, prefix, AbortSignal.timeout(pollDeadlineMs)));
+    check.operations(rows);
+    check.requests(await readRequests(kube, prefix, AbortSignal.timeout(pollDeadlineMs)));
   };
-  const life = (async () => {
+  const loop = (async () => {
     while (!signal.aborted) {
       // A server is unavailable. The next poll after its return shows the same.
       await poll().catch(() => undefined);
@@ -58,7 +58,7 @@ export function watchSideBySide(
   return {
     stop: () => {
       stopping.abort();
-      return life;
+      return loop;
     },
   };
 }
@@ -77,7 +77,7 @@ SELECT d.name AS database, count(*) FILTER (WHERE o.status = 'running')::int AS 
  GROUP BY d.id`;
 
 /** Checks each poll separately. Only the names of requests are compared over all polls. */
-export function createSideBySide(report: (violation: Violation) => void) {
+export function createConcurrencyCheck(report: (violation: Violation) => void) {
   const uids = new Map<string, string>();
   const reported = new Set<string>();
   const reportOnce = (
@@ -130,7 +130,7 @@ export async function readRequests(
   const lists = await Promise.all(
     Object.values(Engine).map(async (engine) => {
       const { kind, getTargetName, read } = getRequestDriver(
-        driverFor(engine, Operator.KubeDb),
+        getDriver(engine, Operator.KubeDb),
         'restart',
       );
       const { items } = await kube.listAll(kind, { namespace: null, labelSelector, signal });

@@ -3,8 +3,8 @@ import { labelNames, managerName } from '@windlass/base';
 import {
   type ComparedField,
   type DatabaseSpec,
-  driverFor,
   Engine,
+  getDriver,
   type OperationType,
   Operator,
   type Reading,
@@ -125,7 +125,7 @@ async function readCluster(
   const labelSelector = `${labelNames.managedBy}=${managerName}`;
   const lists = await Promise.all(
     Object.values(Engine).map(async (engine) => {
-      const driver = driverFor(engine, Operator.KubeDb);
+      const driver = getDriver(engine, Operator.KubeDb);
       const options = { namespace: null, labelSelector, signal };
       const { items } = await kube.listAll(driver.resource, options);
       return items.map((item) => {

@@ -6,9 +6,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
-import { type Api, type ApiRequest, type ApiResponse, member } from '../api.ts';
+import { type Api, type ApiRequest, type ApiResponse, getField } from '../api.ts';
 import type { Ledger } from './ledger.ts';
-import { deletion, nextOrder, type Order, toView } from './orders.ts';
+import { type Command, chooseCommand, deletion, toView } from './orders.ts';
 
 type Slot = {
   readonly userId: string;
@@ -26,7 +26,7 @@ type Slot = {
 export type Users = {
   readonly slots: readonly Slot[];
   readonly start: () => void;
-  readonly stir: () => void;
+  readonly burst: () => void;
   /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
   /** Deletes all databases with their data. */
@@ -46,7 +46,7 @@ export type UsersOptions = {
 
 const enginesOfUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
 /** Requests in a row, based on the same read. Later ones wait for the first, or are refused. */
-const ordersMax = 3;
+const commandsMax = 3;
 const cancelProbability = 0.15;
 const retryProbability = 0.3;
 /** By then, the operator may or may not have started. */
@@ -62,9 +62,9 @@ const expectedRejections: ReadonlySet<string> = new Set([
 export function createUsers(options: UsersOptions): Users {
   const { userIds, prefix, random, ratePerSecond } = options;
   const slots: Slot[] = userIds.flatMap((userId, user) =>
-    enginesOfUser.map((engine, place) => ({
+    enginesOfUser.map((engine, index) => ({
       userId,
-      name: `${prefix}${user}-${place}`,
+      name: `${prefix}${user}-${index}`,
       engine,
       busy: false,
       gigabytes: 1,
@@ -73,7 +73,7 @@ export function createUsers(options: UsersOptions): Users {
       lastOperationId: null,
     })),
   );
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   const stopping = new AbortController();
   const client = createClient(options, stopping.signal);
   let timer: NodeJS.Timeout | null = null;
@@ -83,9 +83,9 @@ export function createUsers(options: UsersOptions): Users {
     slot.busy = true;
     const done = client.turn(slot).finally(() => {
       slot.busy = false;
-      underWay.delete(done);
+      inFlight.delete(done);
     });
-    underWay.add(done);
+    inFlight.add(done);
   };
   const tick = () => {
     timer = setTimeout(tick, (1_000 / ratePerSecond) * (0.5 + random.next()));
@@ -94,11 +94,11 @@ export function createUsers(options: UsersOptions): Users {
   return {
     slots,
     start: tick,
-    stir: () => slots.forEach(startTurn),
+    burst: () => slots.forEach(startTurn),
     stop: async (deadlineMs) => {
       if (timer !== null) clearTimeout(timer);
       const deadline = setTimeout(() => stopping.abort(), deadlineMs);
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
       clearTimeout(deadline);
     },
     clear: async () => {
@@ -112,16 +112,16 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
   const sendBodiless = (slot: Slot, method: ApiRequest['method'], path: string) =>
     api.sendWithRetries({ userId: slot.userId, method, path, key: null, body: null }, signal);
 
-  const send = async (slot: Slot, order: Order): Promise<void> => {
+  const send = async (slot: Slot, command: Command): Promise<void> => {
     nextKey += 1;
-    const { type, ...request } = order;
+    const { type, ...request } = command;
     const key = `${prefix}${nextKey}`;
     ledger.pending.set(key, { database: slot.name, type });
     const response = await api.sendWithRetries({ ...request, userId: slot.userId, key }, signal);
     if (response === null) return;
     ledger.pending.delete(key);
     if (response.attempts > 1) ledger.retriedRequests += 1;
-    note(ledger, slot, { type, key }, response);
+    recordResponse(ledger, slot, { type, key }, response);
   };
 
   /** Retries an operation that has ended without success, as the API tells its users to do. */
@@ -129,8 +129,8 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     if (slot.lastOperationId === null || !random.chance(retryProbability)) return false;
     const path = `/operations/${slot.lastOperationId}`;
     const last = await sendBodiless(slot, 'GET', path);
-    const status = String(member(last?.body, 'status'));
-    const type = member(last?.body, 'type') as Order['type'];
+    const status = String(getField(last?.body, 'status'));
+    const type = getField(last?.body, 'type') as Command['type'];
     if (last?.status !== 200 || ['queued', 'running', 'done'].includes(status)) return false;
     ledger.retries += 1;
     await send(slot, { type, method: 'POST', path: `${path}/retry`, body: null });
@@ -153,19 +153,19 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
       const shown = await sendBodiless(slot, 'GET', `/databases/${slot.name}`);
       if (shown === null) return;
       const view = shown.status === 200 ? toView(shown.body) : null;
-      for (let orders = random.integer(1, ordersMax); orders > 0; orders -= 1) {
+      for (let commands = random.integer(1, commandsMax); commands > 0; commands -= 1) {
         slot.gigabytes += 1;
-        await send(slot, nextOrder(slot, view, `${slot.gigabytes}Gi`, random));
+        await send(slot, chooseCommand(slot, view, `${slot.gigabytes}Gi`, random));
       }
       await cancel(slot);
     },
   };
 }
 
-function note(
+function recordResponse(
   ledger: Ledger,
   slot: Slot,
-  { type, key }: Pick<Order, 'type'> & { readonly key: string },
+  { type, key }: Pick<Command, 'type'> & { readonly key: string },
   response: ApiResponse,
 ): void {
   if (response.status !== 202 && response.status !== 200) {
@@ -173,12 +173,12 @@ function note(
     recordRejection(ledger, slot, type, response);
     return;
   }
-  const database = member(response.body, 'database');
-  const operationId = String(member(member(response.body, 'operation'), 'id'));
-  slot.resourceName = String(member(database, 'resourceName'));
-  slot.namespace = String(member(database, 'namespace'));
+  const database = getField(response.body, 'database');
+  const operationId = String(getField(getField(response.body, 'operation'), 'id'));
+  slot.resourceName = String(getField(database, 'resourceName'));
+  slot.namespace = String(getField(database, 'namespace'));
   slot.lastOperationId = operationId;
-  ledger.promised.push({ database: slot.name, key, type, operationId });
+  ledger.accepted.push({ database: slot.name, key, type, operationId });
 }
 
 function recordRejection(
@@ -187,7 +187,7 @@ function recordRejection(
   what: string,
   { body, status }: ApiResponse,
 ): void {
-  const code = String(member(body, 'code'));
+  const code = String(getField(body, 'code'));
   if (expectedRejections.has(code)) {
     ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);
     return;

@@ -4,7 +4,7 @@
  */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
-import type { Ledger, Promised } from './ledger.ts';
+import type { AcceptedRequest, Ledger } from './ledger.ts';
 import type { RevisionRow, Snapshot } from './snapshot.ts';
 
 /** @param setBack deployments that a late write has set back, as the watch has seen it */
@@ -16,14 +16,14 @@ export function checkRequests(
   return [
     ...ledger.incidents,
     ...findPending(ledger),
-    ...lost(ledger, snapshot),
-    ...doubled(ledger, snapshot),
-    ...repeated(snapshot, setBack),
-    ...stuck(snapshot),
-    ...failures(snapshot),
-    ...outOfOrder(snapshot),
-    ...audit(snapshot),
-    ...outbox(snapshot),
+    ...findLost(ledger, snapshot),
+    ...findDuplicates(ledger, snapshot),
+    ...findNeedlessRepeats(snapshot, setBack),
+    ...findStuck(snapshot),
+    ...checkFailures(snapshot),
+    ...findOutOfOrder(snapshot),
+    ...checkAudit(snapshot),
+    ...checkOutbox(snapshot),
   ];
 }
 
@@ -37,30 +37,30 @@ function findPending({ pending: requests }: Ledger): readonly Violation[] {
 }
 
 /** The key of each promise must exist, and its revision must contain what was requested. */
-function lost({ promised }: Ledger, snapshot: Snapshot): readonly Violation[] {
+function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[] {
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);
   const requests = new Set(snapshot.requests.map(({ id }) => id));
-  return promised.flatMap((promise) => {
+  return accepted.flatMap((promise) => {
     const { userId, identifier, key, operation, requestId, status, revision, after } = promise;
     const violation = (rule: string, detail: string): readonly Violation[] => [
       { rule, subject: identifier, detail, fields: { ...promise } },
     ];
     if (!requests.has(requestId)) return violation('lost', `request ${requestId} isn't there`);
-    const kept = keys.get(`${userId} ${key}`);
-    if (kept === undefined)
+    const stored = keys.get(`${userId} ${key}`);
+    if (stored === undefined)
       return violation('lost', `no revision is stored for the request ID ${key}`);
     // Only the call that queued the revision knows its number for certain.
-    if (status === 202 && kept !== revision) {
-      return violation('changed', `revision ${revision} was promised, but ${kept} is stored`);
+    if (status === 202 && stored !== revision) {
+      return violation('changed', `revision ${revision} was promised, but ${stored} is stored`);
     }
-    const row = revisions.get(`${identifier} ${kept}`);
-    if (row === undefined) return violation('lost', `revision ${kept} isn't there`);
+    const row = revisions.get(`${identifier} ${stored}`);
+    if (row === undefined) return violation('lost', `revision ${stored} isn't there`);
     const isDeletion = row.operation === 'DELETE';
     const differs = after === null || isDeletion ? null : difference(after, row.intent);
     if (isDeletion !== (after === null) || differs !== null) {
       const what = differs ?? `it is a ${row.operation}, not a ${operation}`;
-      return violation('changed', `revision ${kept} isn't what was requested: ${what}`);
+      return violation('changed', `revision ${stored} isn't what was requested: ${what}`);
     }
     return [];
   });
@@ -71,7 +71,7 @@ function revisionsByName({ revisions }: Snapshot): ReadonlyMap<string, RevisionR
 }
 
 /** Finds requests and revisions that were made twice, or that nobody asked for. */
-function doubled(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
+function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [key, rows] of Map.groupBy(snapshot.requests, (row) => `${row.userId} ${row.key}`)) {
     if (rows.length < 2) continue;
@@ -83,13 +83,13 @@ function doubled(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
     });
   }
   const repeats = repeatedBySystem(snapshot);
-  const wished = Map.groupBy(ledger.promised, ({ identifier }) => identifier);
+  const acceptedByName = Map.groupBy(ledger.accepted, ({ identifier }) => identifier);
   const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
   for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
     const requested = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
-    const promises = wished.get(identifier) ?? [];
-    const perhaps = open.get(identifier)?.length ?? 0;
-    if (requested <= promises.length + perhaps) continue;
+    const promises = acceptedByName.get(identifier) ?? [];
+    const pendingCount = open.get(identifier)?.length ?? 0;
+    if (requested <= promises.length + pendingCount) continue;
     violations.push({
       rule: 'doubled',
       subject: identifier,
@@ -107,7 +107,7 @@ function repeatedBySystem({ audit: entries }: Snapshot): ReadonlySet<string> {
 }
 
 /** The platform may only repeat a revision if the cluster was set back. */
-function repeated(
+function findNeedlessRepeats(
   { audit: entries }: Snapshot,
   setBack: ReadonlySet<string>,
 ): readonly Violation[] {
@@ -122,7 +122,7 @@ function repeated(
   }));
 }
 
-function stuck({ requests, revisions }: Snapshot): readonly Violation[] {
+function findStuck({ requests, revisions }: Snapshot): readonly Violation[] {
   const open = revisions.filter(({ status }) => status === 'OPEN');
   const created = requests.filter(({ status }) => status === 'CREATED');
   return [
@@ -144,7 +144,7 @@ function stuck({ requests, revisions }: Snapshot): readonly Violation[] {
 }
 
 /** All requests are valid, so a revision may only fail if it is in the dead letters. */
-function failures(snapshot: Snapshot): readonly Violation[] {
+function checkFailures(snapshot: Snapshot): readonly Violation[] {
   const requestsById = new Map(snapshot.requests.map((row) => [row.id, row]));
   return snapshot.revisions.flatMap((row) => {
     if (row.status !== 'FAILURE') return [];
@@ -165,7 +165,7 @@ function failures(snapshot: Snapshot): readonly Violation[] {
   });
 }
 
-function outOfOrder({ revisions }: Snapshot): readonly Violation[] {
+function findOutOfOrder({ revisions }: Snapshot): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [identifier, rows] of Map.groupBy(revisions, (row) => row.identifier)) {
     const sorted = rows.toSorted((left, right) => left.revision - right.revision);
@@ -185,7 +185,7 @@ function outOfOrder({ revisions }: Snapshot): readonly Violation[] {
 }
 
 /** Each revision has exactly one audit entry, and there are no others. */
-function audit(snapshot: Snapshot): readonly Violation[] {
+function checkAudit(snapshot: Snapshot): readonly Violation[] {
   const name = (target: string, revision: number) => `${target} ${revision}`;
   const entries = Map.groupBy(snapshot.audit, (row) => name(row.target, row.revision));
   const made = new Set(snapshot.revisions.map((row) => name(row.identifier, row.revision)));
@@ -199,7 +199,7 @@ function audit(snapshot: Snapshot): readonly Violation[] {
   }));
 }
 
-function outbox({ unsentOutbox }: Snapshot): readonly Violation[] {
+function checkOutbox({ unsentOutbox }: Snapshot): readonly Violation[] {
   if (unsentOutbox === 0) return [];
   const detail = `${unsentOutbox} rows were not sent`;
   return [{ rule: 'outbox', subject: 'outbox', detail, fields: {} }];
@@ -207,7 +207,7 @@ function outbox({ unsentOutbox }: Snapshot): readonly Violation[] {
 
 /** Counts the promises by how their revisions ended, for the summary. */
 export function revisionsByStatus(
-  promised: readonly Promised[],
+  promised: readonly AcceptedRequest[],
   { revisions, deadLetters }: Pick<Snapshot, 'revisions' | 'deadLetters'>,
 ) {
   const finished = (status: string) => revisions.filter((row) => row.status === status);

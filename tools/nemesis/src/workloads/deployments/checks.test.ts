@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkCluster } from './check-cluster.ts';
 import { checkRequests } from './check-requests.ts';
 import type { Intent } from './intent.ts';
-import { createLedger, type Ledger, type Promised } from './ledger.ts';
+import { type AcceptedRequest, createLedger, type Ledger } from './ledger.ts';
 import type { ClusterObject, RevisionRow, Snapshot } from './snapshot.ts';
 
 const userId = 'ada';
@@ -15,7 +15,10 @@ const intent = (mark: string): Intent => ({
   paused: false,
 });
 
-const promise = (revision: number, operation: Promised['operation'] = 'UPDATE'): Promised => ({
+const promise = (
+  revision: number,
+  operation: AcceptedRequest['operation'] = 'UPDATE',
+): AcceptedRequest => ({
   userId,
   identifier,
   key: `key-${revision}`,
@@ -54,9 +57,9 @@ function toShownDeployment({ intent: { image, replicas, paused }, ...rest }: Clu
 }
 
 /** Two accepted revisions that both succeeded, and a cluster that shows the second one. */
-function sound(): { ledger: Ledger; snapshot: Snapshot } {
+function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
-  ledger.promised.push(promise(1, 'CREATE'), promise(2));
+  ledger.accepted.push(promise(1, 'CREATE'), promise(2));
   const snapshot: Snapshot = {
     requests: [
       {
@@ -99,13 +102,13 @@ function brokenBy(
   change: (snapshot: Snapshot) => Partial<Snapshot>,
   setBack = nothing,
 ): readonly string[] {
-  const { ledger, snapshot } = sound();
+  const { ledger, snapshot } = valid();
   return rules(ledger, { ...snapshot, ...change(snapshot) }, setBack);
 }
 
 describe('the checks of the deployments workload', () => {
   it('find nothing if everything is as promised', () => {
-    const { ledger, snapshot } = sound();
+    const { ledger, snapshot } = valid();
     expect(rules(ledger, snapshot)).toEqual([]);
   });
 
@@ -158,8 +161,8 @@ describe('the checks of the deployments workload', () => {
     const failed = { ...row(2), status: 'FAILURE', errorCode: 'x', errorMessage: 'invalid' };
     const revisions = [row(1, 'CREATE'), failed];
     expect(brokenBy(() => ({ revisions }))).toEqual(['refused']);
-    const silent = [row(1, 'CREATE'), { ...failed, errorMessage: null }];
-    expect(brokenBy(() => ({ revisions: silent }))).toEqual(['no-reason']);
+    const withoutReason = [row(1, 'CREATE'), { ...failed, errorMessage: null }];
+    expect(brokenBy(() => ({ revisions: withoutReason }))).toEqual(['no-reason']);
     const missing = (snapshot: Snapshot) => ({
       revisions,
       requests: snapshot.requests.map((request) => ({ ...request, deadLettered: true })),
@@ -180,8 +183,8 @@ describe('the checks of the deployments workload', () => {
 
   it('find missing, undeleted and unknown deployments', () => {
     expect(brokenBy(() => ({ cluster: [], shown: [] }))).toEqual(['absent']);
-    const { ledger, snapshot } = sound();
-    ledger.promised[1] = promise(2, 'DELETE');
+    const { ledger, snapshot } = valid();
+    ledger.accepted[1] = promise(2, 'DELETE');
     const deleted = { ...snapshot, revisions: [row(1, 'CREATE'), row(2, 'DELETE')] };
     expect(rules(ledger, { ...deleted, cluster: [], shown: [] })).toEqual([]);
     const there = { cluster: [object(1)], shown: [toShownDeployment(object(1))] };
@@ -207,7 +210,7 @@ describe('the checks of the deployments workload', () => {
   });
 
   it('report calls that were never answered', () => {
-    const { ledger, snapshot } = sound();
+    const { ledger, snapshot } = valid();
     ledger.pending.set('key-9', { identifier, operation: 'SCALE' });
     expect(rules(ledger, snapshot)).toEqual(['unanswered']);
   });

@@ -54,7 +54,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     options.outageMsMax + wakeMarginMs,
     random.child('wakes'),
   );
-  const shared = { api, ledger, runId, users, onPromised: wakes.add };
+  const shared = { api, ledger, runId, users, onAccepted: wakes.add };
   const traffic = createTraffic({
     ...shared,
     slotsPerUser,
@@ -78,12 +78,12 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
       traffic.start();
       return Promise.resolve();
     },
-    stir: traffic.stir,
+    burst: traffic.burst,
     stop: async () => {
       await traffic.stop(responsesDeadlineMs);
       await wakes.stop();
     },
-    progress: () => progress(databaseUrl, prefix, ledger.promised.length),
+    progress: () => progress(databaseUrl, prefix, ledger.accepted.length),
     countFromNow: () => countRowsFromNow(databaseUrl, succeededText, [`${prefix}%`]),
     check: async () => {
       last = await takeSnapshot(source);
@@ -93,7 +93,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
       const counts = wakes.counts();
       const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
-        ...(last === null ? [] : outcomes(last, ledger.promised)),
+        ...(last === null ? [] : outcomes(last, ledger.accepted)),
         { name: 'calls repeated until answered', value: String(ledger.retriedRequests) },
         { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
         { name: 'slowest answer', value: seconds(ledger.slowestResponseMs) },
@@ -105,9 +105,9 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
       ]);
     },
     clear: async () => {
-      const there = traffic.slots.filter(({ intent }) => intent !== null);
-      const wish = { operation: 'DELETE', body: null, after: null } as const;
-      for (const slot of there) await traffic.send(slot, wish);
+      const existing = traffic.slots.filter(({ intent }) => intent !== null);
+      const mutation = { operation: 'DELETE', body: null, after: null } as const;
+      for (const slot of existing) await traffic.send(slot, mutation);
     },
     close: () => watch.stop(),
   };

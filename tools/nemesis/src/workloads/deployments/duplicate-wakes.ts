@@ -6,10 +6,10 @@
 import { newUuid, type Random } from '@windlass/base';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
 import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
-import type { Promised } from './ledger.ts';
+import type { AcceptedRequest } from './ledger.ts';
 
 export type DuplicateWakes = {
-  readonly add: (promised: Promised) => void;
+  readonly add: (promised: AcceptedRequest) => void;
   readonly counts: () => { readonly published: number; readonly notPublished: number };
   /** Resolves when no wake is in flight. */
   readonly stop: () => Promise<void>;
@@ -27,11 +27,11 @@ export function createDuplicateWakes(
   random: Random,
 ): DuplicateWakes {
   const timers = new Set<NodeJS.Timeout>();
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   let published = 0;
   let notPublished = 0;
 
-  const send = async ({ identifier, requestId, revision }: Promised) => {
+  const send = async ({ identifier, requestId, revision }: AcceptedRequest) => {
     const wake = { identifier, requestId, revision: BigInt(revision) };
     const result = await publish(bus, {
       subject: subjects.revision(prefix, identifier),
@@ -45,15 +45,15 @@ export function createDuplicateWakes(
   };
   return {
     add: (promised) => {
-      if (timers.size + underWay.size >= waitingMax) {
+      if (timers.size + inFlight.size >= waitingMax) {
         notPublished += 1;
         return;
       }
       const delayMs = random.chance(0.5) ? 0 : random.integer(0, delayMaxMs);
       const timer = setTimeout(() => {
         timers.delete(timer);
-        const sending = send(promised).finally(() => underWay.delete(sending));
-        underWay.add(sending);
+        const sending = send(promised).finally(() => inFlight.delete(sending));
+        inFlight.add(sending);
       }, delayMs);
       timers.add(timer);
     },
@@ -61,7 +61,7 @@ export function createDuplicateWakes(
     stop: async () => {
       for (const timer of timers) clearTimeout(timer);
       timers.clear();
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
     },
   };
 }

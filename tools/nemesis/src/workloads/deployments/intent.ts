@@ -9,7 +9,7 @@ export type Intent = {
 };
 
 /** An API call that changes the wanted state. `after` null: the deployment should be deleted. */
-export type Wish = {
+export type Mutation = {
   readonly operation: 'CREATE' | 'UPDATE' | 'SCALE' | 'PAUSE' | 'RESUME' | 'DELETE';
   readonly body: Readonly<Record<string, unknown>> | null;
   readonly after: Intent | null;
@@ -19,11 +19,11 @@ const images = ['nginx:1.26', 'nginx:1.27', 'nginx:1.28', 'httpd:2.4'] as const;
 /** Pods are the most expensive part of a run. */
 const replicasMax = 3;
 
-export function creation(identifier: string, random: Random): Wish {
+export function chooseCreation(identifier: string, random: Random): Mutation {
   const after: Intent = {
     image: random.pick(images),
     replicas: random.integer(0, replicasMax),
-    env: marks(random),
+    env: createMarker(random),
     paused: false,
   };
   const { image, replicas, env } = after;
@@ -31,12 +31,12 @@ export function creation(identifier: string, random: Random): Wish {
 }
 
 /** A change of the current state. One in seven deletes the deployment. */
-export function change(current: Intent, random: Random): Wish {
+export function chooseChange(current: Intent, random: Random): Mutation {
   const kind = random.pick([...updates, 'SCALE', 'SCALE', 'PAUSE', 'DELETE'] as const);
   switch (kind) {
     case 'UPDATE': {
       const image = random.pick(images);
-      const env = marks(random);
+      const env = createMarker(random);
       return { operation: kind, body: { image, env }, after: { ...current, image, env } };
     }
     case 'SCALE': {
@@ -57,7 +57,7 @@ export function change(current: Intent, random: Random): Wish {
 const updates = ['UPDATE', 'UPDATE', 'UPDATE'] as const;
 
 /** A value that no other call has, to see in the cluster which call it came from. */
-function marks(random: Random): Intent['env'] {
+function createMarker(random: Random): Intent['env'] {
   return [{ name: 'MARK', value: String(random.integer(0, 2 ** 31)) }];
 }
 

@@ -1,12 +1,12 @@
 /** What the platform has promised in its answers. The checks read it. */
-import type { Intent, Wish } from './intent.ts';
+import type { Intent, Mutation } from './intent.ts';
 
-export type Promised = {
+export type AcceptedRequest = {
   readonly userId: string;
   readonly identifier: string;
   /** The X-Request-ID. */
   readonly key: string;
-  readonly operation: Wish['operation'];
+  readonly operation: Mutation['operation'];
   readonly after: Intent | null;
   /** 202: this call queued the revision. 200: an earlier attempt did, but its answer was lost. */
   readonly status: number;
@@ -25,7 +25,7 @@ export type Incident = {
 };
 
 export type Ledger = {
-  readonly promised: Promised[];
+  readonly accepted: AcceptedRequest[];
   readonly incidents: Incident[];
   /** Calls without an answer so far, by their X-Request-ID. */
   readonly pending: Map<string, { readonly identifier: string; readonly operation: string }>;
@@ -38,7 +38,7 @@ export type Ledger = {
 
 export function createLedger(): Ledger {
   return {
-    promised: [],
+    accepted: [],
     incidents: [],
     pending: new Map(),
     refused: new Map(),

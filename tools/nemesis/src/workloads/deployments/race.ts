@@ -1,10 +1,10 @@
 /** Many clients that send the same request with the same ID at once. */
 import type { Random } from '@windlass/base';
 import { type Fault, nothingToUndo } from '../../faults/fault.ts';
-import { type Api, type ApiRequest, member } from '../api.ts';
-import { creation } from './intent.ts';
-import type { Ledger, Promised } from './ledger.ts';
-import { emptySlot, promisedBy, type Slot, type Traffic } from './traffic.ts';
+import { type Api, type ApiRequest, getField } from '../api.ts';
+import { chooseCreation } from './intent.ts';
+import type { AcceptedRequest, Ledger } from './ledger.ts';
+import { emptySlot, type Slot, type Traffic, toAcceptedRequest } from './traffic.ts';
 
 export type RaceOptions = {
   readonly api: Api;
@@ -13,7 +13,7 @@ export type RaceOptions = {
   readonly users: readonly string[];
   /** Adds the new deployment to those that the users change. */
   readonly addSlot: (slot: Slot) => void;
-  readonly onPromised: (promised: Promised) => void;
+  readonly onAccepted: (promised: AcceptedRequest) => void;
   readonly follow: Traffic['follow'];
 };
 
@@ -28,10 +28,10 @@ export function raceFault(options: RaceOptions): Fault {
     component: null,
     inject: (context, random) => {
       options.ledger.racesRun += 1;
-      const place = options.ledger.racesRun;
-      context.note(`${clients} clients, deployment nemesis-${options.runId}-race-${place}`);
+      const index = options.ledger.racesRun;
+      context.note(`${clients} clients, deployment nemesis-${options.runId}-race-${index}`);
       // Doesn't wait, so that other faults can happen meanwhile. The ledger knows open calls.
-      options.follow((signal) => race(options, place, random, signal));
+      options.follow((signal) => race(options, index, random, signal));
       return Promise.resolve(nothingToUndo);
     },
   };
@@ -39,17 +39,17 @@ export function raceFault(options: RaceOptions): Fault {
 
 async function race(
   options: RaceOptions,
-  place: number,
+  index: number,
   random: Random,
   signal: AbortSignal,
 ): Promise<void> {
   const { api, ledger, runId } = options;
   const userId = random.pick(options.users);
-  const identifier = `nemesis-${runId}-race-${place}`;
-  const wish = creation(identifier, random);
-  const key = `${runId}-race-${place}`;
+  const identifier = `nemesis-${runId}-race-${index}`;
+  const mutation = chooseCreation(identifier, random);
+  const key = `${runId}-race-${index}`;
   const path = '/deployments/requests/create';
-  const request: ApiRequest = { userId, method: 'POST', path, key, body: wish.body };
+  const request: ApiRequest = { userId, method: 'POST', path, key, body: mutation.body };
   ledger.pending.set(key, { identifier, operation: 'CREATE' });
   const responses = await Promise.all(
     Array.from({ length: clients }, () => api.sendWithRetries(request, signal)),
@@ -58,7 +58,7 @@ async function race(
   const first = given.find(({ status }) => status === 202) ?? given[0];
   if (first === undefined) return;
   ledger.pending.delete(key);
-  const ids = new Set(given.map(({ body }) => member(body, 'id')));
+  const ids = new Set(given.map(({ body }) => getField(body, 'id')));
   const accepted = given.filter(({ status }) => status === 202).length;
   const others = given.filter(({ status }) => status !== 202 && status !== 200);
   if (ids.size > 1 || accepted > 1 || others.length > 0) {
@@ -69,11 +69,11 @@ async function race(
       fields: { userId, key, ids: [...ids], others: others.slice(0, 3) },
     });
   }
-  const { operation, after } = wish;
-  const promised = promisedBy(first, { userId, identifier, key, operation, after });
+  const { operation, after } = mutation;
+  const promised = toAcceptedRequest(first, { userId, identifier, key, operation, after });
   if (promised === null) return;
-  ledger.promised.push(promised);
-  options.onPromised(promised);
+  ledger.accepted.push(promised);
+  options.onAccepted(promised);
   const { requestId } = promised;
   options.addSlot({ ...emptySlot(userId, identifier), intent: after, requestId });
 }

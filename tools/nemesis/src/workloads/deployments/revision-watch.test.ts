@@ -14,7 +14,7 @@ const changed = (uid: string, revision: number): ObjectChange => ({
   },
 });
 
-function judged(changes: readonly ObjectChange[]) {
+function runCheck(changes: readonly ObjectChange[]) {
   const incidents: Incident[] = [];
   const check = createRevisionCheck('nemesis-1-', (incident) => incidents.push(incident));
   for (const change of changes) check.onEvent(change);
@@ -23,7 +23,7 @@ function judged(changes: readonly ObjectChange[]) {
 
 describe('the check of revisions', () => {
   it('finds an object whose revision decreases', () => {
-    expect(judged([changed('a', 1), changed('a', 3), changed('a', 2)])).toEqual({
+    expect(runCheck([changed('a', 1), changed('a', 3), changed('a', 2)])).toEqual({
       rules: ['older-over-newer'],
       setBack: ['nemesis-1-web'],
     });
@@ -31,11 +31,11 @@ describe('the check of revisions', () => {
 
   it('records an object that a late write has restored', () => {
     const changes = [changed('a', 1), changed('a', 3), changed('b', 1)];
-    expect(judged(changes)).toEqual({ rules: [], setBack: ['nemesis-1-web'] });
+    expect(runCheck(changes)).toEqual({ rules: [], setBack: ['nemesis-1-web'] });
   });
 
   it('allows repetitions, and a new object with a newer revision', () => {
     const changes = [changed('a', 3), changed('a', 3), changed('b', 5)];
-    expect(judged(changes)).toEqual({ rules: [], setBack: [] });
+    expect(runCheck(changes)).toEqual({ rules: [], setBack: [] });
   });
 });

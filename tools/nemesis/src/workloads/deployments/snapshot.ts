@@ -2,7 +2,7 @@
 import { labelNames, managerName } from '@windlass/base';
 import { readOwnership } from '@windlass/deployment-model';
 import { type Deployment, deployments, type KubeClient } from '@windlass/kube';
-import { type Api, listAll, member } from '../api.ts';
+import { type Api, getField, listAll } from '../api.ts';
 import { queryOnce } from '../query.ts';
 import type { Intent } from './intent.ts';
 
@@ -103,7 +103,9 @@ export async function takeSnapshot(source: SnapshotSource): Promise<Snapshot> {
     deadLetters: new Set(
       letters
         .flat()
-        .map((item) => `${String(member(item, 'requestId'))} ${String(member(item, 'revision'))}`),
+        .map(
+          (item) => `${String(getField(item, 'requestId'))} ${String(getField(item, 'revision'))}`,
+        ),
     ),
   };
 }
@@ -157,20 +159,20 @@ const outboxText = `
 SELECT count(*)::int AS unsent FROM outbox WHERE sent_at IS NULL AND kind = 'deployment'`;
 
 function intentOfSpec(spec: unknown): Intent {
-  const env = member(spec, 'env');
+  const env = getField(spec, 'env');
   return {
-    image: String(member(spec, 'image')),
-    replicas: Number(member(spec, 'replicas')),
+    image: String(getField(spec, 'image')),
+    replicas: Number(getField(spec, 'replicas')),
     env: variables(env),
-    paused: member(spec, 'paused') === true,
+    paused: getField(spec, 'paused') === true,
   };
 }
 
 function variables(env: unknown): Intent['env'] {
   if (!Array.isArray(env)) return [];
   return env.map((each: unknown) => ({
-    name: String(member(each, 'name')),
-    value: String(member(each, 'value')),
+    name: String(getField(each, 'name')),
+    value: String(getField(each, 'value')),
   }));
 }
 
@@ -194,15 +196,15 @@ function clusterObject({ metadata, spec, status }: Deployment): ClusterObject {
     intent: {
       image: String(container?.image),
       replicas: spec?.replicas ?? 1,
-      env: variables(member(container, 'env')),
+      env: variables(getField(container, 'env')),
       paused: spec?.paused === true,
     },
   };
 }
 
 function shownDeployment(item: unknown): ShownDeployment {
-  const text = (name: string) => String(member(item, name));
-  const count = (name: string) => Number(member(item, name));
+  const text = (name: string) => String(getField(item, name));
+  const count = (name: string) => Number(getField(item, name));
   return {
     identifier: text('identifier'),
     uid: text('uid'),
@@ -211,6 +213,6 @@ function shownDeployment(item: unknown): ShownDeployment {
     image: text('image'),
     replicas: count('replicas'),
     readyReplicas: count('readyReplicas'),
-    paused: member(item, 'paused') === true,
+    paused: getField(item, 'paused') === true,
   };
 }

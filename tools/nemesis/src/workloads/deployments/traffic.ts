@@ -4,9 +4,9 @@
  * Different deployments change in parallel.
  */
 import type { Random } from '@windlass/base';
-import { type Api, type ApiRequest, type ApiResponse, member } from '../api.ts';
-import { change, creation, type Intent, type Wish } from './intent.ts';
-import { countRejection, type Ledger, type Promised } from './ledger.ts';
+import { type Api, type ApiRequest, type ApiResponse, getField } from '../api.ts';
+import { chooseChange, chooseCreation, type Intent, type Mutation } from './intent.ts';
+import { type AcceptedRequest, countRejection, type Ledger } from './ledger.ts';
 
 export type Slot = {
   readonly userId: string;
@@ -22,11 +22,11 @@ export type Traffic = {
   readonly slots: Slot[];
   readonly start: () => void;
   /** Sends a call for every free slot at once. */
-  readonly stir: () => void;
+  readonly burst: () => void;
   /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
   /** Sends a call for a slot that isn't in use, and records the answer. */
-  readonly send: (slot: Slot, wish: Wish) => Promise<void>;
+  readonly send: (slot: Slot, mutation: Mutation) => Promise<void>;
   /** Runs calls that `stop` waits for. Their signal aborts at its deadline. */
   readonly follow: (work: (signal: AbortSignal) => Promise<void>) => void;
 };
@@ -40,7 +40,7 @@ export type TrafficOptions = {
   /** Calls per second, for all users together. */
   readonly ratePerSecond: number;
   readonly random: Random;
-  readonly onPromised: (promised: Promised) => void;
+  readonly onAccepted: (promised: AcceptedRequest) => void;
 };
 
 /** Limits the calls in flight, because all of them wait during an outage. */
@@ -55,8 +55,8 @@ const expectedRejections: ReadonlySet<string> = new Set([
 export function createTraffic(options: TrafficOptions): Traffic {
   const { users, slotsPerUser, runId, random, ratePerSecond } = options;
   const slots: Slot[] = users.flatMap((userId, user) =>
-    Array.from({ length: slotsPerUser }, (_unused, place) =>
-      emptySlot(userId, `nemesis-${runId}-${user}-${place}`),
+    Array.from({ length: slotsPerUser }, (_unused, index) =>
+      emptySlot(userId, `nemesis-${runId}-${user}-${index}`),
     ),
   );
   const inFlight = new Set<Promise<void>>();
@@ -64,32 +64,34 @@ export function createTraffic(options: TrafficOptions): Traffic {
   let nextKey = 0;
   let timer: NodeJS.Timeout | null = null;
 
-  const send = async (slot: Slot, wish: Wish) => {
+  const send = async (slot: Slot, mutation: Mutation) => {
     nextKey += 1;
-    const request = buildRequest(slot, wish, `${runId}-${nextKey}`);
-    await carryOut(options, slot, wish, request, stopping.signal);
+    const request = buildRequest(slot, mutation, `${runId}-${nextKey}`);
+    await sendMutation(options, slot, mutation, request, stopping.signal);
   };
   const follow = (work: (signal: AbortSignal) => Promise<void>) => {
     const done = work(stopping.signal).finally(() => inFlight.delete(done));
     inFlight.add(done);
   };
-  const wishFor = (slot: Slot) => {
+  const mutate = (slot: Slot) => {
     if (slot.busy || inFlight.size >= inFlightMax) return;
     slot.busy = true;
-    const wish =
-      slot.intent === null ? creation(slot.identifier, random) : change(slot.intent, random);
-    follow(() => send(slot, wish).finally(() => void (slot.busy = false)));
+    const mutation =
+      slot.intent === null
+        ? chooseCreation(slot.identifier, random)
+        : chooseChange(slot.intent, random);
+    follow(() => send(slot, mutation).finally(() => void (slot.busy = false)));
   };
   const tick = () => {
     const meanMs = 1_000 / ratePerSecond;
     timer = setTimeout(tick, meanMs * (0.5 + random.next()));
-    wishFor(random.pick(slots));
+    mutate(random.pick(slots));
   };
   return {
     slots,
     start: tick,
-    stir: () => {
-      for (const slot of slots) wishFor(slot);
+    burst: () => {
+      for (const slot of slots) mutate(slot);
     },
     stop: async (deadlineMs) => {
       if (timer !== null) clearTimeout(timer);
@@ -106,13 +108,13 @@ export function emptySlot(userId: string, identifier: string): Slot {
   return { userId, identifier, busy: false, intent: null, requestId: null };
 }
 
-function buildRequest(slot: Slot, wish: Wish, key: string): ApiRequest {
+function buildRequest(slot: Slot, mutation: Mutation, key: string): ApiRequest {
   const { userId, identifier, requestId } = slot;
   const requests = '/deployments/requests';
   const request = (method: ApiRequest['method'], path: string): ApiRequest => {
-    return { userId, method, path, key, body: wish.body };
+    return { userId, method, path, key, body: mutation.body };
   };
-  switch (wish.operation) {
+  switch (mutation.operation) {
     case 'CREATE':
       return request('POST', `${requests}/create`);
     case 'UPDATE':
@@ -122,21 +124,21 @@ function buildRequest(slot: Slot, wish: Wish, key: string): ApiRequest {
     case 'SCALE':
     case 'PAUSE':
     case 'RESUME':
-      return request('POST', `/deployments/${identifier}/${wish.operation.toLowerCase()}`);
+      return request('POST', `/deployments/${identifier}/${mutation.operation.toLowerCase()}`);
     default:
-      return wish.operation satisfies never;
+      return mutation.operation satisfies never;
   }
 }
 
-async function carryOut(
-  { api, ledger, onPromised }: TrafficOptions,
+async function sendMutation(
+  { api, ledger, onAccepted }: TrafficOptions,
   slot: Slot,
-  wish: Wish,
+  mutation: Mutation,
   request: ApiRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const { identifier, userId } = slot;
-  const { operation, after } = wish;
+  const { operation, after } = mutation;
   const key = request.key ?? '';
   const startedMs = performance.now();
   ledger.pending.set(key, { identifier, operation });
@@ -145,15 +147,15 @@ async function carryOut(
   ledger.pending.delete(key);
   ledger.slowestResponseMs = Math.max(ledger.slowestResponseMs, performance.now() - startedMs);
   if (response.attempts > 1) ledger.retriedRequests += 1;
-  const promised = promisedBy(response, { userId, identifier, key, operation, after });
+  const promised = toAcceptedRequest(response, { userId, identifier, key, operation, after });
   if (promised !== null) {
-    ledger.promised.push(promised);
+    ledger.accepted.push(promised);
     slot.intent = after;
     slot.requestId = promised.requestId;
-    onPromised(promised);
+    onAccepted(promised);
     return;
   }
-  const code = String(member(response.body, 'code'));
+  const code = String(getField(response.body, 'code'));
   const isCreation = operation === 'CREATE';
   // A creation can conflict with a deletion in progress. A change can only find the queue full.
   if (expectedRejections.has(code) && (isCreation || code === 'queue-full')) {
@@ -169,11 +171,11 @@ async function carryOut(
 }
 
 /** Null if the answer promises nothing. */
-export function promisedBy(
+export function toAcceptedRequest(
   { status, body }: ApiResponse,
-  wish: Pick<Promised, 'userId' | 'identifier' | 'key' | 'operation' | 'after'>,
-): Promised | null {
+  mutation: Pick<AcceptedRequest, 'userId' | 'identifier' | 'key' | 'operation' | 'after'>,
+): AcceptedRequest | null {
   if (status !== 202 && status !== 200) return null;
-  const requestId = String(member(body, 'id'));
-  return { ...wish, status, requestId, revision: Number(member(body, 'revision')) };
+  const requestId = String(getField(body, 'id'));
+  return { ...mutation, status, requestId, revision: Number(getField(body, 'revision')) };
 }

@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AcquireOutcome, LockSession } from '@windlass/lock-client/testing';
 import { StatusResponseSchema } from '@windlass/proto/lock/v1/cluster';
 import { describe, expect, it } from 'vitest';
-import { checkAvailable, checkCaughtUp, checkLeft, checkStatuses } from './check-cluster.ts';
+import { checkAvailable, checkCaughtUp, checkRemaining, checkStatuses } from './check-cluster.ts';
 
 const status = (fields: MessageInitShape<typeof StatusResponseSchema>) =>
   create(StatusResponseSchema, { term: 3n, leaderId: 1n, ...fields });
@@ -57,7 +57,7 @@ describe('the locks of a healed cluster', () => {
   const session = (outcome: AcquireOutcome): LockSession => ({
     ttlMs: 1_000,
     acquire: () => Promise.resolve(outcome),
-    fallAsleep: () => Promise.resolve(),
+    stopRenewing: () => Promise.resolve(),
     close: () => Promise.resolve(),
   });
   const granted = (token: number): AcquireOutcome => ({
@@ -70,8 +70,8 @@ describe('the locks of a healed cluster', () => {
   });
 
   it('have no holders', () => {
-    expect(checkLeft([])).toEqual([]);
-    expect(rules(checkLeft([{ key: 'k', holders: 0, waiters: 1 }]))).toEqual(['stuck']);
+    expect(checkRemaining([])).toEqual([]);
+    expect(rules(checkRemaining([{ key: 'k', holders: 0, waiters: 1 }]))).toEqual(['stuck']);
   });
 
   it('can be taken, with a token higher than all others', async () => {

@@ -3,12 +3,16 @@
  * held, and every lock can be taken.
  */
 import type { Random } from '@windlass/base';
-import type { LockNodes, LockSession, Wish } from '@windlass/lock-client/testing';
+import type { LockNodes, LockRequest, LockSession } from '@windlass/lock-client/testing';
 import type { StatusResponse } from '@windlass/proto/lock/v1/cluster';
 import type { Violation } from '../workload.ts';
 
 /** A lock that still has holders or waiters. */
-export type LeftLock = { readonly key: string; readonly holders: number; readonly waiters: number };
+export type RemainingLock = {
+  readonly key: string;
+  readonly holders: number;
+  readonly waiters: number;
+};
 
 const readMs = 5_000;
 const pageSizeMax = 1_000;
@@ -17,7 +21,7 @@ const waitMs = 5_000;
 type Statuses = ReadonlyMap<string, StatusResponse | null>;
 
 /** The leader of the highest term. A paused node can believe that it still leads an older one. */
-export function leaderIn(statuses: Statuses): StatusResponse | undefined {
+export function findLeader(statuses: Statuses): StatusResponse | undefined {
   return [...statuses.values()]
     .filter((status) => status !== null)
     .filter(({ role }) => role === 'leader')
@@ -27,7 +31,7 @@ export function leaderIn(statuses: Statuses): StatusResponse | undefined {
 /** @param statuses the answers of all nodes at one time, by address */
 export function checkStatuses(statuses: Statuses): readonly Violation[] {
   const violations: Violation[] = [];
-  const leader = leaderIn(statuses);
+  const leader = findLeader(statuses);
   for (const [address, status] of statuses) {
     if (status === null) {
       violations.push(violation('node-silent', address, "the node doesn't answer", {}));
@@ -54,11 +58,11 @@ export function checkCaughtUp(earlier: Statuses, later: Statuses): readonly Viol
 }
 
 /** Reads all locks of the run. @throws Error if no node answers */
-export async function leftLocks(
+export async function listRemainingLocks(
   nodes: LockNodes,
   prefix: string,
   random: Random,
-): Promise<readonly LeftLock[]> {
+): Promise<readonly RemainingLock[]> {
   const request = { prefix, pageSize: pageSizeMax };
   const untilMs = performance.now() + readMs;
   const options = { tryMs: 1_000, untilMs, random };
@@ -69,7 +73,7 @@ export async function leftLocks(
   });
 }
 
-export function checkLeft(left: readonly LeftLock[]): readonly Violation[] {
+export function checkRemaining(left: readonly RemainingLock[]): readonly Violation[] {
   return left.map(({ key, holders, waiters }) => {
     const detail = `it has ${holders} holders and ${waiters} waiters, although all users have stopped`;
     return violation('stuck', key, detail, {});
@@ -79,7 +83,7 @@ export function checkLeft(left: readonly LeftLock[]): readonly Violation[] {
 /** Takes each lock once more. This must work, with a token higher than all earlier ones. */
 export async function checkAvailable(
   session: LockSession,
-  wishes: readonly Omit<Wish, 'waitMs'>[],
+  wishes: readonly Omit<LockRequest, 'waitMs'>[],
   floorToken: number,
 ): Promise<readonly Violation[]> {
   const violations: Violation[] = [];

@@ -55,7 +55,7 @@ describe('lock managers with a fault', () => {
     const running = new Set(nodes);
     const frozen = new Set<string>();
     const context: FaultContext = {
-      stir: () => undefined,
+      burst: () => undefined,
       note: () => undefined,
       processes: {
         own: () => nodes,

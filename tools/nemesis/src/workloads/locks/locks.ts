@@ -7,11 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import {
   type LockKind,
+  type LockRequest,
   type LockSession,
   lockNodes,
   openLibrarySession,
   openPlainSession,
-  type Wish,
 } from '@windlass/lock-client/testing';
 import type { Metrics } from '@windlass/telemetry';
 import {
@@ -23,14 +23,14 @@ import {
 import {
   checkAvailable,
   checkCaughtUp,
-  checkLeft,
+  checkRemaining,
   checkStatuses,
-  leaderIn,
-  leftLocks,
+  findLeader,
+  listRemainingLocks,
 } from './check-cluster.ts';
 import { lockFaults } from './lock-faults.ts';
 import { type LockCounts, runUser } from './user.ts';
-import { createWitness } from './witness.ts';
+import { createLockChecker } from './witness.ts';
 
 export type LocksOptions = {
   readonly addresses: readonly string[];
@@ -53,10 +53,10 @@ const sharedProbability = 0.7;
 /** How long locks are held, by the kind of their name. */
 const holdsMs = { short: { min: 0, max: 200 }, long: { min: 2_000, max: 12_000 } } as const;
 const waitsMs = [0, 300, 1_500, 4_000] as const;
-const shortPlaces = ['short-0', 'short-1', 'short-2', 'shared', 'permits'] as const;
-const longPlaces = ['long-0', 'long-1'] as const;
-const places = [...shortPlaces, ...longPlaces];
-type Place = (typeof places)[number];
+const shortLockNames = ['short-0', 'short-1', 'short-2', 'shared', 'permits'] as const;
+const longLockNames = ['long-0', 'long-1'] as const;
+const lockNames = [...shortLockNames, ...longLockNames];
+type LockName = (typeof lockNames)[number];
 /** Low, so that users rarely wait for these locks. */
 const longProbability = 0.1;
 
@@ -69,7 +69,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   const { addresses, components, metrics, random, runId } = options;
   const prefix = `nemesis/${runId}/`;
   const nodes = lockNodes(addresses, metrics);
-  const witness = createWitness();
+  const checker = createLockChecker();
   const counts: LockCounts = {
     sessions: 0,
     sessionsLost: 0,
@@ -85,10 +85,10 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   function start(name: string, open: (ttlMs: number) => Promise<LockSession | null>): void {
     const { signal } = stopping;
     const own = random.child(name);
-    const wish = (drawn: Random) => wishFor(prefix, drawn);
-    const run = runUser({ name, witness, nodes, open, wish, counts, random: own, signal });
+    const wish = (drawn: Random) => chooseLock(prefix, drawn);
+    const run = runUser({ name, checker, nodes, open, wish, counts, random: own, signal });
     const finished = run
-      .catch((error: unknown) => witness.report('user-failed', name, String(error)))
+      .catch((error: unknown) => checker.report('user-failed', name, String(error)))
       .finally(() => users.delete(name));
     users.set(name, finished);
   }
@@ -100,7 +100,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     name: 'locks',
     faults: lockFaults({
       nodes: components,
-      leader: async () => leaderIn(await nodes.statuses())?.name ?? null,
+      leader: async () => findLeader(await nodes.statuses())?.name ?? null,
     }),
     start: () => {
       for (let user = 0; user < plainUsers; user += 1) {
@@ -116,18 +116,18 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       return Promise.resolve();
     },
     // The users are always busy.
-    stir: () => undefined,
+    burst: () => undefined,
     stop: async () => {
       stopping.abort();
       await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
-        witness.report('unanswered', name, 'the user still waits for an answer');
+        checker.report('unanswered', name, 'the user still waits for an answer');
       }
     },
     progress: () => {
       const { grants, releases, sessions, sessionsLost } = counts;
       return Promise.resolve(
-        `granted ${grants}, released ${releases}, sessions ${sessions}, lost ${sessionsLost}, ${describeViolations(witness.violations())}`,
+        `granted ${grants}, released ${releases}, sessions ${sessions}, lost ${sessionsLost}, ${describeViolations(checker.violations())}`,
       );
     },
     countFromNow: () => {
@@ -138,10 +138,10 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       const earlier = await nodes.statuses();
       await sleep(catchUpMs);
       const later = await nodes.statuses();
-      const left = checkLeft(await leftLocks(nodes, prefix, random.child('check')));
+      const left = checkRemaining(await listRemainingLocks(nodes, prefix, random.child('check')));
       const now = [...checkStatuses(later), ...checkCaughtUp(earlier, later), ...left];
-      if (now.length > 0) return [...witness.violations(), ...now];
-      return [...witness.violations(), ...(await available())];
+      if (now.length > 0) return [...checker.violations(), ...now];
+      return [...checker.violations(), ...(await available())];
     },
     summary: () => Promise.resolve(summary(counts, nodes.slowestMs())),
     clear: () => Promise.resolve(),
@@ -154,30 +154,30 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   async function available(): Promise<readonly Violation[]> {
     const session = await plain('check', checkTtlMs);
     if (session === null) throw new Error('no node opened a session');
-    const wishes = places.map((place) => ({ key: prefix + place, kind: exclusive }));
+    const wishes = lockNames.map((name) => ({ key: prefix + name, kind: exclusive }));
     try {
-      return await checkAvailable(session, wishes, witness.floorToken());
+      return await checkAvailable(session, wishes, checker.floorToken());
     } finally {
       await session.close();
     }
   }
 }
 
-function wishFor(prefix: string, random: Random): Wish & { holdMs: number } {
+function chooseLock(prefix: string, random: Random): LockRequest & { holdMs: number } {
   const isLong = random.chance(longProbability);
-  const place = random.pick(isLong ? longPlaces : shortPlaces);
+  const name = random.pick(isLong ? longLockNames : shortLockNames);
   const holdMs = isLong ? holdsMs.long : holdsMs.short;
   return {
-    key: prefix + place,
-    kind: chooseKind(place, random),
+    key: prefix + name,
+    kind: chooseKind(name, random),
     waitMs: random.pick(waitsMs),
     holdMs: random.integer(holdMs.min, holdMs.max),
   };
 }
 
-function chooseKind(place: Place, random: Random): LockKind {
-  if (place === 'permits') return semaphore;
-  return place === 'shared' && random.chance(sharedProbability) ? shared : exclusive;
+function chooseKind(name: LockName, random: Random): LockKind {
+  if (name === 'permits') return semaphore;
+  return name === 'shared' && random.chance(sharedProbability) ? shared : exclusive;
 }
 
 function summary(counts: LockCounts, slowestMs: number): readonly SummaryRow[] {

@@ -8,11 +8,11 @@ import {
   type Held,
   isValid,
   type LockNodes,
+  type LockRequest,
   type LockSession,
   type Unexpected,
-  type Wish,
 } from '@windlass/lock-client/testing';
-import type { Holding, Witness } from './witness.ts';
+import type { Holding, LockChecker } from './witness.ts';
 
 export type LockCounts = {
   sessions: number;
@@ -26,11 +26,11 @@ export type LockCounts = {
 
 export type UserOptions = {
   readonly name: string;
-  readonly witness: Witness;
+  readonly checker: LockChecker;
   readonly nodes: LockNodes;
   /** Null if no node opens one. */
   readonly open: (ttlMs: number) => Promise<LockSession | null>;
-  readonly wish: (random: Random) => Wish & { readonly holdMs: number };
+  readonly wish: (random: Random) => LockRequest & { readonly holdMs: number };
   readonly counts: LockCounts;
   readonly random: Random;
   /** Stops the user after its current round. */
@@ -57,21 +57,21 @@ export async function runUser(options: UserOptions): Promise<void> {
       continue;
     }
     counts.sessions += 1;
-    let goesOn = true;
-    for (let round = 0; round < roundsMax && goesOn && !signal.aborted; round += 1) {
-      goesOn = await runRound(options, session);
+    let isActive = true;
+    for (let round = 0; round < roundsMax && isActive && !signal.aborted; round += 1) {
+      isActive = await runRound(options, session);
       await sleep(random.integer(restMs.min, restMs.max));
     }
-    if (!goesOn) counts.sessionsLost += 1;
+    if (!isActive) counts.sessionsLost += 1;
     await session.close();
   }
 }
 
 /** False if the session is over. */
 async function runRound(options: UserOptions, session: LockSession): Promise<boolean> {
-  const { counts, name, random, witness } = options;
+  const { counts, name, random, checker } = options;
   const wish = options.wish(random);
-  const floorToken = witness.floorToken();
+  const floorToken = checker.floorToken();
   const outcome = await session.acquire(wish);
   switch (outcome.kind) {
     case 'granted':
@@ -98,15 +98,15 @@ async function runRound(options: UserOptions, session: LockSession): Promise<boo
   };
   // If the answer arrives after the end of the session, the user must not rely on the lock.
   if (held.remainingMs() === 0) return false;
-  witness.granted(holding, floorToken);
+  checker.granted(holding, floorToken);
   if (random.chance(sleepProbability)) return oversleep(options, session, holding);
   if (!(await hold(options, holding, held, wish.holdMs))) return false;
-  return giveBack(options, holding, held);
+  return release(options, holding, held);
 }
 
 /** Writes from time to time while the lock is held. False if it was lost. */
 async function hold(
-  { nodes, random, witness }: UserOptions,
+  { nodes, random, checker }: UserOptions,
   holding: Holding,
   held: Held,
   holdMs: number,
@@ -114,13 +114,13 @@ async function hold(
   const untilMs = performance.now() + holdMs;
   do {
     if (held.remainingMs() === 0) return false;
-    if (holding.kind.mode === 'exclusive') witness.writes(holding);
+    if (holding.kind.mode === 'exclusive') checker.writes(holding);
     if (random.chance(validateProbability)) {
       const isStillValid = await isValid(nodes, holding, random);
       // The lock is still held after the answer, so it was also held when the node was asked.
       if (isStillValid === false && held.remainingMs() > 0) {
         const detail = `token ${holding.token} isn't valid while it is held`;
-        witness.report('grant-lost', holding.key, detail, { user: holding.user });
+        checker.report('grant-lost', holding.key, detail, { user: holding.user });
       }
     }
     await sleep(Math.max(0, Math.min(writeEveryMs, untilMs - performance.now())));
@@ -128,41 +128,41 @@ async function hold(
   return held.remainingMs() > 0;
 }
 
-async function giveBack(options: UserOptions, holding: Holding, held: Held): Promise<boolean> {
-  const { counts, nodes, random, witness } = options;
-  witness.leaves(holding);
+async function release(options: UserOptions, holding: Holding, held: Held): Promise<boolean> {
+  const { counts, nodes, random, checker } = options;
+  checker.leaves(holding);
   const outcome = await held.release();
   if (outcome.kind === 'unexpected') return reportUnexpected(options, holding, outcome);
   if (outcome.kind === 'lost') return false;
   counts.releases += 1;
   if (random.chance(validateProbability) && (await isValid(nodes, holding, random))) {
     const detail = `token ${holding.token} is valid after its release`;
-    witness.report('release-lost', holding.key, detail, { user: holding.user });
+    checker.report('release-lost', holding.key, detail, { user: holding.user });
   }
   return true;
 }
 
 /** Like a paused process: it wakes up, and writes before it checks the time. */
 async function oversleep(
-  { counts, random, witness }: UserOptions,
+  { counts, random, checker }: UserOptions,
   session: LockSession,
   holding: Holding,
 ): Promise<boolean> {
-  await session.fallAsleep();
+  await session.stopRenewing();
   const lateMs = random.integer(oversleepMs.min, oversleepMs.max);
   await sleep(session.ttlMs + lateMs);
   // The library can't be paused, and still holds the lock.
   if (holding.kind.mode !== 'exclusive' || holding.remainingMs() > 0) return false;
   counts.lateWrites += 1;
-  if (!witness.writes(holding)) counts.lateWritesRejected += 1;
+  if (!checker.writes(holding)) counts.lateWritesRejected += 1;
   return false;
 }
 
 function reportUnexpected(
-  { name, witness }: UserOptions,
+  { name, checker }: UserOptions,
   { key }: { key: string },
   outcome: Unexpected,
 ) {
-  witness.report(outcome.rule, key, outcome.detail, { user: name });
+  checker.report(outcome.rule, key, outcome.detail, { user: name });
   return false;
 }

@@ -16,7 +16,7 @@ export type Holding = {
   readonly remainingMs: () => number;
 };
 
-export type Witness = {
+export type LockChecker = {
   /** Every later acquire must get a higher token. Read it before you send the acquire. */
   readonly floorToken: () => number;
   /** Call it when a grant arrives. `floorToken` is the value from before the acquire. */
@@ -31,7 +31,7 @@ export type Witness = {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export function createWitness(): Witness {
+export function createLockChecker(): LockChecker {
   const violations: Violation[] = [];
   const tokens = new Set<number>();
   const holders = new Map<string, Set<Holding>>();

@@ -1,10 +1,10 @@
 /** Actions on a deployment: an API call and the wait for its end, or kubectl with retries. */
 import { newUuid, pause, type Random } from '@windlass/base';
-import { member } from '../api.ts';
-import { type Hands, type Subject, untilDone } from './subject.ts';
+import { getField } from '../api.ts';
+import { type Clients, type Subject, untilDone } from './subject.ts';
 
 /** Returns what went wrong, or null. */
-type Action = (hands: Hands, subject: Subject, random: Random) => Promise<string | null>;
+type Action = (clients: Clients, subject: Subject, random: Random) => Promise<string | null>;
 
 const tags = ['1.24', '1.25', '1.26', '1.27', '1.28'];
 const replicasMax = 5;
@@ -14,63 +14,75 @@ const drawImage = (random: Random) => `nginx:${random.pick(tags)}`;
 const drawReplicas = (random: Random) => random.integer(1, replicasMax);
 
 export const actions: Readonly<Record<string, Action>> = {
-  create: async (hands, subject, random) => {
+  create: async (clients, subject, random) => {
     const desired = { image: drawImage(random), replicas: drawReplicas(random) };
     const body = { identifier: subject.name, ...desired };
-    const problem = await sendAndWait(hands, subject, 'POST', '/deployments/requests/create', body);
+    const problem = await sendAndWait(
+      clients,
+      subject,
+      'POST',
+      '/deployments/requests/create',
+      body,
+    );
     Object.assign(subject, desired);
     return problem;
   },
-  'API image': async (hands, subject, random) => {
+  'API image': async (clients, subject, random) => {
     const image = drawImage(random);
     const path = `/deployments/requests/${subject.requestId}`;
-    const problem = await sendAndWait(hands, subject, 'PATCH', path, { image });
+    const problem = await sendAndWait(clients, subject, 'PATCH', path, { image });
     subject.image = image;
     return problem;
   },
-  'API scale': async (hands, subject, random) => {
+  'API scale': async (clients, subject, random) => {
     const replicas = drawReplicas(random);
     const path = `/deployments/${subject.name}/scale`;
-    const problem = await sendAndWait(hands, subject, 'POST', path, { replicas });
+    const problem = await sendAndWait(clients, subject, 'POST', path, { replicas });
     subject.replicas = replicas;
     return problem;
   },
-  'API label': (hands, subject, random) => {
+  'API label': (clients, subject, random) => {
     const body = { labels: { team: `team-${random.integer(1, 9)}` } };
-    return sendAndWait(hands, subject, 'PATCH', `/deployments/requests/${subject.requestId}`, body);
+    return sendAndWait(
+      clients,
+      subject,
+      'PATCH',
+      `/deployments/requests/${subject.requestId}`,
+      body,
+    );
   },
-  'API restart': (hands, subject) =>
-    sendAndWait(hands, subject, 'POST', `/deployments/${subject.name}/restart`, null),
-  'kubectl set image': async (hands, subject, random) => {
+  'API restart': (clients, subject) =>
+    sendAndWait(clients, subject, 'POST', `/deployments/${subject.name}/restart`, null),
+  'kubectl set image': async (clients, subject, random) => {
     const image = drawImage(random);
-    await run(hands, 'set', 'image', `deployment/${subject.name}`, `${subject.name}=${image}`);
+    await run(clients, 'set', 'image', `deployment/${subject.name}`, `${subject.name}=${image}`);
     subject.image = image;
     return null;
   },
-  'kubectl scale': async (hands, subject, random) => {
+  'kubectl scale': async (clients, subject, random) => {
     const replicas = drawReplicas(random);
-    await run(hands, 'scale', `deployment/${subject.name}`, `--replicas=${replicas}`);
+    await run(clients, 'scale', `deployment/${subject.name}`, `--replicas=${replicas}`);
     subject.replicas = replicas;
     return null;
   },
-  'kubectl rollout undo': async (hands, subject) => {
+  'kubectl rollout undo': async (clients, subject) => {
     const target = `deployment/${subject.name}`;
     // There may be no earlier revision.
-    const undone = await hands.cluster.run('rollout', 'undo', target).catch(() => null);
+    const undone = await clients.cluster.run('rollout', 'undo', target).catch(() => null);
     if (undone === null) return null;
     const form = 'jsonpath={.spec.template.spec.containers[0].image}';
-    subject.image = (await run(hands, 'get', target, '-o', form)) ?? subject.image;
+    subject.image = (await run(clients, 'get', target, '-o', form)) ?? subject.image;
     return null;
   },
 };
 
-function run({ cluster, signal }: Hands, ...args: readonly string[]): Promise<string | null> {
+function run({ cluster, signal }: Clients, ...args: readonly string[]): Promise<string | null> {
   return untilDone(signal, () => cluster.run(...args));
 }
 
 /** Sends a call, and waits until its revision has ended. */
 async function sendAndWait(
-  { api, signal }: Hands,
+  { api, signal }: Clients,
   subject: Subject,
   method: 'POST' | 'PATCH',
   path: string,
@@ -85,7 +97,7 @@ async function sendAndWait(
   if (response.status !== 202 && response.status !== 200) {
     return `${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`;
   }
-  subject.requestId = String(member(response.body, 'id'));
+  subject.requestId = String(getField(response.body, 'id'));
   while (!signal.aborted) {
     const read = {
       userId,
@@ -93,9 +105,9 @@ async function sendAndWait(
       path: `/deployments/requests/${subject.requestId}`,
     } as const;
     const now = await api.sendWithRetries({ ...read, key: null, body: null }, signal);
-    const status = member(now?.body, 'status');
+    const status = getField(now?.body, 'status');
     if (status === 'SUCCESS') return null;
-    if (status === 'FAILURE') return JSON.stringify(member(now?.body, 'error'));
+    if (status === 'FAILURE') return JSON.stringify(getField(now?.body, 'error'));
     await pause(pollMs, signal);
   }
   return null;

@@ -4,10 +4,10 @@
  */
 import { pause, type Random, required } from '@windlass/base';
 import { kubectl } from '@windlass/tool-stack';
-import { createApi, member } from '../api.ts';
+import { createApi, getField } from '../api.ts';
 import { describeViolations, type Violation, type Workload } from '../workload.ts';
 import { actions } from './actions.ts';
-import { type Hands, retryMs, type Subject, untilDone } from './subject.ts';
+import { type Clients, retryMs, type Subject, untilDone } from './subject.ts';
 
 export type PeopleOptions = {
   readonly apiUrls: readonly string[];
@@ -29,9 +29,9 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
   const { apiUrls, kubeconfigPath, random, runId } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
-  const hands: Hands = {
+  const clients: Clients = {
     api: createApi(apiUrls),
-    cluster: kubectl({ isTheirs: false, kubeconfig: kubeconfigPath, context: null }),
+    cluster: kubectl({ isExternal: false, kubeconfig: kubeconfigPath, context: null }),
     signal,
   };
   // Different from the prefix of the deployments workload, which reports unknown deployments.
@@ -42,12 +42,12 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
   const found: Violation[] = [];
   const counts = new Map<string, number>();
 
-  async function live(subject: Subject): Promise<void> {
+  async function runPerson(subject: Subject): Promise<void> {
     const own = random.child(subject.name);
-    await required(actions['create'], 'the first action')(hands, subject, own);
+    await required(actions['create'], 'the first action')(clients, subject, own);
     while (!signal.aborted) {
       const name = own.pick(Object.keys(actions).filter((each) => each !== 'create'));
-      const problem = await required(actions[name], name)(hands, subject, own);
+      const problem = await required(actions[name], name)(clients, subject, own);
       if (signal.aborted) return;
       subject.done.push(`${name}: ${subject.image} x ${subject.replicas}`);
       counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -58,16 +58,16 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
   }
 
   async function verify(subject: Subject): Promise<void> {
-    const inCluster = await untilDone(signal, () => inTheCluster(hands, subject));
-    if (inCluster !== null && !isAsSet(subject, inCluster)) {
+    const inCluster = await untilDone(signal, () => readFromCluster(clients, subject));
+    if (inCluster !== null && !matchesSubject(subject, inCluster)) {
       found.push(violation('undone', subject, 'the cluster has other values', inCluster));
       Object.assign(subject, inCluster);
       return;
     }
     const untilMs = Date.now() + shownDeadlineMs;
     for (let shown: Seen | null = null; !signal.aborted; ) {
-      shown = await shownByApi(hands, subject);
-      if (shown !== null && isAsSet(subject, shown)) return;
+      shown = await readFromApi(clients, subject);
+      if (shown !== null && matchesSubject(subject, shown)) return;
       if (Date.now() > untilMs) {
         found.push(violation('untrue', subject, 'the API shows other values', shown ?? {}));
         return;
@@ -76,18 +76,18 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
     }
   }
 
-  let lives: Promise<unknown> = Promise.resolve();
+  let loops: Promise<unknown> = Promise.resolve();
   return {
     name: 'people',
     faults: [],
     start: () => {
-      lives = Promise.all(subjects.map(live));
+      loops = Promise.all(subjects.map(runPerson));
       return Promise.resolve();
     },
-    stir: () => undefined,
+    burst: () => undefined,
     stop: async () => {
       stopping.abort();
-      await lives;
+      await loops;
     },
     progress: () => {
       const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
@@ -105,25 +105,28 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       const deadline = AbortSignal.timeout(shownDeadlineMs);
       for (const { name, userId } of subjects) {
         const request = { userId, method: 'DELETE', path: `/deployments/${name}` } as const;
-        await hands.api.sendWithRetries({ ...request, key: null, body: null }, deadline);
+        await clients.api.sendWithRetries({ ...request, key: null, body: null }, deadline);
       }
     },
     close: () => Promise.resolve(),
   };
 }
 
-function isAsSet({ image, replicas }: Subject, seen: Seen): boolean {
+function matchesSubject({ image, replicas }: Subject, seen: Seen): boolean {
   return seen.image === image && seen.replicas === replicas;
 }
 
-async function inTheCluster({ cluster }: Hands, { name }: Subject): Promise<Seen> {
+async function readFromCluster({ cluster }: Clients, { name }: Subject): Promise<Seen> {
   const form = 'jsonpath={.spec.template.spec.containers[0].image} {.spec.replicas}';
   const text = await cluster.run('get', 'deployment', name, '-o', form);
   const [image, replicas] = text.split(' ');
   return { image, replicas: Number(replicas) };
 }
 
-async function shownByApi({ api, signal }: Hands, { name, userId }: Subject): Promise<Seen | null> {
+async function readFromApi(
+  { api, signal }: Clients,
+  { name, userId }: Subject,
+): Promise<Seen | null> {
   const request = {
     userId,
     method: 'GET',
@@ -133,7 +136,7 @@ async function shownByApi({ api, signal }: Hands, { name, userId }: Subject): Pr
   } as const;
   const response = await api.sendWithRetries(request, signal);
   if (response?.status !== 200) return null;
-  return { image: member(response.body, 'image'), replicas: member(response.body, 'replicas') };
+  return { image: getField(response.body, 'image'), replicas: getField(response.body, 'replicas') };
 }
 
 function violation(rule: string, subject: Subject, detail: string, seen: object): Violation {

@@ -16,7 +16,7 @@ export type Subject = {
   readonly done: string[];
 };
 
-export type Hands = {
+export type Clients = {
   readonly api: Api;
   readonly cluster: Kubectl;
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /** Resource requests and limits. */
 
-import { quantityNanos, type SpecProblem } from '@windlass/base';
+import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
 import { memberPath } from '../spec-problem.ts';
 import type { ContainerFields, Quantities } from '../types.ts';
 import { isQualifiedName } from './metadata.ts';
@@ -33,7 +33,7 @@ function quantityProblems(quantities: Quantities, parent: string): readonly Spec
         'must be cpu, memory, ephemeral-storage, hugepages-<size> or an extended resource such as example.com/name';
       problems.push({ field, message });
     }
-    const nanos = quantityNanos(text);
+    const nanos = parseQuantityNanos(text);
     if (nanos === null) {
       problems.push({
         field,
@@ -58,7 +58,7 @@ function pairProblems(
   if (limit === undefined) {
     return isIndivisible(name) ? [{ field, message: 'must have a limit with the same value' }] : [];
   }
-  const [requestNanos, limitNanos] = [quantityNanos(request), quantityNanos(limit)];
+  const [requestNanos, limitNanos] = [parseQuantityNanos(request), parseQuantityNanos(limit)];
   if (requestNanos === null || limitNanos === null) return [];
   if (isIndivisible(name) && requestNanos !== limitNanos) {
     return [{ field, message: `must equal the limit ${limit}`, limit }];

@@ -1,6 +1,6 @@
 /** Volumes and where they are mounted. */
 
-import { canonicalJson, quantityNanos, type SpecProblem } from '@windlass/base';
+import { canonicalJson, parseQuantityNanos, type SpecProblem } from '@windlass/base';
 import { duplicateProblems, exactlyOneProblem } from '../spec-problem.ts';
 import type { DeploymentSpec, Volume, VolumeMount } from '../types.ts';
 
@@ -55,7 +55,7 @@ function oneVolumeProblems(volume: Volume, field: string): readonly SpecProblem[
     ...mountProblems(volume, field),
   ];
   const sizeLimit = volume.emptyDir?.sizeLimit;
-  if (sizeLimit !== undefined && quantityNanos(sizeLimit) === null) {
+  if (sizeLimit !== undefined && parseQuantityNanos(sizeLimit) === null) {
     const message = 'must be a quantity such as 64Mi, at least 0';
     problems.push({ field: `${field}.emptyDir.sizeLimit`, message });
   }

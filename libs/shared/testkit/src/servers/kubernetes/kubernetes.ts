@@ -154,13 +154,13 @@ async function startComponent(
 /** Requests that fail or take too long on a busy machine are repeated. */
 async function isReady(cluster: Cluster, name: KubernetesComponent): Promise<boolean> {
   try {
-    return await doesItsWork(cluster, name);
+    return await probeComponent(cluster, name);
   } catch {
     return false;
   }
 }
 
-async function doesItsWork(cluster: Cluster, name: KubernetesComponent): Promise<boolean> {
+async function probeComponent(cluster: Cluster, name: KubernetesComponent): Promise<boolean> {
   const { requester, plane } = cluster;
   switch (name) {
     case 'etcd':

@@ -78,11 +78,11 @@ function adaptPodStage(text: string, podStepMs: number): string {
     // Otherwise, a deleted pod would use its full grace period.
     .replace(/jitterDurationFrom:\s+expressionFrom: '\.metadata\.deletionTimestamp'/, jitter);
   assert(quick.includes(jitter), 'a stage of kwok has other delays than those known here');
-  const exceptions = listExclusions(/^ {2}name: (\S+)$/m.exec(quick)?.[1]);
-  if (exceptions.length === 0) return quick;
+  const exclusions = listExclusions(/^ {2}name: (\S+)$/m.exec(quick)?.[1]);
+  if (exclusions.length === 0) return quick;
   const start = '    matchExpressions:\n';
   assert(quick.includes(start), "kwok's stages of pods have no match expressions any more");
-  return quick.replace(start, `${start}${exceptions.join('\n')}\n`);
+  return quick.replace(start, `${start}${exclusions.join('\n')}\n`);
 }
 
 /**
