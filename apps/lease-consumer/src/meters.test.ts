@@ -9,33 +9,33 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 it('the lag of a shard grows while nothing is stored, and disappears with its lease', async () => {
-  const { metrics, seconds } = setUpMetrics();
-  metrics.observe({ kind: 'lease-taken', shardId, from: null, reason: 'unowned' });
+  const { consumerMetrics, seconds } = setUpMetrics();
+  consumerMetrics.observe({ kind: 'lease-taken', shardId, from: null, reason: 'unowned' });
   expect(await seconds('stream_lag_seconds')).toBeNull();
   const read = { records: 1, bytes: 1, behindMs: 2_000 };
-  metrics.observe({ kind: 'processed', shardId, ...read });
+  consumerMetrics.observe({ kind: 'processed', shardId, ...read });
   vi.advanceTimersByTime(60_000);
-  metrics.observe({ kind: 'processing-failed', shardId, error: new Error('full') });
+  consumerMetrics.observe({ kind: 'processing-failed', shardId, error: new Error('full') });
   expect(await seconds('stream_lag_seconds')).toBe(62);
   expect(await seconds('stream_seconds_since_success')).toBe(60);
-  metrics.observe({ kind: 'lease-lost', shardId, reason: 'taken' });
+  consumerMetrics.observe({ kind: 'lease-lost', shardId, reason: 'taken' });
   expect(await seconds('stream_lag_seconds')).toBeNull();
 });
 
 it('throttled requests are counted, even if the call succeeds', async () => {
-  const { metrics: meters, metrics } = setUpMetrics();
+  const { consumerMetrics, metrics } = setUpMetrics();
   const call = { operation: 'renew', tableName: 'app', access: 'write' } as const;
   const attempts = ['throttled', 'throttled', 'done'] as const;
-  meters.dynamodb({ ...call, outcome: 'done', tries: attempts, durationMs: 1, units: 1 });
+  consumerMetrics.dynamodb({ ...call, outcome: 'done', tries: attempts, durationMs: 1, units: 1 });
   const lines = (await metrics.text()).split('\n');
   const throttled = lines.find((line) => line.includes('outcome="throttled"'));
   expect(throttled).toMatch(/^windlass_dynamodb_requests_total\{.*\} 2$/);
 });
 
 it('the retention is missing until it is known, instead of 0', async () => {
-  const { metrics, seconds } = setUpMetrics();
+  const { consumerMetrics, seconds } = setUpMetrics();
   expect(await seconds('stream_retention_seconds')).toBeNull();
-  metrics.retention(86_400_000);
+  consumerMetrics.retention(86_400_000);
   expect(await seconds('stream_retention_seconds')).toBe(86_400);
 });
 
@@ -51,5 +51,5 @@ function setUpMetrics() {
       .find((each) => each.startsWith(`windlass_${name}{`));
     return line === undefined ? null : Number(line.split(' ').at(-1));
   };
-  return { metrics: consumerMetrics, metrics, seconds };
+  return { consumerMetrics, metrics, seconds };
 }

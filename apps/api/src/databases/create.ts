@@ -73,7 +73,7 @@ export async function prepareCreation(
     engine: body.engine,
     operator: offer?.driver.operator ?? null,
     spec,
-    asked: getRequestedFields(body),
+    requested: getRequestedFields(body),
     deletionProtection: body.deletionProtection ?? false,
   };
   return { creation, offer };

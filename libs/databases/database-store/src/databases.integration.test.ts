@@ -153,7 +153,7 @@ describe('a lease', () => {
 describe('a repeated call', () => {
   it('returns nothing to somebody who has left the team', async () => {
     const target = { name: 'left', namespace: 'shop', resourceName: 'left-abc12', key: 'left' };
-    const database = { engine: 'postgres', operator: 'kubedb', spec, asked: {} } as const;
+    const database = { engine: 'postgres', operator: 'kubedb', spec, requested: {} } as const;
     const input = { ...accepting, ...target, ...database, deletionProtection: false };
     await databases.createDatabase(input);
     expect(await databases.createDatabase(input)).toMatchObject({ kind: 'replayed' });

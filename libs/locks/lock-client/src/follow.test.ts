@@ -40,7 +40,7 @@ async function asked(servedMs: number, first: readonly Uint8Array[]): Promise<re
       close: () => undefined,
     },
   };
-  const followed = { path: '/', request: () => new Uint8Array(), silenceMs: Infinity };
+  const followed = { path: '/', request: () => new Uint8Array(), idleTimeoutMs: Infinity };
   const following = (async () => {
     for await (const _ of follow(calls, { ...followed, signal: stop.signal })) continue;
   })();

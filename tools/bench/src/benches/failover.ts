@@ -82,7 +82,7 @@ async function benchPaused({ cluster, rounds }: Bench): Promise<void> {
   const sum = (name: keyof PausedResponses) =>
     responses.reduce((total, response) => total + response[name], 0);
   printTable('Answers of a leader after a pause, when another node leads', [
-    { rounds, right: sum('believable'), refused: sum('refused'), stale: sum('stale') },
+    { rounds, right: sum('current'), refused: sum('refused'), stale: sum('stale') },
   ]);
   printResult({ name: 'failover.paused.stale', ours: sum('stale'), peer: null });
 }

@@ -58,7 +58,7 @@ export async function queryPausedLeader(
 function count(responses: readonly PromiseSettledResult<boolean>[]): PausedResponses {
   const given = { current: 0, refused: 0, stale: 0 };
   for (const response of responses) {
-    if (response.status === 'fulfilled') given[response.value ? 'believable' : 'stale'] += 1;
+    if (response.status === 'fulfilled') given[response.value ? 'current' : 'stale'] += 1;
     else if (response.reason instanceof GrpcError) given.refused += 1;
     else throw response.reason;
   }

@@ -75,7 +75,7 @@ describe('a stuck shard that keeps another one waiting', () => {
 describe('a shard without an answer', () => {
   it('does not keep buffer space while it waits for a retry', async () => {
     const budget = newBudget();
-    const throttled = { kind: 'throttled', rejections: 1, message: 'too many reads' } as const;
+    const throttled = { kind: 'throttled', refusals: 1, message: 'too many reads' } as const;
     const next = () => Promise.resolve(throttled);
     const { time } = workOn({
       budget,

@@ -39,8 +39,8 @@ describe('a call that is refused', () => {
     const throttled = { ...inUse, exception: 'LimitExceededException' };
     harness().proxy.setRule(inTurn(throttled, throttled, inUse));
     const reader = openReader(directory, shardId);
-    expect(await reader.next(wait.signal)).toMatchObject({ kind: 'throttled', rejections: 1 });
-    expect(await reader.next(wait.signal)).toMatchObject({ kind: 'throttled', rejections: 2 });
+    expect(await reader.next(wait.signal)).toMatchObject({ kind: 'throttled', refusals: 1 });
+    expect(await reader.next(wait.signal)).toMatchObject({ kind: 'throttled', refusals: 2 });
     expect(await reader.next(wait.signal)).toMatchObject({ kind: 'failed' });
     expect(subscriptions()).toHaveLength(3);
     expect(await readTexts(reader, 3)).toEqual(texts(3));

@@ -210,7 +210,7 @@ describe('a reader during errors', () => {
     });
     const reads = await firstRecords(reader);
     expect(reads.map(({ kind }) => kind)).toEqual(['throttled', 'throttled', 'records']);
-    expect(reads[1]).toMatchObject({ rejections: 2 });
+    expect(reads[1]).toMatchObject({ refusals: 2 });
     const last = reads.at(-1);
     expect(last?.kind === 'records' && decodeTexts(last.records)).toEqual(expected);
   });

@@ -65,7 +65,7 @@ export async function listRemainingLocks(
 ): Promise<readonly RemainingLock[]> {
   const request = { prefix, pageSize: pageSizeMax };
   const untilMs = performance.now() + readMs;
-  const options = { tryMs: 1_000, untilMs, random };
+  const options = { attemptMs: 1_000, untilMs, random };
   const response = await nodes.call((calls, call) => calls.list(request, call), options);
   if (response.kind !== 'answered') throw new Error(`the locks can't be listed: ${response.kind}`);
   return response.value.locks.map(({ key, holderCount, waiterCount }) => {
