@@ -2,7 +2,7 @@ import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newMember } from '../testing/new-member.ts';
 
-const nothing = { messages: [], persist: null, frames: [], ends: [], answers: [], events: [] };
+const nothing = { messages: [], persist: null, frames: [], ends: [], responses: [], events: [] };
 
 it.each([0, 3])('takes another turn when the replica wants it, after %i ms', async (nextTurnMs) => {
   const folder = temporaryFolder();

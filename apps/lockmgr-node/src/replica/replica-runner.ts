@@ -195,10 +195,10 @@ export class ReplicaRunner {
       this.disconnect(end.stream);
       sink.end(end);
     }
-    for (const { answer, call } of output.answers) {
+    for (const { call, response } of output.responses) {
       const onResponse = this.#calls.get(call);
       this.#calls.delete(call);
-      onResponse?.(answer);
+      onResponse?.(response);
     }
     for (const events of output.events) for (const listen of this.#eventListeners) listen(events);
     for (const notice of output.notices) for (const listen of this.#noticeListeners) listen(notice);

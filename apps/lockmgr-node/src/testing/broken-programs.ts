@@ -51,10 +51,10 @@ export const brokenPrograms: readonly BrokenProgram[] = [
         from: "else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);",
         to: `else if (request.kind === 'get') {
           const index = this.#machine.appliedIndex;
-          this.#outbox.answer(call, { kind: 'lock', lock: this.#machine.get(request.key), index });
+          this.#outbox.respond(call, { kind: 'lock', lock: this.#machine.get(request.key), index });
         } else if (request.kind === 'validate') {
           const validity = this.#machine.validate(request.key, request.token);
-          this.#outbox.answer(call, { kind: 'validity', ...validity });
+          this.#outbox.respond(call, { kind: 'validity', ...validity });
         } else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);`,
       },
     ],

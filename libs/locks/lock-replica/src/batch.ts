@@ -1,12 +1,12 @@
 /** The commands that become one log entry, and the clients that wait for them. */
 import type { Command, Operation } from '@windlass/lock-wire';
-import type { CallId, StreamId } from './types.ts';
+import type { CallId, Query, StreamId } from './types.ts';
 
 /** A wait with a time limit. It starts when the acquire arrives. */
 export type BoundedWait = {
   readonly sessionId: number;
   readonly sequence: number;
-  /** In awake time. Infinity: until the session ends. */
+  /** In the time of AwakeClock. Infinity: until the session ends. */
   readonly deadlineMs: number;
 };
 
@@ -15,93 +15,126 @@ export type OpenWaiter =
   | { readonly kind: 'stream'; readonly stream: StreamId }
   | { readonly kind: 'call'; readonly call: CallId };
 
-/** A read or renewal that waits for a confirmation of the leadership, made after its arrival. */
-export type ReadWaiter =
-  /** A frame of a stream. Its renewal can then be acknowledged. */
-  | {
-      readonly kind: 'stream-renewal';
-      readonly stream: StreamId;
-      readonly sessionId: number;
-      readonly frame: number;
-    }
-  | { readonly kind: 'call-renewal'; readonly call: CallId; readonly sessionId: number }
-  /** A stream that resumes a session. It gets a welcome if the session still exists. */
-  | { readonly kind: 'resume'; readonly stream: StreamId; readonly sessionId: number }
-  | { readonly kind: 'get'; readonly call: CallId; readonly key: string }
-  | {
-      readonly kind: 'validate';
-      readonly call: CallId;
-      readonly key: string;
-      readonly token: number;
-    }
-  | { readonly kind: 'barrier'; readonly call: CallId };
+export type SessionRead = { readonly sessionId: number } & (
+  | { readonly kind: 'stream-renewal'; readonly stream: StreamId; readonly frame: number }
+  | { readonly kind: 'call-renewal'; readonly call: CallId }
+  | { readonly kind: 'resume'; readonly stream: StreamId }
+);
 
-export type Batch = {
-  readonly commands: Command[];
-  /** By session ID. */
-  readonly openWaiters: Map<number, OpenWaiter>;
-  /** Calls for force-releases, in the order of their commands. Each gets one outcome. */
-  readonly forceReleases: CallId[];
-  /** Load of all its operations; see operationLoad(). */
-  operationLoad: number;
-  /** Acquires of the batch that may wait, in the order of their commands. */
-  readonly waits: BoundedWait[];
-  readonly reads: ReadWaiter[];
-  /** Estimated size of the log entry. */
-  bytes: number;
-  /** Number of commands, plus the holds and waits that they end. */
-  units: number;
-  /** True if the batch only expires sessions. */
-  readonly isExpiry: boolean;
-};
+/** Needs no log entry, but a quorum must confirm the leadership after the request has arrived. */
+export type PendingRead =
+  | SessionRead
+  | { readonly kind: 'query'; readonly call: CallId; readonly request: Query };
 
-/** An entry must fit into a message (4 MiB) together with others. */
+export type OperationCommand = Extract<Command, { readonly kind: 'operation' }>;
+
+/** An entry must fit into a message (4 MiB) together with other entries. */
 const entryBytesMax = 512 * 1024;
 
-/** Applying them takes a few milliseconds, which can't be interrupted. */
+/** Applying this many units takes a few milliseconds, and can't be interrupted. */
 const entryUnitsMax = 1_000;
 
-/** True if the next command must go into another entry. */
-export function isFull({ bytes, units }: Batch): boolean {
-  return bytes >= entryBytesMax || units >= entryUnitsMax;
-}
-
-/** Upper limits, for a character in UTF-8 and for all numbers together. */
+/** Upper bounds for a character in UTF-8, all numbers of an operation, and any other command. */
 const bytesPerCharacter = 3;
 const numbersBytes = 64;
+const otherCommandBytes = 2_048;
 
-/** Estimated size of an operation in the log. Never too low. */
-export function operationBytes({ key, metadata }: Operation): number {
-  return key.length * bytesPerCharacter + metadata.length + numbersBytes;
+export class Batch {
+  readonly #commands: Command[] = [];
+  readonly #reads: PendingRead[] = [];
+  /** By session ID. */
+  readonly #openWaiters = new Map<number, OpenWaiter>();
+  /** These two lists are in the order of their commands, like the results and outcomes. */
+  readonly #forceReleases: CallId[] = [];
+  readonly #waits: BoundedWait[] = [];
+  #nextWait = 0;
+  #load = 0;
+  /** Estimated size of the log entry. */
+  #bytes = 0;
+  /** Number of commands, plus the holds and waits that they remove. */
+  #units = 0;
+
+  get commands(): readonly Command[] {
+    return this.#commands;
+  }
+
+  get reads(): readonly PendingRead[] {
+    return this.#reads;
+  }
+
+  /** The total operationLoad() of its operations. */
+  get load(): number {
+    return this.#load;
+  }
+
+  get isFull(): boolean {
+    return this.#bytes >= entryBytesMax || this.#units >= entryUnitsMax;
+  }
+
+  add(command: Command): void {
+    this.#commands.push(command);
+    this.#bytes += otherCommandBytes;
+    this.#units += 1;
+  }
+
+  addOperation(command: OperationCommand, units: number): void {
+    this.#commands.push(command);
+    this.#bytes += estimateBytes(command.operation);
+    this.#load += operationLoad(command.operation);
+    this.#units += units;
+  }
+
+  addRead(read: PendingRead): void {
+    this.#reads.push(read);
+  }
+
+  addWait(wait: BoundedWait): void {
+    this.#waits.push(wait);
+  }
+
+  /** A queued acquire has no wait here if it was retried with a wait time of 0. */
+  takeWait(sessionId: number, sequence: number): BoundedWait | undefined {
+    for (let index = this.#nextWait; index < this.#waits.length; index += 1) {
+      const wait = this.#waits[index];
+      if (wait?.sessionId !== sessionId || wait.sequence !== sequence) continue;
+      this.#nextWait = index + 1;
+      return wait;
+    }
+    return undefined;
+  }
+
+  addOpenWaiter(sessionId: number, waiter: OpenWaiter): void {
+    this.#openWaiters.set(sessionId, waiter);
+  }
+
+  findOpenWaiter(sessionId: number): OpenWaiter | undefined {
+    return this.#openWaiters.get(sessionId);
+  }
+
+  addForceRelease(call: CallId): void {
+    this.#forceReleases.push(call);
+  }
+
+  takeForceRelease(): CallId | undefined {
+    return this.#forceReleases.shift();
+  }
+
+  /** The calls that wait for this batch. Routes tracks the calls of operations. */
+  listCalls(): readonly CallId[] {
+    const waiters = [...this.#reads, ...this.#openWaiters.values()];
+    return [...listWaiterCalls(waiters), ...this.#forceReleases];
+  }
 }
 
-const loadBytes = 1_024;
+export function listWaiterCalls(waiters: readonly (PendingRead | OpenWaiter)[]): CallId[] {
+  return waiters.flatMap((waiter) => ('call' in waiter ? [waiter.call] : []));
+}
 
 /** What an operation counts towards `inflightOperationsMax`: 1, plus 1 for each full KiB. */
 export function operationLoad(operation: Operation): number {
-  return 1 + Math.floor(operationBytes(operation) / loadBytes);
+  return 1 + Math.floor(estimateBytes(operation) / 1_024);
 }
 
-export function newBatch(isExpiry = false): Batch {
-  return {
-    commands: [],
-    openWaiters: new Map(),
-    forceReleases: [],
-    operationLoad: 0,
-    waits: [],
-    reads: [],
-    bytes: 0,
-    units: 0,
-    isExpiry,
-  };
-}
-
-/** Upper limit. Names and reasons have at most 1 KiB. */
-const otherCommandBytes = 2_048;
-
-/** Adds a command that isn't an operation. */
-export function addCommand(batch: Batch, command: Command): void {
-  batch.commands.push(command);
-  batch.bytes += otherCommandBytes;
-  batch.units += 1;
+function estimateBytes({ key, metadata }: Operation): number {
+  return key.length * bytesPerCharacter + metadata.length + numbersBytes;
 }

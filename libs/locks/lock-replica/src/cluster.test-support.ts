@@ -27,7 +27,7 @@ export class TestNode {
   readonly replica: LockReplica;
   readonly frames: StreamFrame[] = [];
   readonly ends: StreamEnd[] = [];
-  readonly answers = new Map<number, CallResponse>();
+  readonly responses = new Map<number, CallResponse>();
   readonly notices: ReplicaNotice[] = [];
   /** Disconnected: no message comes in or goes out. */
   isCut = false;
@@ -56,7 +56,7 @@ export class TestNode {
     this.frames.push(...output.frames);
     this.ends.push(...output.ends);
     this.notices.push(...output.notices);
-    for (const { answer, call } of output.answers) this.answers.set(call, answer);
+    for (const { response, call } of output.responses) this.responses.set(call, response);
     return output.messages;
   }
 }
@@ -125,16 +125,19 @@ export class TestCluster {
     return this.#ids;
   }
 
-  /** Makes a unary call. `answer` returns its answer, and throws while the call still waits. */
-  call(node: TestNode, request: CallRequest): { readonly id: number; answer: () => CallResponse } {
+  /** Makes a unary call. `response` returns its response, and throws while the call still waits. */
+  call(
+    node: TestNode,
+    request: CallRequest,
+  ): { readonly id: number; response: () => CallResponse } {
     this.#ids += 1;
     const id = this.#ids;
     node.replica.call(id, request);
     this.settle();
     return {
       id,
-      answer: () => {
-        const response = node.answers.get(id);
+      response: () => {
+        const response = node.responses.get(id);
         if (response === undefined) throw new Error('the call waits');
         return response;
       },

@@ -278,13 +278,13 @@ describe('a leader', () => {
     const leader = cluster.leader();
     const client = cluster.open(leader);
     const waiting = cluster.call(leader, { kind: 'get', key: 'k' });
-    expect(waiting.answer()).toMatchObject({ kind: 'lock', lock: null });
+    expect(waiting.response()).toMatchObject({ kind: 'lock', lock: null });
     leader.isCut = true;
     const lost = cluster.call(leader, { kind: 'get', key: 'k' });
     cluster.pass(1_000);
     expect(leader.replica.isServing).toBe(false);
     expect(leader.ends).toMatchObject([{ stream: client.stream, code: LockCode.NotLeader }]);
-    expect(lost.answer()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(lost.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
     expect(cluster.leader()).not.toBe(leader);
   });
 
@@ -424,18 +424,18 @@ describe('members', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const { id } = leader.replica.raft.status();
-    const { answer } = cluster.call(leader, { kind: 'remove-member', id });
+    const { response } = cluster.call(leader, { kind: 'remove-member', id });
     cluster.pass(50);
     expect(leader.replica.isServing).toBe(false);
     const voters = three.filter((other) => other !== id);
-    expect(answer()).toMatchObject({ kind: 'members', configuration: { voters } });
+    expect(response()).toMatchObject({ kind: 'members', configuration: { voters } });
   });
 
   it('include a change after it is committed', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
-    const { answer } = cluster.call(leader, addNewcomer);
-    expect(answer()).toMatchObject({ kind: 'members', configuration: { learners: [4] } });
+    const { response } = cluster.call(leader, addNewcomer);
+    expect(response()).toMatchObject({ kind: 'members', configuration: { learners: [4] } });
     for (const { replica } of cluster.nodes.values()) {
       cluster.pass(100);
       expect(replica.configuration.learners).toEqual([4]);
@@ -475,10 +475,10 @@ describe('a new version of the lock machine', () => {
     for (const id of three) leader.replica.peerVersion(id, 2);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([2, 2, 2]);
-    expect(cluster.call(leader, add(1)).answer()).toEqual(tooOld);
-    expect(cluster.call(leader, add(0)).answer()).toEqual(tooOld);
+    expect(cluster.call(leader, add(1)).response()).toEqual(tooOld);
+    expect(cluster.call(leader, add(0)).response()).toEqual(tooOld);
     expect(isMember(leader)).toBe(false);
-    expect(cluster.call(leader, add(2)).answer()).toMatchObject({ kind: 'members' });
+    expect(cluster.call(leader, add(2)).response()).toMatchObject({ kind: 'members' });
   });
 
   it('is required of new members as soon as it is proposed', () => {
@@ -493,6 +493,6 @@ describe('a new version of the lock machine', () => {
     for (let tick = 0; tick < 25 && lastIndex() === before; tick += 1) cluster.pass(10);
     expect(lastIndex()).toBe(before + 1);
     expect(leader.replica.machine.counts().version).toBe(1);
-    expect(cluster.call(leader, add(1)).answer()).toEqual(tooOld);
+    expect(cluster.call(leader, add(1)).response()).toEqual(tooOld);
   });
 });

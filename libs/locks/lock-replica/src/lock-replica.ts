@@ -4,16 +4,20 @@
  *
  * The caller passes in what happened: frames, calls, messages, time, a durable write. Then it calls
  * turn(), which returns what to do. All input since the last turn usually becomes one log entry
- * (collected.ts), one message for each peer, one write and one frame for each client. So under load,
+ * (batcher.ts), one message for each peer, one write and one frame for each client. So under load,
  * each request costs less.
  *
- * An acquire is collected by Leader.frame(), and proposed by Leader.flush() (leader.ts). When it is
- * committed, #apply() passes it to the lock machine, and leader-results.ts routes the result to its
- * client. TTLs are in session-clock.ts.
+ * An acquire is batched by Leader.frame(), and proposed by Leader.flush(). When it is committed,
+ * #apply() passes it to the lock machine, and Leader.applied() sends the result to its client.
  */
 import { assert } from '@windlass/base';
 import type { LockMachine, MachineSnapshot } from '@windlass/lock-machine';
-import { LockCode, type SessionRequestFrame } from '@windlass/lock-wire';
+import {
+  type Command,
+  decodeCommands,
+  LockCode,
+  type SessionRequestFrame,
+} from '@windlass/lock-wire';
 import {
   type Configuration,
   decodeConfiguration,
@@ -27,15 +31,12 @@ import {
   Raft,
   RaftRole,
   type RaftStart,
+  type Ready,
   type SnapshotDescription,
 } from '@windlass/raft';
-import { abandon, giveUpRead } from './abandonment.ts';
-import { applyUnits, readCommands } from './applied-entry.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { Leader } from './leader.ts';
-import { confirm, type ResultContext, routeOutput } from './leader-results.ts';
 import { MemberReports } from './member-reports.ts';
-import { planMembership } from './membership-plan.ts';
 import { Outbox } from './outbox.ts';
 import { Routes } from './routes.ts';
 import type {
@@ -47,9 +48,6 @@ import type {
   ReplicaSettings,
   StreamId,
 } from './types.ts';
-
-/** How often a leader checks the members and the version of the lock machine. */
-const upkeepIntervalMs = 200;
 
 /** Frames and calls that can wait for the first entry of a new leader. Others are rejected. */
 const earlyMax = 10_000;
@@ -84,7 +82,6 @@ export class LockReplica {
   /** Index of the last entry in the newest write, or 0. */
   #persistIndex = 0;
   #handedOverMs = Number.NEGATIVE_INFINITY;
-  #upkeepAtMs = 0;
 
   constructor(
     settings: ReplicaSettings,
@@ -196,9 +193,7 @@ export class LockReplica {
 
   disconnect(stream: StreamId): void {
     const state = this.#routes.disconnect(stream);
-    if (state === null || this.#leader === null) return;
-    const ttlMs = this.#leader.clock.ttlMs(state.sessionId);
-    if (ttlMs !== null) this.#leader.startGrace(state.sessionId, ttlMs, this.#time.awakeMs);
+    if (state !== null) this.#leader?.disconnected(state.sessionId, this.#time.awakeMs);
   }
 
   /** Handles a valid unary request. */
@@ -272,12 +267,12 @@ export class LockReplica {
         this.#adopt(persist.snapshot);
       }
       for (const entry of ready.committed) units += this.#apply(entry);
-      this.#confirm(ready.reads, ready.readsLost);
+      this.#confirm(ready);
       this.#followRole();
       this.#leader?.flush(nowMs);
     }
     const frames = this.#routes.takeFrames();
-    const nextTurnMs = this.#raft.hasReady() ? 0 : (this.#leader?.waitMs(nowMs) ?? null);
+    const nextTurnMs = this.#raft.hasReady() ? 0 : (this.#leader?.delayMs(nowMs) ?? null);
     return { messages, persist, frames, ...this.#outbox.take(), nextTurnMs };
   }
 
@@ -287,9 +282,9 @@ export class LockReplica {
     for (let tick = 0; tick < ticks; tick += 1) this.#raft.tick();
     this.#followRole();
     if (this.#leader === null) return;
-    this.#leader.due(this.#time.awakeMs);
+    this.#leader.checkTimeouts(this.#time.awakeMs);
     this.#watchDisk(nowMs);
-    if (this.#time.awakeMs >= this.#upkeepAtMs) this.#upkeep(this.#leader);
+    this.#leader.checkMembers(this.#time.awakeMs);
   }
 
   /** Hands over if this node's disk doesn't respond, but those of the others do. */
@@ -306,49 +301,28 @@ export class LockReplica {
     this.#outbox.notice({ kind: 'disk-slow', waitMs: nowMs - sinceMs, handedTo: target.value });
   }
 
-  /** Updates the members and the version of the lock machine, if necessary. */
-  #upkeep(leader: Leader): void {
-    this.#upkeepAtMs = this.#time.awakeMs + upkeepIntervalMs;
-    const status = this.#raft.status();
-    const moves = this.#reports.listAddressChanges(status.configuration);
-    const changes = moves.length > 0 ? moves : planMembership(status);
-    if (changes.length > 0) this.#raft.proposeConfiguration(changes);
-    const supported =
-      this.#bugs.switchEarly === true
-        ? this.#settings.machineVersionMax
-        : this.#reports.getCommonVersion(status.configuration.members);
-    if (supported > leader.machineVersion) leader.switchTo(supported);
-  }
-
   /** Returns the cost, in the units of turnUnitsMax. */
   #apply(entry: Entry): number {
     const position = { index: entry.index, term: entry.term };
     const leader = this.#leader;
-    const batch = leader?.takeProposed(entry.index) ?? null;
+    const batch = leader?.takeBatch(entry.index) ?? null;
     const commands = batch?.commands ?? readCommands(entry);
     const output = this.#machine.apply(position, commands);
     this.#appliedTerm = entry.term;
     if (output.events.length > 0) {
-      this.#outbox.events.push({ index: entry.index, events: output.events });
+      this.#outbox.publish({ index: entry.index, events: output.events });
     }
-    if (leader !== null) routeOutput(this.#context(leader, entry.index), batch, output);
+    leader?.applied(batch, output, this.#time.awakeMs);
     if (entry.kind === EntryKind.Configuration) this.#configure(entry);
     if (entry.term === this.#leadTerm && leader === null) this.#serve();
-    return applyUnits(commands, output);
+    return 1 + commands.length + output.events.length;
   }
 
   #configure(entry: Entry): void {
     const decoded = decodeConfiguration(entry.data);
     assert(decoded.ok, 'a committed configuration can be read');
-    const configuration = decoded.value;
-    this.#follow(configuration);
-    if (this.#leader === null || configuration.outgoing.length > 0) return;
-    const { membershipCalls } = this.#leader;
-    while (membershipCalls[0] !== undefined && membershipCalls[0].index <= entry.index) {
-      const { call } = membershipCalls[0];
-      membershipCalls.shift();
-      this.#outbox.answer(call, { kind: 'members', configuration });
-    }
+    this.#follow(decoded.value);
+    this.#leader?.configurationApplied(entry.index, decoded.value);
   }
 
   /** Replaces the state with the received one, after Raft has accepted its snapshot. */
@@ -369,36 +343,14 @@ export class LockReplica {
     this.#outbox.notice({ kind: 'configuration-changed', configuration });
   }
 
-  #confirm(
-    reads: readonly { readonly readId: number; readonly index: number }[],
-    lost: readonly number[],
-  ): void {
+  #confirm({ reads, readsLost }: Ready): void {
     const leader = this.#leader;
     if (leader === null) return;
     for (const { index, readId } of reads) {
-      assert(index <= this.#machine.appliedIndex, 'what a read needs is applied');
-      const waiting = leader.reads.get(readId) ?? [];
-      leader.reads.delete(readId);
-      confirm(this.#context(leader, this.#machine.appliedIndex), waiting);
+      assert(index <= this.#machine.appliedIndex, 'the read index is applied');
+      leader.readConfirmed(readId);
     }
-    for (const readId of lost) {
-      for (const read of leader.reads.get(readId) ?? [])
-        giveUpRead(read, this.#outbox, this.leaderAddress);
-      leader.reads.delete(readId);
-    }
-  }
-
-  #context(leader: Leader, index: number): ResultContext {
-    return {
-      leader,
-      index,
-      machine: this.#machine,
-      nowMs: this.#time.awakeMs,
-      raft: this.#raft,
-      routes: this.#routes,
-      outbox: this.#outbox,
-      settings: this.#settings,
-    };
+    for (const readId of readsLost) leader.readLost(readId, this.leaderAddress);
   }
 
   /** Handles changes of this node's role and of the leader. */
@@ -416,18 +368,17 @@ export class LockReplica {
   /** Starts to serve clients. All entries up to the first one of this leadership are applied. */
   #serve(): void {
     const deps = {
+      term: this.#leadTerm,
+      settings: this.#settings,
+      bugs: this.#bugs,
       raft: this.#raft,
+      machine: this.#machine,
+      reports: this.#reports,
       routes: this.#routes,
       outbox: this.#outbox,
-      settings: this.#settings,
     };
-    const leader = new Leader(deps, this.#machine, this.#leadTerm, this.#time.awakeMs);
-    this.#leader = leader;
-    this.#upkeepAtMs = this.#time.awakeMs;
+    this.#leader = new Leader(deps, this.#time.awakeMs);
     this.#outbox.notice({ kind: 'leadership-acquired', term: this.#leadTerm });
-    const { limits } = this.#settings;
-    const current = this.#machine.counts().limits;
-    if (!sameLimits(current, limits)) leader.command({ kind: 'set-limits', limits });
     const early = this.#early;
     this.#early = new Map();
     for (const item of early.values()) {
@@ -444,7 +395,7 @@ export class LockReplica {
     this.#redirectEarly();
     if (leader === null) return;
     this.#outbox.notice({ kind: 'leadership-lost', term });
-    abandon(leader, this.#raft.status(), this.#routes, this.#outbox, this.leaderAddress);
+    leader.stepDown(this.leaderAddress);
     for (const stream of this.#routes.streams()) this.#redirect(stream.id);
   }
 
@@ -480,6 +431,9 @@ export class LockReplica {
 
 const noMembers: Configuration = { voters: [], outgoing: [], learners: [], members: [] };
 
-function sameLimits(left: object, right: object): boolean {
-  return JSON.stringify(left) === JSON.stringify(right);
+function readCommands(entry: Entry): readonly Command[] {
+  if (entry.kind !== EntryKind.Command) return [];
+  const decoded = decodeCommands(entry.data);
+  assert(decoded.ok, 'a committed entry can be read');
+  return decoded.value;
 }

@@ -50,9 +50,9 @@ describe('a change of the members', () => {
     const leader = cluster.leader();
     for (const node of cluster.nodes.values()) node.isCut = true;
     cluster.call(leader, { kind: 'add-member', member: member(4, 'd'), machineVersionMax: 1 });
-    const { answer } = cluster.call(leader, { kind: 'remove-member', id: 4 });
+    const { response } = cluster.call(leader, { kind: 'remove-member', id: 4 });
     const message = 'another change of the members is in progress; retry later';
-    expect(answer()).toEqual({ kind: 'not-now', message });
+    expect(response()).toEqual({ kind: 'not-now', message });
   });
 });
 
@@ -62,7 +62,7 @@ describe('the removal of a node', () => {
     const cluster = new TestCluster(ids);
     const leader = cluster.leader();
     const [silent, needed] = ids.filter((id) => cluster.nodes.get(id) !== leader);
-    const remove = (id = 0) => cluster.call(leader, { kind: 'remove-member', id }).answer();
+    const remove = (id = 0) => cluster.call(leader, { kind: 'remove-member', id }).response();
     for (const [id, node] of cluster.nodes) node.isCut = id === silent;
     cluster.pass(500);
     expect(remove(needed)).toMatchObject({ kind: 'not-now' });

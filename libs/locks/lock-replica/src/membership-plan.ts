@@ -12,7 +12,7 @@ import {
   ProposalRejection,
   type RaftStatus,
 } from '@windlass/raft';
-import type { CallRequest, CallResponse } from './types.ts';
+import type { CallResponse, MemberRequest } from './types.ts';
 
 /** A learner with so few missing entries has caught up. Under load, more are in flight. */
 const caughtUpEntriesMax = 100;
@@ -70,13 +70,6 @@ export function isNeeded(
 
 export const neededMessage =
   'too few of the other nodes answer; bring them back, or remove the silent ones first';
-
-type MemberKind = 'add-member' | 'remove-member' | 'transfer';
-
-export type MemberRequest<Kind extends MemberKind = MemberKind> = Extract<
-  CallRequest,
-  { readonly kind: Kind }
->;
 
 /** The answer for an operator whose request Raft rejects. */
 export function toRejection(request: MemberRequest, rejection: ProposalRejection): CallResponse {

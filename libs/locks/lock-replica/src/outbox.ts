@@ -1,37 +1,39 @@
 /** Collects the output of one turn; see ReplicaOutput. */
-
 import type { LockCode } from '@windlass/lock-wire';
-import type { CallId, CallResponse, IndexedEvents, ReplicaNotice, StreamEnd } from './types.ts';
+import type { CallId, CallResponse, IndexedEvents, ReplicaNotice, ReplicaOutput } from './types.ts';
+
+type Field = 'responses' | 'ends' | 'events' | 'notices';
 
 export class Outbox {
-  answers: { readonly call: CallId; readonly answer: CallResponse }[] = [];
-  ends: StreamEnd[] = [];
-  events: IndexedEvents[] = [];
-  notices: ReplicaNotice[] = [];
+  #output = createOutput();
 
-  answer(call: CallId, response: CallResponse): void {
-    this.answers.push({ call, answer: response });
+  respond(call: CallId, response: CallResponse): void {
+    this.#output.responses.push({ call, response });
   }
 
   reject(call: CallId, code: LockCode, message: string, leaderAddress = ''): void {
-    this.answer(call, { kind: 'refused', code, message, leaderAddress });
+    this.respond(call, { kind: 'refused', code, message, leaderAddress });
   }
 
   end(stream: number, code: LockCode, message: string, leaderAddress = ''): void {
-    this.ends.push({ stream, code, message, leaderAddress });
+    this.#output.ends.push({ stream, code, message, leaderAddress });
+  }
+
+  publish(events: IndexedEvents): void {
+    this.#output.events.push(events);
   }
 
   notice(notice: ReplicaNotice): void {
-    this.notices.push(notice);
+    this.#output.notices.push(notice);
   }
 
-  /** Returns and removes everything that was collected. */
-  take(): Pick<Outbox, 'answers' | 'ends' | 'events' | 'notices'> {
-    const { answers, ends, events, notices } = this;
-    this.answers = [];
-    this.ends = [];
-    this.events = [];
-    this.notices = [];
-    return { answers, ends, events, notices };
+  take(): Pick<ReplicaOutput, Field> {
+    const output = this.#output;
+    this.#output = createOutput();
+    return output;
   }
+}
+
+function createOutput(): { readonly [Name in Field]: ReplicaOutput[Name][number][] } {
+  return { responses: [], ends: [], events: [], notices: [] };
 }

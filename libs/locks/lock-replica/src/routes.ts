@@ -1,84 +1,123 @@
-/** Finds out who gets the answers of a session: its stream, or the unary calls that wait. */
+/** Tracks where the responses for a session go: to its stream, or to its pending unary calls. */
 import type {
   OperationResult,
   Revocation,
   SessionRequestFrame,
+  SessionResponseFrame,
   Welcome,
 } from '@windlass/lock-wire';
 import type { CallId, StreamFrame, StreamId } from './types.ts';
 
-export type StreamState = {
-  readonly id: StreamId;
-  /** 0 until its hello arrived. */
-  sessionId: number;
-  /** The newest frame that asks about holds, until it is answered. */
-  holdsQuery: SessionRequestFrame | null;
-  /** This and the following fields are the content of the next frame. */
+type FrameDraft = {
   welcome: Welcome | null;
-  results: OperationResult[];
+  readonly results: OperationResult[];
   renewedFrame: number;
-  revocations: Revocation[];
-  dirty: boolean;
+  readonly revocations: Revocation[];
+  readonly redirect: null;
 };
 
-export class Routes {
-  readonly #streams = new Map<StreamId, StreamState>();
-  readonly #streamOfSession = new Map<number, StreamState>();
-  /** Calls that wait for the result of an operation, by session and sequence. */
-  readonly #callsOfSession = new Map<number, Map<number, CallId>>();
-  /** The same calls, by ID. */
-  readonly #waitingCalls = new Map<CallId, { sessionId: number; sequence: number }>();
-  #dirty: StreamState[] = [];
+/** A client's stream. Everything that is sent during a turn goes into one frame. */
+export class Stream {
+  readonly id: StreamId;
+  /** 0 until its hello has arrived. Set by Routes.attach(). */
+  sessionId = 0;
+  /** The newest frame that lists the client's holds, until they have been checked. */
+  holdsQuery: SessionRequestFrame | null = null;
+  readonly #onDirty: (stream: Stream) => void;
+  #frame: FrameDraft | null = null;
 
-  connect(id: StreamId): void {
-    this.#streams.set(id, {
-      id,
-      sessionId: 0,
-      holdsQuery: null,
-      welcome: null,
-      results: [],
-      renewedFrame: 0,
-      revocations: [],
-      dirty: false,
-    });
+  constructor(id: StreamId, onDirty: (stream: Stream) => void) {
+    this.id = id;
+    this.#onDirty = onDirty;
   }
 
-  stream(id: StreamId): StreamState | null {
+  sendWelcome(welcome: Welcome): void {
+    this.#draft().welcome = welcome;
+  }
+
+  sendResult(result: OperationResult): void {
+    this.#draft().results.push(result);
+  }
+
+  sendRevocation(revocation: Revocation): void {
+    this.#draft().revocations.push(revocation);
+  }
+
+  /** Sends a frame in this turn, even if it is empty. */
+  sendFrame(): void {
+    this.#draft();
+  }
+
+  sendRenewal(frame: number): void {
+    const draft = this.#draft();
+    draft.renewedFrame = Math.max(draft.renewedFrame, frame);
+  }
+
+  takeFrame(): SessionResponseFrame {
+    const frame = this.#draft();
+    this.#frame = null;
+    return frame;
+  }
+
+  #draft(): FrameDraft {
+    if (this.#frame !== null) return this.#frame;
+    this.#onDirty(this);
+    this.#frame = { welcome: null, results: [], renewedFrame: 0, revocations: [], redirect: null };
+    return this.#frame;
+  }
+}
+
+export class Routes {
+  readonly #streams = new Map<StreamId, Stream>();
+  readonly #streamsBySession = new Map<number, Stream>();
+  /** Calls that wait for the result of an operation, by session and sequence. */
+  readonly #callsBySession = new Map<number, Map<number, CallId>>();
+  /** The same calls, by ID. */
+  readonly #waitingCalls = new Map<CallId, { sessionId: number; sequence: number }>();
+  /** The streams that have something to send in this turn. */
+  #dirty: Stream[] = [];
+  readonly #markDirty = (stream: Stream) => this.#dirty.push(stream);
+
+  connect(id: StreamId): void {
+    this.#streams.set(id, new Stream(id, this.#markDirty));
+  }
+
+  stream(id: StreamId): Stream | null {
     return this.#streams.get(id) ?? null;
   }
 
-  streams(): Iterable<StreamState> {
+  streams(): Iterable<Stream> {
     return this.#streams.values();
   }
 
   /** Connects a session to this stream. Returns the session's previous stream, or null. */
-  attach(stream: StreamState, sessionId: number): StreamState | null {
-    const previous = this.#streamOfSession.get(sessionId) ?? null;
+  attach(stream: Stream, sessionId: number): Stream | null {
+    const previous = this.#streamsBySession.get(sessionId) ?? null;
     stream.sessionId = sessionId;
-    this.#streamOfSession.set(sessionId, stream);
+    this.#streamsBySession.set(sessionId, stream);
     return previous === stream ? null : previous;
   }
 
-  findSessionStream(sessionId: number): StreamState | null {
-    return this.#streamOfSession.get(sessionId) ?? null;
+  findSessionStream(sessionId: number): Stream | null {
+    return this.#streamsBySession.get(sessionId) ?? null;
   }
 
   /** Returns the stream if its session is now without a stream; otherwise null. */
-  disconnect(id: StreamId): StreamState | null {
+  disconnect(id: StreamId): Stream | null {
     const stream = this.#streams.get(id);
     if (stream === undefined) return null;
     this.#streams.delete(id);
-    if (this.#streamOfSession.get(stream.sessionId) !== stream) return null;
-    this.#streamOfSession.delete(stream.sessionId);
+    if (this.#streamsBySession.get(stream.sessionId) !== stream) return null;
+    this.#streamsBySession.delete(stream.sessionId);
     return stream;
   }
 
   /** Adds a call that waits for an operation. Returns the call that it replaces, or null. */
   addCall(call: CallId, sessionId: number, sequence: number): CallId | null {
-    let calls = this.#callsOfSession.get(sessionId);
+    let calls = this.#callsBySession.get(sessionId);
     if (calls === undefined) {
       calls = new Map();
-      this.#callsOfSession.set(sessionId, calls);
+      this.#callsBySession.set(sessionId, calls);
     }
     const previous = calls.get(sequence) ?? null;
     if (previous !== null) this.#waitingCalls.delete(previous);
@@ -89,11 +128,11 @@ export class Routes {
 
   /** The call that waits for this operation, or null. */
   findCall(sessionId: number, sequence: number): CallId | null {
-    return this.#callsOfSession.get(sessionId)?.get(sequence) ?? null;
+    return this.#callsBySession.get(sessionId)?.get(sequence) ?? null;
   }
 
   hasCalls(sessionId: number): boolean {
-    return this.#callsOfSession.has(sessionId);
+    return this.#callsBySession.has(sessionId);
   }
 
   /** Removes a call. Returns the operation that it waited for, or null. */
@@ -101,17 +140,17 @@ export class Routes {
     const waiting = this.#waitingCalls.get(call);
     if (waiting === undefined) return null;
     this.#waitingCalls.delete(call);
-    const calls = this.#callsOfSession.get(waiting.sessionId);
+    const calls = this.#callsBySession.get(waiting.sessionId);
     calls?.delete(waiting.sequence);
-    if (calls?.size === 0) this.#callsOfSession.delete(waiting.sessionId);
+    if (calls?.size === 0) this.#callsBySession.delete(waiting.sessionId);
     return waiting;
   }
 
   /** Removes and returns the calls that wait for operations of a session. */
   takeSessionCalls(sessionId: number): readonly CallId[] {
-    const calls = [...(this.#callsOfSession.get(sessionId)?.values() ?? [])];
+    const calls = [...(this.#callsBySession.get(sessionId)?.values() ?? [])];
     for (const call of calls) this.#waitingCalls.delete(call);
-    this.#callsOfSession.delete(sessionId);
+    this.#callsBySession.delete(sessionId);
     return calls;
   }
 
@@ -119,15 +158,8 @@ export class Routes {
   takeCalls(): readonly CallId[] {
     const calls = [...this.#waitingCalls.keys()];
     this.#waitingCalls.clear();
-    this.#callsOfSession.clear();
+    this.#callsBySession.clear();
     return calls;
-  }
-
-  /** Marks a stream that has something to send in this turn. */
-  touch(stream: StreamState): void {
-    if (stream.dirty) return;
-    stream.dirty = true;
-    this.#dirty.push(stream);
   }
 
   /** One frame for each stream that has something to send. */
@@ -135,17 +167,8 @@ export class Routes {
     if (this.#dirty.length === 0) return noFrames;
     const frames: StreamFrame[] = [];
     for (const stream of this.#dirty) {
-      stream.dirty = false;
-      const { welcome, results, renewedFrame, revocations } = stream;
-      stream.welcome = null;
-      stream.results = [];
-      stream.renewedFrame = 0;
-      stream.revocations = [];
-      if (!this.#streams.has(stream.id)) continue;
-      frames.push({
-        stream: stream.id,
-        frame: { welcome, results, renewedFrame, revocations, redirect: null },
-      });
+      const frame = stream.takeFrame();
+      if (this.#streams.has(stream.id)) frames.push({ stream: stream.id, frame });
     }
     this.#dirty = [];
     return frames;

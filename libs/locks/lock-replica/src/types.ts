@@ -91,6 +91,10 @@ export type CallRequest =
   | { readonly kind: 'remove-member'; readonly id: NodeId }
   | { readonly kind: 'transfer'; readonly to: NodeId };
 
+export type RequestOfKind<Kind> = Extract<CallRequest, { readonly kind: Kind }>;
+export type Query = RequestOfKind<'get' | 'validate' | 'barrier'>;
+export type MemberRequest = RequestOfKind<'add-member' | 'remove-member' | 'transfer'>;
+
 export type CallResponse =
   | { readonly kind: 'opened'; readonly sessionId: number; readonly ttlMs: number }
   | { readonly kind: 'renewed'; readonly ttlMs: number }
@@ -160,7 +164,7 @@ export type ReplicaOutput = {
   readonly persist: PersistBatch | null;
   readonly frames: readonly StreamFrame[];
   readonly ends: readonly StreamEnd[];
-  readonly answers: readonly { readonly call: CallId; readonly answer: CallResponse }[];
+  readonly responses: readonly { readonly call: CallId; readonly response: CallResponse }[];
   readonly events: readonly IndexedEvents[];
   readonly notices: readonly ReplicaNotice[];
   /**

@@ -14,16 +14,16 @@ describe('a unary call', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: 'curl' });
-    const response = opened.answer();
+    const response = opened.response();
     if (response.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = response;
     const holder = cluster.open(leader);
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
     const waiting = cluster.call(leader, { kind: 'operation', sessionId, operation: lock(0) });
-    expect(() => waiting.answer()).toThrow('waits');
+    expect(() => waiting.response()).toThrow('waits');
     cluster.pass(1_100);
-    expect(waiting.answer()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
+    expect(waiting.response()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
   });
 
   it('with a wrong member returns an error that names it', () => {
@@ -36,7 +36,7 @@ describe('a unary call', () => {
       [{ kind: 'add-member', member, machineVersionMax: 99 }, 'id: 2 is already a member'],
     ] as const) {
       const rejected = { kind: 'refused', code: LockCode.Invalid };
-      const response = cluster.call(leader, request).answer();
+      const response = cluster.call(leader, request).response();
       expect(response).toMatchObject({ ...rejected, message: expect.stringContaining(message) });
     }
   });
@@ -48,7 +48,7 @@ describe('a unary call', () => {
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
     const waits = (ttlMs: number) => {
-      const opened = cluster.call(leader, { kind: 'open', ttlMs, clientName: 'curl' }).answer();
+      const opened = cluster.call(leader, { kind: 'open', ttlMs, clientName: 'curl' }).response();
       if (opened.kind !== 'opened') throw new Error('not opened');
       const { sessionId } = opened;
       const operation = lock(7);
@@ -61,7 +61,7 @@ describe('a unary call', () => {
     cluster.call(leader, { kind: 'operation', sessionId, operation: close({ sequence: 8 }) });
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 1, waiters: 0 });
     for (const { call } of [silent, closed]) {
-      expect(call.answer()).toMatchObject({ kind: 'refused', code: LockCode.SessionExpired });
+      expect(call.response()).toMatchObject({ kind: 'refused', code: LockCode.SessionExpired });
     }
   });
 
@@ -85,7 +85,7 @@ describe('a unary call', () => {
   it("that renews a session doesn't report an expiry if only the quorum was slow", () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
-    const opened = cluster.call(leader, { kind: 'open', ttlMs: 300, clientName: '' }).answer();
+    const opened = cluster.call(leader, { kind: 'open', ttlMs: 300, clientName: '' }).response();
     if (opened.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = opened;
     for (const node of cluster.nodes.values()) node.isCut = node !== leader;
@@ -95,15 +95,15 @@ describe('a unary call', () => {
     for (const node of cluster.nodes.values()) node.isCut = false;
     cluster.pass(60);
     expect(leader.replica.machine.session(sessionId)).not.toBeNull();
-    expect(renewal.answer()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(renewal.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
     const again = cluster.call(leader, { kind: 'renew', sessionId });
-    expect(again.answer()).toMatchObject({ kind: 'renewed' });
+    expect(again.response()).toMatchObject({ kind: 'renewed' });
   });
 
   it("that renews isn't confirmed after an expiry was proposed, even if an earlier silence was stale", () => {
     const cluster = new TestCluster([1]);
     const leader = cluster.leader();
-    const opened = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' }).answer();
+    const opened = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' }).response();
     if (opened.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = opened;
     const writeOne = () => {
@@ -118,14 +118,14 @@ describe('a unary call', () => {
     // The disk needs almost a full TTL to log that the session was heard, then its later silences.
     cluster.pass(800);
     writeOne();
-    expect(heard.answer()).toMatchObject({ kind: 'renewed' });
+    expect(heard.response()).toMatchObject({ kind: 'renewed' });
     cluster.pass(250);
     writeOne();
     const late = cluster.call(leader, { kind: 'renew', sessionId });
     leader.holdsWrites = false;
     cluster.settle();
     expect(leader.replica.machine.session(sessionId)).toBeNull();
-    expect(late.answer()).toMatchObject({ kind: 'refused' });
+    expect(late.response()).toMatchObject({ kind: 'refused' });
   });
 
   it('that renews while its leader is blocked restarts the full TTL', () => {
@@ -135,7 +135,7 @@ describe('a unary call', () => {
     // Too short to count as a pause. The node reads its sockets before the next turn.
     cluster.nowMs += 140;
     const renewal = cluster.call(leader, { kind: 'renew', sessionId });
-    expect(renewal.answer()).toMatchObject({ kind: 'renewed' });
+    expect(renewal.response()).toMatchObject({ kind: 'renewed' });
     cluster.pass(990);
     expect(leader.replica.machine.session(sessionId)).not.toBeNull();
     cluster.pass(50);
@@ -158,7 +158,7 @@ describe('a unary call', () => {
       if (sequence % 100 === 0) cluster.settle();
     }
     const getCode = (sequence: number) => {
-      const response = cluster.call(leader, unheld(sequence)).answer();
+      const response = cluster.call(leader, unheld(sequence)).response();
       return response.kind === 'result' ? response.result.code : null;
     };
     expect(getCode(resultsMax + 101)).toBe(LockCode.NotHeld);
@@ -172,7 +172,7 @@ describe('a unary call', () => {
     const { sessionId } = cluster.open(leader, 60_000);
     const take = (sequence: number, key: string) => {
       const operation = lock(sequence, 0, key);
-      return cluster.call(leader, { kind: 'operation', sessionId, operation }).answer();
+      return cluster.call(leader, { kind: 'operation', sessionId, operation }).response();
     };
     const first = take(1_000, 'first');
     expect(first).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
@@ -202,16 +202,16 @@ describe('a unary call', () => {
     const holder = cluster.open(leader);
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
-    const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: '' }).answer();
+    const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: '' }).response();
     if (opened.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = opened;
     const wait = { kind: 'operation', sessionId, operation: lock(7) } as const;
     const awaited = cluster.call(leader, wait);
     cluster.call(leader, wait);
-    expect(awaited.answer()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(awaited.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
     const again = cluster.call(leader, wait);
     cluster.pass(1_100);
-    expect(again.answer()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
+    expect(again.response()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
   });
 
   it('that is cancelled, retried and cancelled again has a full grace period each time', () => {
@@ -220,7 +220,7 @@ describe('a unary call', () => {
     const holder = cluster.open(leader, 60_000);
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
-    const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: '' }).answer();
+    const opened = cluster.call(leader, { kind: 'open', ttlMs: 60_000, clientName: '' }).response();
     if (opened.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = opened;
     const wait = { kind: 'operation', sessionId, operation: lock(7) } as const;
@@ -274,7 +274,7 @@ describe('a unary call', () => {
     const holder = cluster.open(first, 60_000);
     first.replica.frame(holder.stream, requestFrame(2, [lock(1), lock(2, 0, 'other')]));
     cluster.settle();
-    const opened = cluster.call(first, { kind: 'open', ttlMs: 60_000, clientName: '' }).answer();
+    const opened = cluster.call(first, { kind: 'open', ttlMs: 60_000, clientName: '' }).response();
     if (opened.kind !== 'opened') throw new Error('not opened');
     const { sessionId } = opened;
     const wait = { kind: 'operation', sessionId, operation: lock(7) } as const;
@@ -298,7 +298,7 @@ describe('a unary call', () => {
     const other = [...cluster.nodes.values()].find((node) => node !== leader);
     if (other === undefined) throw new Error('no other node');
     const rejected = cluster.call(other, { kind: 'get', key: 'k' });
-    expect(rejected.answer()).toMatchObject({
+    expect(rejected.response()).toMatchObject({
       kind: 'refused',
       code: LockCode.NotLeader,
       leaderAddress: expect.stringMatching(/^node-[123]:9090$/),

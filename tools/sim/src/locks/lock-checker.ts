@@ -92,7 +92,7 @@ export class LockChecker {
       checkMachine(node, replica.machine);
       this.#checkRevoked();
     }
-    if (output.frames.length + output.answers.length > 0) this.#checkDurable(node, replica);
+    if (output.frames.length + output.responses.length > 0) this.#checkDurable(node, replica);
   }
 
   /** Compares the machines of all nodes that have applied the same index. */

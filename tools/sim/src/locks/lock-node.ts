@@ -329,11 +329,11 @@ export class LockNode implements SimulatedNode {
     return image;
   }
 
-  #deliver({ answers, ends, frames, notices }: ReplicaOutput): void {
+  #deliver({ ends, frames, notices, responses }: ReplicaOutput): void {
     const { connections, world } = this.#deps;
     for (const { frame, stream } of frames) connections.toClient(this.ordinal, stream, frame);
     for (const end of ends) connections.endedByNode(this.ordinal, end);
-    for (const { answer, call } of answers) connections.respond(this.ordinal, call, answer);
+    for (const { call, response } of responses) connections.respond(this.ordinal, call, response);
     for (const notice of notices) {
       if (notice.kind !== 'paused') world.trace.add('node', this.id, JSON.stringify(notice));
     }

@@ -8,7 +8,7 @@ const idle = (sequence: number) => cancel({ sequence, acquireSequence: 0 });
 
 function callIdle(cluster: TestCluster, node: TestNode, sessionId: number, sequence: number) {
   const request = { kind: 'operation', sessionId, operation: idle(sequence) } as const;
-  return cluster.call(node, request).answer();
+  return cluster.call(node, request).response();
 }
 
 function openMany(cluster: TestCluster, node: TestNode, count: number): void {

@@ -108,9 +108,9 @@ describe('a client that reaches a limit', () => {
     cluster.settle();
     const rejected = leader.frames.flatMap(({ frame }) => frame.results).at(-1);
     expect(rejected?.message).toMatch(/^holdsPerSessionMax: .*LOCK_HOLDS_PER_SESSION_MAX/);
-    const { answer } = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' });
+    const { response } = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' });
     const message = expect.stringMatching(/^sessionsMax: .*LOCK_SESSIONS_MAX/);
-    expect(answer()).toMatchObject({ kind: 'refused', message });
+    expect(response()).toMatchObject({ kind: 'refused', message });
   });
 });
 
