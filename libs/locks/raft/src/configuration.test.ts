@@ -46,7 +46,7 @@ describe('changeConfiguration', () => {
         { kind: 'add-learner', member: { ...five, id: 1 } },
       ],
     ],
-  ])('refuses %s', (_name, changes) => {
+  ])('rejects %s', (_name, changes) => {
     const error = ProposalRejection.InvalidConfiguration;
     expect(changeConfiguration(three, changes)).toEqual({ ok: false, error });
   });

@@ -1,6 +1,6 @@
 /**
- * Elections (paper, 5.2 and 5.4.1). Because of a pre-vote (dissertation, 9.6), a node that can't win
- * doesn't increase the term of the others. Because of a quorum check (dissertation, 6.2), a leader
+ * Elections (paper, 5.2 and 5.4.1). With Pre-Vote (dissertation, 9.6), a node that can't win
+ * doesn't increase the term of other nodes. With CheckQuorum (dissertation, 6.2), a leader
  * without followers steps down.
  *
  * Next: following.ts.
@@ -63,7 +63,7 @@ export function tickElection(node: NodeState): void {
 /**
  * A machine that is short of CPU delays messages, and an election would only add load. So a leader
  * (or its quorum) that was late may be late again by three times as much. The limit is two election
- * timeouts: a dead leader must be replaced, and clients must not wait for a leader that is cut off.
+ * timeouts: a dead leader must be replaced, and clients must not wait for a partitioned leader.
  */
 export function recordLateness(node: NodeState): void {
   const { electionElapsed, lateness: latenessBefore, settings } = node;
@@ -87,7 +87,7 @@ function getElectionTimeout(node: NodeState): number {
   return electionTimeout * Math.min(2 ** failedElections, electionGrowthMax);
 }
 
-/** A leader steps down if no quorum answers for as long as followers wait for a leader. */
+/** A leader steps down if no quorum has responded within the election timeout. */
 export function tickQuorum(node: NodeState): void {
   node.leaderTicks += 1;
   node.lateness *= latenessDecay;
@@ -193,7 +193,7 @@ function countVotes(node: NodeState): void {
         becomeCandidate(node, false);
         requestVotes(node);
       } else {
-        // Voters that answer late now will probably also answer late later.
+        // Voters that respond late now will probably be late again.
         recordLateness(node);
         becomeLeader(node);
         appendOwn(node, EntryKind.Empty, noData);

@@ -1,6 +1,6 @@
 /**
- * How a follower handles the leader's messages (paper, 5.3 and section 7). It confirms entries only
- * when they are on disk.
+ * How a follower handles the leader's messages (paper, 5.3 and section 7). It acknowledges entries
+ * only when they are on disk.
  *
  * Next: replication.ts.
  */

@@ -1,6 +1,6 @@
 /**
- * The append messages that a follower hasn't answered yet: the last index and the size of each one,
- * oldest first. A ring buffer, limited by number and by bytes.
+ * The append messages that a follower hasn't acknowledged yet: the last index and the size of each
+ * one, oldest first. A ring buffer, limited by number and by bytes.
  */
 export class InflightWindow {
   readonly #messagesMax: number;

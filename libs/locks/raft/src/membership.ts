@@ -62,7 +62,7 @@ function appendConfiguration(node: NodeState, configuration: Configuration): voi
   confirmReads(node);
 }
 
-/** A leader that removed itself starts the next election, so the others needn't wait. */
+/** A leader that removed itself starts the next election, so the remaining nodes needn't wait. */
 function handOver(node: NodeState): void {
   const successor = mostAdvancedVoter(node);
   if (successor !== null) node.send(node.draft(MessageKind.TimeoutNow, successor.id));

@@ -27,10 +27,10 @@ export const MessageKind = {
   HeartbeatResponse: 8,
   /**
    * snapshot. The transport sends the state separately, and calls step() when it has arrived. The
-   * answer is an AppendResponse. The sender's side reports the result to reportSnapshot().
+   * response is an AppendResponse. The sender's side reports the result to reportSnapshot().
    */
   Snapshot: 9,
-  /** Start an election at once. */
+  /** Start an election immediately. */
   TimeoutNow: 10,
 } as const;
 export type MessageKind = (typeof MessageKind)[keyof typeof MessageKind];

@@ -33,7 +33,7 @@ export type RaftBugs = {
   readonly skipJoint?: boolean;
   /** Commits entries of earlier terms by counting their copies (paper, figure 8). */
   readonly countEarlierTerms?: boolean;
-  /** One node of a region is enough to speak for the whole region. */
+  /** Counts one node of a region as that region's majority. */
   readonly speakForRegion?: boolean;
 };
 
@@ -54,11 +54,11 @@ export class NodeState {
   /** Number of terms since this node last knew a leader, or since it started. */
   leaderlessTerms = 0;
 
-  /** Ticks since the leader (for a leader: a quorum) was heard. Votes and role changes reset it. */
+  /** Ticks since the last contact with the leader (for a leader: a quorum), vote or role change. */
   electionElapsed = 0;
   /** Random in [electionTicks, 2 × electionTicks). Drawn again at each change of role. */
   electionTimeout: number;
-  /** How late the leader (for a leader: its quorum) was recently, in ticks. See recordLateness(). */
+  /** Recent delay of the leader (for a leader: of its quorum), in ticks. See recordLateness(). */
   lateness = 0;
   /** Only for candidates and pre-candidates. */
   readonly votes = new Map<NodeId, boolean>();
@@ -154,7 +154,7 @@ export class NodeState {
     return isVoter(this.configuration, this.id) || isVoter(committed, this.id);
   }
 
-  /** Only if an entry of its own term is committed is a leader's commit index up to date. */
+  /** A leader's commit index is up to date only after an entry of its own term is committed. */
   get hasCommittedInTerm(): boolean {
     return this.log.termAt(this.log.commit) === this.term;
   }

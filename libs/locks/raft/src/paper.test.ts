@@ -76,7 +76,7 @@ describe('section 5.2', () => {
 describe('a leader that was late', () => {
   const heartbeat = newMessage(MessageKind.Heartbeat, 2, 1, 1);
 
-  /** Ticks until an election, after a silent leader was then on time for `calm` ticks. */
+  /** Ticks until an election, after a late leader has been on time for `calm` ticks. */
   function waitAfter(silenceTicks: number, seed: number, calm = 0): number {
     const node = start({}, seed);
     node.step(heartbeat);
@@ -296,7 +296,7 @@ describe('section 7', () => {
     expect(node.ready().persist).toBeNull();
   });
 
-  it('entries that follow a snapshot are applied only after it was handed out', () => {
+  it('entries that follow a snapshot are applied only after the caller has received it', () => {
     const node = start({ term: 1 });
     node.step(append(1, 0, 0, [entry(1, 1)]));
     expect(node.ready().persist?.entries).toHaveLength(1);

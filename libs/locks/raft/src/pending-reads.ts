@@ -38,7 +38,7 @@ export class PendingReads {
     return this.#lost.length > 0 || (this.#ready[0]?.index ?? Number.POSITIVE_INFINITY) <= applied;
   }
 
-  /** @param index the current commit index, so at least as high as at each ask() */
+  /** @param index the current commit index, so at least as high as at each nextId() */
   startRound(index: number): void {
     assert(this.waitsForRound, 'a round has at least one read');
     this.sequence += 1;
@@ -55,7 +55,7 @@ export class PendingReads {
     return this.#rounds.length > 0;
   }
 
-  /** Call it when a quorum has answered the round with this number. */
+  /** Call it when a quorum has acknowledged the round with this number. */
   confirm(sequence: number): void {
     let count = 0;
     for (const round of this.#rounds) {

@@ -56,7 +56,7 @@ function details(message: Message): readonly string[] {
       break;
     case MessageKind.PreVoteResponse:
     case MessageKind.VoteResponse:
-      parts.push(message.reject ? 'refused' : 'granted');
+      parts.push(message.reject ? 'rejected' : 'granted');
       break;
     case MessageKind.Append:
       parts.push(`${message.index}/${message.logTerm}`);
@@ -65,7 +65,7 @@ function details(message: Message): readonly string[] {
     case MessageKind.AppendResponse:
       parts.push(
         message.reject
-          ? `refused ${message.index} hint=${message.hintIndex}/${message.hintTerm}`
+          ? `rejected ${message.index} hint=${message.hintIndex}/${message.hintTerm}`
           : `match=${message.index}`,
       );
       break;

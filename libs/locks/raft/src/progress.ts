@@ -1,7 +1,7 @@
 /**
  * What a leader knows about another member, and how much it may send to it.
  *
- * - probe: the leader looks for the position where the logs match, with one append at a time
+ * - probe: the leader searches for the position where the logs match, with one append at a time
  * - replicate: the leader sends appends without waiting, within the limits of the inflight window
  * - snapshot: the leader is sending a snapshot, and nothing else
  *
@@ -20,13 +20,13 @@ export class Progress {
   state: ProgressView['state'] = 'probe';
   /** Time of the last response, or of joining, in ticks since the leader was elected. */
   lastContact: number;
-  /** True if it has answered within the shortest election timeout. */
+  /** True if it has responded within the shortest election timeout. */
   recentlyActive = true;
   /** Only for probe: an append was sent, and the next one waits for the response. */
   probeSent = false;
   /** Only for snapshot: the index of the snapshot that is being sent. */
   snapshotIndex = 0;
-  /** Newest round of read confirmations that the member has answered. */
+  /** Newest round of read confirmations that the member has acknowledged. */
   readSequence = 0;
   /** The last commit index that was sent. */
   commitSent = 0;

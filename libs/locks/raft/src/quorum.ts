@@ -68,7 +68,7 @@ export function isQuorum(configuration: Configuration, includes: (id: NodeId) =>
   return quorumValue(configuration, (id) => (includes(id) ? 1 : 0)) === 1;
 }
 
-/** @param getVote 1 for a granted vote, -1 for a rejected one, 0 if there is no answer yet */
+/** @param getVote 1 for a granted vote, -1 for a rejected one, 0 if there is no response yet */
 export function voteOutcome(
   configuration: Configuration,
   getVote: ValueGetter,

@@ -5,7 +5,7 @@
  *   on a message, a tick or a proposal: raft.step(…), raft.tick(), raft.propose(…)
  *   at the end of each turn, while raft.hasReady():
  *     const { messages, persist, committed, reads, readsLost } = raft.ready()
- *     send messages; start to write persist; apply committed; answer reads
+ *     send messages; start to write persist; apply committed; serve reads
  *   when the write is durable: raft.persisted()
  *
  * Next: types.ts for the input and output, step.ts for how messages are handled, roles.ts for the
@@ -196,7 +196,7 @@ export class Raft {
     reportUnreachable(this.#node, id);
   }
 
-  /** Call it when the transfer of a snapshot to a member has ended. */
+  /** Call it when the transfer of a snapshot to a member has finished. */
   reportSnapshot(id: NodeId, arrived: boolean): void {
     reportSnapshot(this.#node, id, arrived);
   }

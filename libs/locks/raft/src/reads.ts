@@ -1,8 +1,8 @@
 /**
- * Reads without a log entry (dissertation, 6.4). The leader remembers its commit index, and a
- * quorum then confirms its term. After that, any node that has applied this index may answer. A
- * leader's commit index is up to date only after an entry of its own term is committed. Until then,
- * reads wait.
+ * ReadIndex: reads without a log entry (dissertation, 6.4). The leader remembers its commit index,
+ * and a quorum then confirms its term. After that, any node that has applied this index may serve
+ * the read. A leader's commit index is up to date only after an entry of its own term is committed.
+ * Until then, reads wait.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { NodeState } from './node-state.ts';

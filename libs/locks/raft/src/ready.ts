@@ -4,14 +4,14 @@ import type { Entry, PersistBatch, ReadReady } from './types.ts';
 
 /**
  * What the caller must do, in this order: send `messages`, start to write `persist`, apply
- * `committed`, answer the `reads` whose index is applied. When `persist` is durable, call
+ * `committed`, serve the `reads` whose index is applied. When `persist` is durable, call
  * `persisted()` and then `ready()` again. Only then do you get the messages that depend on the
  * write.
  */
 export type Ready = {
   /** For several receivers. Keep the order of the messages for the same receiver. */
   readonly messages: readonly Message[];
-  /** Only one write runs at a time. Until it is confirmed, this is null and new data waits. */
+  /** Only one write runs at a time. Until it is durable, this is null and new data waits. */
   readonly persist: PersistBatch | null;
   /** Apply each entry once, in this order. */
   readonly committed: readonly Entry[];

@@ -88,7 +88,7 @@ export function reportUnreachable(node: NodeState, id: number): void {
   if (peer?.state === 'replicate') peer.becomeProbe(peer.match + 1);
 }
 
-/** The transfer of a snapshot has ended. The member's next response shows its new state. */
+/** The transfer of a snapshot has finished. The member's next response shows its new state. */
 export function reportSnapshot(node: NodeState, id: number, arrived: boolean): void {
   const peer = node.peer(id);
   if (peer?.state !== 'snapshot') return;

@@ -4,7 +4,7 @@
  *   follower ──no leader heard──► pre-candidate ──would win──► candidate ──majority──► leader
  *      ▲  ▲                          │                            │                      │
  *      │  └────────lost, or a leader is heard─────────────────────┘                      │
- *      └──a newer term, no quorum answers, or removed────────────────────────────────────┘
+ *      └──a newer term, no quorum responds, or removed───────────────────────────────────┘
  *
  * After a TimeoutNow from the leader, a follower becomes a candidate directly.
  *

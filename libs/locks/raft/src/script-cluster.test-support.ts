@@ -5,9 +5,9 @@
  *   1>2 Append t2 1/1 [2/2 x] commit=1     message: sender>receiver, kind, term, index/term of the
  *                                          previous entry, entries, commit
  *   1: writes 2/2 x                        a write begins
- *   1: on disk                             the write has ended
+ *   1: on disk                             the write has finished
  *   1: applies 2/2 x                       passed to the state machine
- *   1: read 1 at 2                         a read may be answered from that index on
+ *   1: read 1 at 2                         a read may be served from that index on
  *
  * Election timeouts always have their minimum, so that scripts can count ticks.
  */
@@ -25,7 +25,7 @@ export class ScriptCluster {
   network: Message[] = [];
   /** Messages to and from these nodes are lost. */
   cut = new Set<NodeId>();
-  /** Writes of these nodes end only when the script says so. */
+  /** Writes of these nodes finish only on a directive of the script. */
   slowDisks = new Set<NodeId>();
   /** While this is true, messages and writes aren't printed. */
   quiet = false;
@@ -146,7 +146,7 @@ export class ScriptCluster {
       if (this.deliver(ids, new Set())) moved = true;
       if (!moved) return;
     }
-    throw new Error(`still moving after ${roundsMax} rounds`);
+    throw new Error(`not stable after ${roundsMax} rounds`);
   }
 
   status(ids: Iterable<NodeId>): void {

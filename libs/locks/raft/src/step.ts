@@ -29,7 +29,7 @@ export function step(node: NodeState, message: Message): void {
       stepPreVoteResponse(node, message);
       return;
     case MessageKind.Vote:
-      // Nodes that were removed or cut off must not disturb the cluster (dissertation, 4.2.3).
+      // Nodes that were removed or partitioned must not disrupt the cluster (dissertation, 4.2.3).
       if (message.term > node.term && !message.transfer && isInLease(node, message.from)) return;
       break;
     default:
@@ -91,7 +91,7 @@ function stepPreVoteResponse(node: NodeState, message: Message): void {
   handleVoteResponse(node, message);
 }
 
-/** Tells a leader of an older term that it no longer leads. Ignores all other messages. */
+/** Makes a leader of an older term step down. Ignores all other messages. */
 function respondToStaleTerm(node: NodeState, message: Message): void {
   switch (message.kind) {
     case MessageKind.Append:

@@ -1,7 +1,7 @@
 /**
  * Leadership transfer (dissertation, 3.10). The leader accepts no new proposals, waits until the
- * target has the whole log, and then tells it to start an election at once. If this takes longer
- * than one election timeout, the leader continues to lead.
+ * target has the whole log, and then sends it TimeoutNow, which starts an election. If this takes
+ * longer than one election timeout, the leader continues to lead.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import { MessageKind } from './messages.ts';
@@ -36,7 +36,7 @@ export function tickTransfer(node: NodeState): void {
   if (node.transferElapsed >= node.settings.electionTicks) node.transferee = 0;
 }
 
-/** Prefers voters that answered recently, then the longest log, then the lowest ID. */
+/** Prefers voters that responded recently, then the longest log, then the lowest ID. */
 export function mostAdvancedVoter(node: NodeState): Progress | null {
   let best: Progress | null = null;
   for (const peer of node.peers) {

@@ -32,7 +32,7 @@ export type Entry = {
   readonly data: Uint8Array;
 };
 
-/** Must be on disk before the node answers a message. */
+/** Must be on disk before the node responds to a message. */
 export type HardState = {
   /** Newest term seen. Never decreases. */
   readonly term: number;
@@ -73,9 +73,9 @@ export type RaftSettings = {
   readonly heartbeatTicks: number;
   /** Maximum bytes of entries in one message. A single entry may be larger. */
   readonly appendBytesMax: number;
-  /** Maximum number of unanswered append messages per follower. */
+  /** Maximum number of in-flight append messages per follower. */
   readonly inflightMessagesMax: number;
-  /** Maximum unanswered bytes per follower. */
+  /** Maximum in-flight bytes per follower. */
   readonly inflightBytesMax: number;
   /** Maximum bytes of uncommitted proposals. Beyond it, propose() returns an error. */
   readonly uncommittedBytesMax: number;
@@ -103,11 +103,11 @@ export type PersistBatch = {
   readonly snapshot: SnapshotDescription | null;
 };
 
-/** A read (or renewal) that may be answered, because the leader's term has been confirmed. */
+/** A read (or renewal) that may be served, because the leader's term has been confirmed. */
 export type ReadReady = {
   /** What readIndex() returned. */
   readonly readId: number;
-  /** Answer only after the state machine has applied this index. */
+  /** Serve the read only after the state machine has applied this index. */
   readonly index: number;
 };
 

@@ -15,7 +15,7 @@ import { newMessage } from './messages.ts';
 import { buildConfiguration } from './node.test-support.ts';
 import { randomMessage } from './wire.test-support.ts';
 
-const roundsOfFuzz = 3000;
+const fuzzRounds = 3000;
 
 describe('encoding and decoding', () => {
   it('returns the same messages', () => {
@@ -107,8 +107,8 @@ describe('malformed bytes', () => {
 
   it('never make a decoder throw', () => {
     const random = seededRandom('fuzz');
-    const outcomes = { ok: 0, refused: 0 };
-    for (let round = 0; round < roundsOfFuzz; round += 1) {
+    const outcomes = { ok: 0, rejected: 0 };
+    for (let round = 0; round < fuzzRounds; round += 1) {
       const bytes = encodeMessages(random.integer(0, 9), [randomMessage(random)]);
       const cut = bytes.slice(0, random.integer(0, bytes.length));
       const broken = random.chance(0.3) ? cut : bytes;
@@ -117,12 +117,12 @@ describe('malformed bytes', () => {
         broken[position] = (broken[position] ?? 0) ^ (1 << random.integer(0, 7));
       }
       const decoded = decodeMessages(broken);
-      outcomes[decoded.ok ? 'ok' : 'refused'] += 1;
+      outcomes[decoded.ok ? 'ok' : 'rejected'] += 1;
       for (const decode of [decodeMessage, decodeConfiguration]) {
         decode(broken.subarray(random.integer(0, 3)));
       }
     }
-    expect(outcomes.ok).toBeGreaterThan(roundsOfFuzz / 10);
-    expect(outcomes.refused).toBeGreaterThan(roundsOfFuzz / 10);
+    expect(outcomes.ok).toBeGreaterThan(fuzzRounds / 10);
+    expect(outcomes.rejected).toBeGreaterThan(fuzzRounds / 10);
   });
 });
