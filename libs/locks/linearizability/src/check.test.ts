@@ -32,7 +32,7 @@ const checkKind = (operations: readonly Operation<Input, Output>[]) =>
   checkLinearizability(register, operations).kind;
 
 describe('checkLinearizability of a register', () => {
-  it('accepts an empty history and one operation after the other', () => {
+  it('accepts an empty history and sequential operations', () => {
     expect(checkKind([])).toBe('linearizable');
     expect(checkKind([write(1, [0, 1]), read(1, [2, 3])])).toBe('linearizable');
   });
@@ -61,7 +61,7 @@ describe('checkLinearizability of a register', () => {
     expect(checkKind([unknown, read(9, [20, 21]), read(0, [22, 23])])).toBe('violation');
   });
 
-  it('finds the first operation that can not be explained, and the order before it', () => {
+  it('finds the first operation that cannot be explained, and the order before it', () => {
     const stale = read(1, [4, 5]);
     const late = read(2, [6, 7]);
     const verdict = checkLinearizability(register, [

@@ -4,13 +4,13 @@
  * returns, it must have taken effect, maybe after other pending operations (Wing and Gong, "Testing
  * and verifying concurrent objects", 1993; Lowe, "Testing for linearizability", 2017, with the same
  * memoised configurations). A depth-first search wouldn't find the shortest prefix that can't be
- * explained. A set does.
+ * explained, but this breadth-first search does.
  */
 import { assert, required } from '@windlass/base';
 import { type Configuration, ConfigurationSet, type Path, withNumber } from './configurations.ts';
 import type { CheckLimits, Choice, Model, Operation, Verdict, Violation } from './types.ts';
 
-/** Enough for some seconds of work. */
+/** A few seconds of work. */
 export const defaultCheckLimits: CheckLimits = { stepsMax: 5_000_000 };
 
 type Event = { readonly at: number; readonly isReturn: boolean; readonly operation: number };

@@ -18,7 +18,7 @@ export type Operation<Input, Output> = {
   readonly returnedAt: number | null;
 };
 
-/** The correct behaviour of the objects, one operation after the other. */
+/** The sequential specification of an object. */
 export type Model<State, Input, Output> = {
   readonly initial: State;
   /**
@@ -70,7 +70,7 @@ export type Violation<State, Input, Output> = {
   readonly prefixLength: number;
   /** The last operation of that prefix. Without it, the prefix is linearizable. */
   readonly failed: Operation<Input, Output>;
-  /** Operations that were still pending, in the order of their calls. Maybe in effect. */
+  /** Operations that were still pending, in call order. They may have taken effect. */
   readonly concurrent: readonly Operation<Input, Output>[];
   /** The longest explanation of the prefix without `failed`, in order. */
   readonly linearization: readonly Operation<Input, Output>[];

@@ -9,7 +9,7 @@ export const metadataBytesMax = 4096;
 /** Permits of a semaphore. Each can have its own holder, which needs memory on all nodes. */
 export const permitsMax = 1_000_000;
 
-/** Shown in lists and logs. As long as a host name can be. */
+/** Shown in lists and logs. The maximum length of a host name. */
 export const clientNameBytesMax = 255;
 
 /** The default of gRPC. A larger frame would also delay other clients. */

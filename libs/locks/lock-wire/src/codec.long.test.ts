@@ -125,7 +125,7 @@ function suite<Frame, Schema extends DescMessage>(name: string, codec: Codec<Fra
     expect(decode(bytes)).toEqual({ ok: true, value: frame });
   });
 
-  it('does not keep the memory of the frame', () => {
+  it('holds no reference to the buffer of the frame', () => {
     for (let round = 0; round < 50; round += 1) {
       const frame = any(random);
       const bytes = encode(frame);

@@ -56,7 +56,7 @@ const outOfBounds: readonly (readonly [Operation, string])[] = [
 ];
 
 describe('validateOperation', () => {
-  it.each(inBounds)('lets in what is in bounds (%#)', (operation) => {
+  it.each(inBounds)('accepts operations within the limits (%#)', (operation) => {
     expect(validateOperation(operation, operationBounds)).toBeNull();
   });
 

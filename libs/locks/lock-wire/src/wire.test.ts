@@ -67,7 +67,7 @@ describe('defaults', () => {
   });
 });
 
-describe('refusals', () => {
+describe('invalid bytes', () => {
   it('accepts numbers up to 2^53 - 1', () => {
     const largest = [255, 255, 255, 255, 255, 255, 255, 15];
     expect(request(0x20, ...largest)).toMatchObject({ value: { frame: 2 ** 53 - 1 } });

@@ -54,7 +54,7 @@ function flip(disk: MemoryDisk, path: string, at: number): void {
   disk.overwrite(path, contents);
 }
 
-async function damageOfDisk(disk: MemoryDisk): Promise<WalDamage> {
+async function findDamage(disk: MemoryDisk): Promise<WalDamage> {
   const result = await openWal(folder, options(disk));
   assert(!result.ok, 'the damage is noticed');
   return result.error;
@@ -67,7 +67,7 @@ describe('a confirmed record', () => {
     for (const offset of [0, 5, 9, 17, 25, 29, 40, 60, 300, 563]) {
       const disk = await written(3);
       flip(disk, segment(1), 512 + 2 * recordBytes + offset);
-      expect(await damageOfDisk(disk)).toMatchObject({
+      expect(await findDamage(disk)).toMatchObject({
         kind: WalDamageKind.DamagedRecord,
         file: 'segment-0000000000000001',
         offset: 512 + 2 * recordBytes,
@@ -80,7 +80,7 @@ describe('a confirmed record', () => {
   it('stops the node if it is damaged in the middle of the log, even with an old mark', async () => {
     const disk = await writtenWithOldMark();
     flip(disk, segment(1), 512 + recordBytes + 100);
-    expect(await damageOfDisk(disk)).toMatchObject({
+    expect(await findDamage(disk)).toMatchObject({
       kind: WalDamageKind.DamagedRecord,
       offset: 512 + recordBytes,
     });
@@ -98,7 +98,7 @@ describe('a confirmed record', () => {
   it('stops the node if it is damaged at the end of a segment, but not of the last one', async () => {
     const disk = await written(8);
     flip(disk, segment(1), 512 + 5 * recordBytes + 33);
-    expect(await damageOfDisk(disk)).toMatchObject({
+    expect(await findDamage(disk)).toMatchObject({
       kind: WalDamageKind.DamagedRecord,
       file: 'segment-0000000000000001',
     });
@@ -137,10 +137,10 @@ describe('files', () => {
     'a damaged mark': [(disk) => flip(disk, toPath('mark'), 16), 'damaged-mark'],
   };
 
-  it.each(Object.entries(cases))('tells %s', async (_, [harm, kind]) => {
+  it.each(Object.entries(cases))('reports %s', async (_, [harm, kind]) => {
     const disk = await written(20);
     harm(disk);
-    expect((await damageOfDisk(disk)).kind).toBe(kind);
+    expect((await findDamage(disk)).kind).toBe(kind);
   });
 
   it('detects a file from another node', async () => {
@@ -148,12 +148,12 @@ describe('files', () => {
       const disk = await written(20);
       const other = await written(20);
       disk.overwrite(toPath(name), other.read(toPath(name)));
-      expect(await damageOfDisk(disk)).toMatchObject({ kind: 'foreign-file', file: name });
+      expect(await findDamage(disk)).toMatchObject({ kind: 'foreign-file', file: name });
     }
   });
 
   it.each(['mark', 'identity', 'segment-0000000000000002'])(
-    'tells a newer version of %s from damage',
+    'distinguishes a newer version of %s from damage',
     async (name) => {
       const disk = await written(20);
       const contents = disk.read(toPath(name));
@@ -161,14 +161,14 @@ describe('files', () => {
       contents.writeUInt32LE(2, 8);
       contents.writeUInt32LE(crc32c(contents, 16, end, crc32c(contents, 0, 12)), 12);
       disk.overwrite(toPath(name), contents);
-      expect(await damageOfDisk(disk)).toMatchObject({ kind: 'newer-version', file: name });
+      expect(await findDamage(disk)).toMatchObject({ kind: 'newer-version', file: name });
     },
   );
 
   it('detects a folder that is in use', async () => {
     const disk = await written(1);
     const { wal } = await opened(folder, options(disk));
-    expect((await damageOfDisk(disk)).kind).toBe('in-use');
+    expect((await findDamage(disk)).kind).toBe('in-use');
     await wal.close();
     await (await opened(folder, options(disk))).wal.close();
   });
@@ -221,7 +221,7 @@ describe('snapshots', () => {
   it('are reported as damaged if the log does not continue the older one', async () => {
     const disk = await withSnapshots(14);
     flip(disk, snapshot(14), 600);
-    expect(await damageOfDisk(disk)).toMatchObject({
+    expect(await findDamage(disk)).toMatchObject({
       kind: 'damaged-snapshot',
       file: 'snapshot-0000000000000014-0000000000000001',
     });
@@ -230,7 +230,7 @@ describe('snapshots', () => {
   it('are reported as damaged if there is no other one', async () => {
     const disk = await withSnapshots(14);
     disk.removeFile(snapshot(14));
-    expect((await damageOfDisk(disk)).kind).toBe('missing-snapshot');
+    expect((await findDamage(disk)).kind).toBe('missing-snapshot');
   });
 
   it('never return a chunk that was damaged after the start', async () => {

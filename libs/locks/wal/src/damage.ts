@@ -48,7 +48,7 @@ export type WalDamage = {
 const rejoin =
   'Stop this node. If you want to find the cause, keep a copy of its data folder. Empty the folder ' +
   'and start the node again: it joins the cluster as a new member. Do this with one node at a ' +
-  'time, and only while a majority of the others is healthy.';
+  'time, and only while a majority of the other nodes is healthy.';
 
 export function createDamage(
   kind: WalDamageKind,
@@ -79,7 +79,7 @@ export function createDamageError(
   return new WalDamagedError(createDamage(kind, file, offset, message));
 }
 
-/** A write or sync failed. The state of the disk is unknown, so nothing is tried again. */
+/** A write or sync failed. The state of the disk is unknown, so nothing is retried. */
 export class WalFailedError extends Error {
   override readonly name = 'WalFailedError';
 
@@ -116,7 +116,7 @@ export class FailureLatch {
     if (this.#error !== null) throw this.#error;
   }
 
-  /** Runs `work`. Any error is final. */
+  /** Runs `work`. Any error is permanent. */
   async guard<Value>(work: () => Promise<Value>): Promise<Value> {
     this.check();
     try {

@@ -1,4 +1,4 @@
-/** After a disk failure, no batch is confirmed, and nothing is tried again. */
+/** After a disk failure, no batch is confirmed, and nothing is retried. */
 import { seededRandom } from '@windlass/base';
 import { afterEach, expect, it, vi } from 'vitest';
 import { WalFailedError } from './damage.ts';

@@ -2,8 +2,8 @@
  * Allows only one process per folder. Node.js has no flock, but SQLite holds a kernel lock
  * (fcntl(2)) on its file while a transaction is open. The kernel releases the lock when the process
  * ends in any way, so locks are never stale. Unlike a PID file or a socket, this also works between
- * containers on one machine that share the volume. SQLite also prevents that one process opens the
- * folder twice, which fcntl alone wouldn't. Nothing is ever written to the file.
+ * containers on one machine that share the volume. SQLite also prevents one process from opening
+ * the folder twice, which fcntl alone wouldn't. Nothing is ever written to the file.
  */
 import { DatabaseSync } from 'node:sqlite';
 

@@ -56,7 +56,7 @@ export function checkOrigin(bytes: Buffer, logId: Buffer | null, file: string): 
       WalDamageKind.NewerVersion,
       file,
       8,
-      `has the format version ${version}, but this program supports only ${formatVersion}`,
+      `has the format version ${version}, but this binary supports only ${formatVersion}`,
     );
   }
   if (logId !== null && !sealedLogId(bytes).equals(logId)) {

@@ -16,7 +16,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** On a busy machine, a process may need long to start. */
+/** On a busy machine, a process may be slow to start. */
 const timeout = 300_000;
 
 /**
@@ -31,8 +31,8 @@ async function appendUntilKilled(batchesMin: number): Promise<number> {
     output += chunk.toString();
     if (output.split('\n').length > batchesMin) child.kill('SIGKILL');
   });
-  const ended = await Promise.all([once(child, 'exit'), once(child.stdout, 'close')]);
-  expect(ended[0]).toEqual([null, 'SIGKILL']);
+  const exited = await Promise.all([once(child, 'exit'), once(child.stdout, 'close')]);
+  expect(exited[0]).toEqual([null, 'SIGKILL']);
   return Number(output.trimEnd().split('\n').at(-1));
 }
 

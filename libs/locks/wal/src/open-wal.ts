@@ -127,7 +127,7 @@ async function openLocked(
   }
   // Do this before renaming or removing any file because of the log.
   await makeEndDurable(files, folder, log);
-  // Do the same for file names, which may have changed just before the previous process ended.
+  // Do the same for file names, which may have changed just before the previous process exited.
   await files.syncFolder(folder);
   const chosen = await chooseSnapshot({ files: readable, folder, logId }, names, log.replay);
   const description = chosen.snapshot?.description ?? null;
@@ -220,7 +220,7 @@ async function build(
 
 /**
  * Replaces an incomplete record by zeros, and makes the newest complete record durable, because the
- * node relies on it from now on. If the previous process ended during its sync, it may only be in
+ * node relies on it from now on. If the previous process exited during its sync, it may only be in
  * the page cache. If that sync failed, the kernel treats the pages as written, so they must be
  * written again before the sync. (Older records were synced before this one.)
  */
@@ -250,7 +250,7 @@ async function openCurrent(
   return { ...segment, file, offset: log.endOffset };
 }
 
-/** Removes spare segments that are too many, have another size or follow a gap, last one first. */
+/** Removes spare segments that are surplus, have the wrong size or follow a gap, newest first. */
 async function usableSpares(
   folder: string,
   settings: Settings,

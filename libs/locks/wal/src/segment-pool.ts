@@ -1,7 +1,7 @@
 /**
- * Prepares segments before they are needed. They are filled with zeros, synced, and have the next
- * number. So starting one costs an append no extra time. Segments that compaction no longer needs
- * get the next number and are reused. Their old records have lower sequences.
+ * Preallocates segments before they are needed. They are filled with zeros, synced, and have the
+ * next number. So starting one costs an append no extra time. Segments that compaction no longer
+ * needs get the next number and are reused. Their old records have lower sequences.
  *
  * File names change one at a time. Each change is durable before the next one.
  */
@@ -46,7 +46,7 @@ export class SegmentPool {
   prepare(): void {
     if (this.#spares.length > 0 || this.#creation !== null || this.#closing) return;
     this.create().catch((error: unknown) => {
-      // Compaction may return a segment in time. An append that needs one tries again.
+      // Compaction may return a segment in time. An append that needs one retries.
       if (!isDiskFull(error)) this.#settings.latch.fail(error);
     });
   }
@@ -64,7 +64,7 @@ export class SegmentPool {
     if (this.#spares.length === 0) {
       await this.create().catch((error: unknown) => {
         if (!isDiskFull(error)) throw error;
-        // Compaction may be about to return a segment. The second try comes after it, and is final.
+        // Compaction may be about to return a segment. So make one last attempt after it.
         return this.create();
       });
     }

@@ -60,7 +60,7 @@ export async function readSnapshotHeader(
   return { description, framesAt: header.length, checksum: sealedChecksum(header) };
 }
 
-/** Checks and returns one chunk after the other. Throws WalDamagedError. */
+/** Checks and returns one chunk at a time. Throws WalDamagedError. */
 export async function* readSnapshotFrames(
   file: WalFile,
   name: string,

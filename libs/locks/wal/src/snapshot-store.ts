@@ -118,7 +118,7 @@ export class SnapshotStore {
     await latch.guard(() => files.remove(`${folder}/${received.name}`));
   }
 
-  /** Writes a complete, durable file. Errors of the disk are final, errors of the source aren't. */
+  /** Writes a complete, durable file. Disk errors are permanent, errors of the source aren't. */
   async #write(
     name: string,
     description: SnapshotDescription,
@@ -172,7 +172,7 @@ export class SnapshotStore {
   }
 }
 
-/** Tells errors of the source from errors of the disk. */
+/** Distinguishes errors of the source from disk errors. */
 class WatchedSource {
   failed = false;
   readonly #chunks: AsyncIterable<Uint8Array>;

@@ -3,7 +3,7 @@ import type { Entry, HardState, NodeId, SnapshotDescription } from '@windlass/ra
 import type { WalDamage, WalFailedError } from './damage.ts';
 import type { WalFiles } from './files.ts';
 
-/** Who this node is. Set once, before the first append. Without its data, a node is a new one. */
+/** Set once, before the first append. A node that loses its data needs a new identity. */
 export type Identity = {
   readonly clusterId: number;
   readonly nodeId: NodeId;

@@ -28,7 +28,7 @@ function explain(steps: readonly Step[], deadlines: LockHistory['deadlines'] = [
 
 function checkSteps(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
   const records = steps.map(([input, output, [calledAt, returnedAt]]) => ({
-    caller: 'session' in input ? `client ${input.session}` : 'somebody',
+    caller: 'session' in input ? `client ${input.session}` : 'reader',
     key: 'k',
     input,
     output,
@@ -38,8 +38,8 @@ function checkSteps(steps: readonly Step[], deadlines: LockHistory['deadlines'] 
   return checkLockHistory({ records, deadlines });
 }
 
-describe('good histories of locks', () => {
-  it('accepts one holder after the other', () => {
+describe('valid lock histories', () => {
+  it('accepts consecutive holders', () => {
     const steps: Step[] = [
       [takes(1), granted(1), [0, 1]],
       [takes(2), granted(2), [0, 6]],
@@ -97,10 +97,10 @@ describe('good histories of locks', () => {
   });
 });
 
-describe('bad histories of locks', () => {
+describe('invalid lock histories', () => {
   const held: Step = [takes(1), granted(5), [0, 1]];
 
-  it('finds two holders at once', () => {
+  it('finds two simultaneous holders', () => {
     expect(explain([held, [takes(2), granted(6), [2, 3]]])).toContain('no order explains');
     expect(explain([held, [takes(2, HoldMode.Shared), granted(6), [2, 3]]])).not.toBeNull();
   });
@@ -124,7 +124,7 @@ describe('bad histories of locks', () => {
     expect(checkSteps(after(4)).keys[0]?.verdict.kind).toBe('violation');
   });
 
-  it('finds a lost release: the lock is refused although nobody holds it', () => {
+  it('finds a lost release: an acquire is rejected although the lock is free', () => {
     const steps: Step[] = [
       held,
       [gives(1, 5), released, [2, 3]],

@@ -120,7 +120,7 @@ function findObservedSessions(records: readonly LockRecord[]): ReadonlySet<numbe
   );
 }
 
-/** True if a token was valid that no known grant has. Then it belongs to a lost grant. */
+/** True if a token that isn't in any known grant was validated. It belongs to a lost grant. */
 function hasValidatedUnknownToken(records: readonly LockRecord[]): boolean {
   const granted = new Set(
     records.flatMap(({ output }) => (output?.kind === 'granted' ? [output.token] : [])),

@@ -12,7 +12,7 @@ const options: OneLockOptions = {
   modes: [HoldMode.Semaphore],
   limit: 16,
   losses: 0.02,
-  looks: 0.03,
+  readShare: 0.03,
 };
 
 function checkFirstKey(history: LockHistory): string {
@@ -74,7 +74,7 @@ const mutations: Readonly<Record<string, (history: LockHistory) => LockHistory>>
     );
     return { ...rest, records: swapTokens(records, getToken(first), getToken(second)) };
   },
-  'a grant that nobody gave back': ({ records, ...rest }) => {
+  'a grant that was never released': ({ records, ...rest }) => {
     const release = middle(records.filter(({ output }) => output?.kind === 'released'));
     return { ...rest, records: records.filter((record) => record !== release) };
   },
@@ -90,7 +90,7 @@ const mutations: Readonly<Record<string, (history: LockHistory) => LockHistory>>
 };
 
 describe('a service with one error in 5,000 operations', () => {
-  it.each(Object.entries(mutations))('is found out: %s', (_, mutate) => {
+  it.each(Object.entries(mutations))('is detected: %s', (_, mutate) => {
     expect(checkFirstKey(mutate(makeOneLock(options)))).toBe('violation');
   });
 });

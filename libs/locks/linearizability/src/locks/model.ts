@@ -17,7 +17,7 @@ export type ModelInput =
       /** The history has a cancel of this acquire. */
       readonly cancellable: boolean;
       /**
-       * The client heard nothing of its session after this call, except that it had expired. No
+       * After this call, the client got no response for its session, except its expiry. No
        * other client saw a hold of the session.
        */
       readonly abandoned: boolean;
@@ -47,7 +47,7 @@ export type LockState = {
   readonly lastToken: number;
   /** Acquires that can no longer be granted, as 'session:sequence', sorted. */
   readonly cancelled: readonly string[];
-  /** Sessions that have ended. Not part of the key, because the operation that ended them is. */
+  /** Sessions that have ended. The key omits them: it has the operations that ended them. */
   readonly ended: readonly number[];
 };
 

@@ -8,7 +8,7 @@ export function isLinearizable(operations: readonly LockOperation[]): boolean {
 
   const issued = new Set(operations.flatMap(firstGranted));
 
-  const goesOn = (state: LockState, placed: ReadonlySet<number>): boolean => {
+  const canComplete = (state: LockState, placed: ReadonlySet<number>): boolean => {
     const left = must.filter((number) => !placed.has(number));
     if (left.length === 0) return true;
     const name = `${[...placed].sort((left, right) => left - right).join(',')}|${JSON.stringify(state)}`;
@@ -22,10 +22,10 @@ export function isLinearizable(operations: readonly LockOperation[]): boolean {
       );
       if (isElsewhere) return false;
       const next = lockModel.step(state, input, output);
-      return next !== null && goesOn(next, new Set([...placed, number]));
+      return next !== null && canComplete(next, new Set([...placed, number]));
     });
   };
-  return goesOn(lockModel.initial, new Set());
+  return canComplete(lockModel.initial, new Set());
 }
 
 /** No other hold can have this token. */

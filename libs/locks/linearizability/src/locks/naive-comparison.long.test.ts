@@ -17,7 +17,7 @@ const kinds: Readonly<Record<string, readonly HoldMode[]>> = {
 };
 
 describe('the check of a lock', () => {
-  it.each(Object.entries(kinds))('judges tiny histories as a naive one does: %s', (_, modes) => {
+  it.each(Object.entries(kinds))('agrees with a naive check on tiny histories: %s', (_, modes) => {
     const verdicts = { linearizable: 0, violation: 0 };
     const wrong: string[] = [];
     for (let seed = 0; seed < historiesPerKind; seed += 1) {
@@ -44,7 +44,7 @@ function tinyHistory(seed: number, modes: readonly HoldMode[]): LockHistory {
     modes,
     limit: random.integer(1, 2),
     losses: random.pick([0, 0.15, 0.3]),
-    looks: random.pick([0.1, 0.3, 0.5]),
+    readShare: random.pick([0.1, 0.3, 0.5]),
   };
   let { records, deadlines } = makeOneLock(options);
   for (let changes = random.integer(0, 2); changes > 0; changes -= 1) {

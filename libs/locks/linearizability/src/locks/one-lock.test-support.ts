@@ -16,7 +16,7 @@ export type OneLockOptions = {
   /** Share of calls whose response gets lost, 0 to 1. */
   readonly losses: number;
   /** Share of calls that only read, 0 to 1. */
-  readonly looks: number;
+  readonly readShare: number;
 };
 
 type Call = {
@@ -46,7 +46,7 @@ class Maker {
   readonly #deadlines: { session: number; at: number }[] = [];
   readonly #ends: { session: number; at: number }[] = [];
   /** Tokens that a client knows. */
-  readonly #told: number[] = [];
+  readonly #knownTokens: number[] = [];
   #calls: Call[] = [];
   #holds: Hold[] = [];
   #now = 0;
@@ -110,9 +110,9 @@ class Maker {
   #input(client: Client): LockRecord['input'] {
     const random = this.#random;
     const { session } = client;
-    if (random.chance(this.#options.looks)) {
-      if (random.chance(0.5) || this.#told.length === 0) return { kind: 'get' };
-      return { kind: 'validate', token: random.pick(this.#told) };
+    if (random.chance(this.#options.readShare)) {
+      if (random.chance(0.5) || this.#knownTokens.length === 0) return { kind: 'get' };
+      return { kind: 'validate', token: random.pick(this.#knownTokens) };
     }
     if (client.token !== 0) return { kind: 'release', session, token: client.token };
     client.sequence += 1;
@@ -168,9 +168,9 @@ class Maker {
     client.isBusy = false;
     if (output?.kind === 'granted') {
       client.token = output.token;
-      this.#told.push(output.token);
+      this.#knownTokens.push(output.token);
     } else if (output?.kind === 'holders') {
-      this.#told.push(...output.holders.map(({ token }) => token));
+      this.#knownTokens.push(...output.holders.map(({ token }) => token));
     }
     if (record.input.kind === 'release') client.token = 0;
   }

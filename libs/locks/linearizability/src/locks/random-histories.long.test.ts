@@ -38,11 +38,11 @@ const mutations: Readonly<Record<string, (record: LockRecord) => LockRecord | nu
       : null,
   'a release that is said to have failed': (record) =>
     record.output?.kind === 'released' ? { ...record, output: { kind: 'not-held' } } : null,
-  'a refusal turned into a grant': (record) =>
+  'a rejection turned into a grant': (record) =>
     record.output?.kind === 'held'
       ? { ...record, output: { kind: 'granted', token: 10_000, holdCount: 1 } }
       : null,
-  'a wrong answer about a token': (record) =>
+  'a wrong result of a validation': (record) =>
     record.output?.kind === 'validity'
       ? { ...record, output: { kind: 'validity', valid: !record.output.valid } }
       : null,

@@ -1,6 +1,6 @@
 /**
  * Generates correct histories with a simple lock service. Operations are called in random order,
- * take effect one after the other, and return or get lost. Shares no code with the model.
+ * take effect sequentially, and return or get lost. Shares no code with the model.
  */
 import { required, seededRandom } from '@windlass/base';
 import { HoldMode, type LockHistory, type LockOutput, type LockRecord } from './types.ts';

@@ -1,5 +1,5 @@
 /**
- * A history of lock operations. If a session is silent, it may expire at any time after its
+ * A history of lock operations. If a session isn't renewed, it may expire at any time after its
  * deadline. This expiry is an operation too, but no client sees it return.
  *
  * Next: model.ts (the behaviour of one lock), check-lock-history.ts.
@@ -44,7 +44,7 @@ export type LockOutput =
   | { readonly kind: 'released'; readonly holdCount: number }
   /** A cancel, close or forced release took effect. */
   | { readonly kind: 'done' }
-  /** A try failed because the lock was held. */
+  /** An acquire without a wait failed because the lock was held. */
   | { readonly kind: 'held' }
   | { readonly kind: 'not-held' }
   | { readonly kind: 'mode-conflict' }
