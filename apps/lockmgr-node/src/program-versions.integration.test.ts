@@ -142,7 +142,7 @@ describe('a node whose program is too old', () => {
     const log = await readFile(node.logFile, 'utf8');
     expect(log).toMatch(
       new RegExp(
-        `UnknownVersionError.*The cluster runs version ${newest + 1} of the lock machine, but this program only supports versions up to ${newest}\\. Install a newer version`,
+        `UnknownVersionError.*The cluster runs version ${newest + 1} of the lock machine, but this binary only supports versions up to ${newest}\\. Install a newer version`,
       ),
     );
     expect(log).not.toContain('AssertionError');

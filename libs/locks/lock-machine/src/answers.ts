@@ -1,13 +1,13 @@
 /**
- * The stored answers of a session. They make retries safe: each operation is applied exactly once.
- * The answers are in one array, sorted by sequence, because most sessions have at most one.
+ * The stored results of a session. They make retries safe: each operation is applied exactly once.
+ * The results are in one array, sorted by sequence, because most sessions have at most one.
  *
  * Only state.ts and restore.ts change them.
  */
 import { anonymousSequenceMin, LockCode, type OperationResult } from '@windlass/lock-wire';
 import { ensureDetails, noResults, type Session, type StoredResult, Waiter } from './records.ts';
 
-/** After a failover, all waiters of a queue ask for their positions, and there can be 10,000. */
+/** After a failover, up to 10,000 waiters of a queue request their positions. */
 const countedMax = 100;
 
 /** True if an operation with this sequence can be retried. */
@@ -20,7 +20,7 @@ export function findStoredResult(session: Session, sequence: number): StoredResu
   return stored !== undefined && stored.sequence === sequence ? stored : null;
 }
 
-/** Stores an answer. If a waiter has this sequence, the answer replaces it. */
+/** Stores a result. It replaces a waiter with the same sequence. */
 export function storeResult(session: Session, stored: StoredResult): void {
   const { sequence } = stored;
   if (!isRetryable(sequence) || sequence <= session.acknowledged) return;
@@ -33,7 +33,7 @@ export function storeResult(session: Session, stored: StoredResult): void {
   if (sequence > session.lastSequence) session.lastSequence = sequence;
 }
 
-/** Deletes the answers up to a sequence. Waiting acquires continue to wait. */
+/** Deletes the results up to a sequence. Waiting acquires continue to wait. */
 export function discardResults(session: Session, acknowledged: number): void {
   if (acknowledged <= session.acknowledged) return;
   session.acknowledged = acknowledged;
@@ -51,7 +51,7 @@ export function findWaiter(session: Session, sequence: number): Waiter | null {
     return stored instanceof Waiter ? stored : null;
   }
   let waiter = session.newestWaiter;
-  while (waiter !== null && waiter.sequence !== sequence) waiter = waiter.olderOfSession;
+  while (waiter !== null && waiter.sequence !== sequence) waiter = waiter.olderInSession;
   return waiter;
 }
 
@@ -93,7 +93,7 @@ export function queuedResult(sequence: number, position: number): OperationResul
   };
 }
 
-/** Index of the first answer with this sequence or a higher one. */
+/** Index of the first result with this sequence or a higher one. */
 function findResultIndex(results: readonly StoredResult[], sequence: number): number {
   const last = results.at(-1);
   if (last === undefined || last.sequence < sequence) return results.length;

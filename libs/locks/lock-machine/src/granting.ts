@@ -24,7 +24,7 @@ type Admission = 'grant' | 'reenter' | 'wait' | 'mode-conflict' | 'limit-mismatc
 
 export type AcquireRequest = Request & { readonly key: string; readonly waitMs: number };
 
-/** Grants a lock or queues the request. The caller must store the answer, unless it's Queued. */
+/** Grants a lock or queues the request. The caller must store the result, unless it's Queued. */
 export function acquire(
   state: State,
   session: Session,
@@ -74,7 +74,7 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
   if (lock.newestHold === null) state.dropLock(lock);
 }
 
-/** The answer to the session that holds the lock. */
+/** The result for the session that holds the lock. */
 export function grantResult(hold: Hold, sequence: number): OperationResult {
   return {
     sequence,

@@ -1,4 +1,4 @@
-/** Tests for the invariants in design/lock-manager that the machine must keep, by number. */
+/** The invariants of the lock manager that the state machine must maintain, by number. */
 import { seededRandom } from '@windlass/base';
 import {
   acquire,
@@ -34,7 +34,7 @@ describe('invariant 1: no two conflicting holders', () => {
     [LockMode.Semaphore, LockMode.Exclusive, LockCode.Held],
     [LockMode.Semaphore, LockMode.Shared, LockCode.Held],
     [LockMode.Semaphore, LockMode.Semaphore, LockCode.Ok],
-  ])('mode %i is held, another session asks for mode %i: code %i', (held, requested, code) => {
+  ])('mode %i is held, another session requests mode %i: code %i', (held, requested, code) => {
     const driver = new MachineDriver();
     driver.open(1, 2);
     const request = (session: number, mode: LockMode) =>
@@ -91,7 +91,7 @@ describe('invariant 2: tokens strictly increase', () => {
       valid: true,
       lastExclusiveToken: reader.lastExclusiveToken,
     });
-    expect(driver.machine.validate('nobody', 1)).toEqual({ valid: false, lastExclusiveToken: 0 });
+    expect(driver.machine.validate('unknown', 1)).toEqual({ valid: false, lastExclusiveToken: 0 });
   });
 });
 
@@ -229,7 +229,7 @@ describe('invariant 9: an ended wait leaves no waiter behind', () => {
     expect(driver.machine.counts()).toMatchObject({ locks: 0, holds: 0, waiters: 0 });
   });
 
-  it('a client that comes back in time keeps its position', () => {
+  it('a client that reconnects in time keeps its position', () => {
     const driver = new MachineDriver();
     driver.open(1, 2, 3);
     driver.take(1, key);

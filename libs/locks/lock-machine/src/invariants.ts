@@ -44,10 +44,10 @@ export function findViolations(state: State): readonly string[] {
 
 function countSessionUnits({ newestHold, newestWaiter }: Session): number {
   let units = 0;
-  for (let hold = newestHold; hold !== null; hold = hold.olderOfSession) {
+  for (let hold = newestHold; hold !== null; hold = hold.olderInSession) {
     units += countUnits(hold.lock.key, hold.metadata);
   }
-  for (let waiter = newestWaiter; waiter !== null; waiter = waiter.olderOfSession) {
+  for (let waiter = newestWaiter; waiter !== null; waiter = waiter.olderInSession) {
     units += countUnits(waiter.lock.key, waiter.metadata);
   }
   return units;
@@ -58,7 +58,7 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
   const { key, mode, details } = lock;
   let count = 0;
   let permits = 0;
-  for (let hold: Hold | null = lock.newestHold; hold !== null; hold = hold.olderOfLock) {
+  for (let hold: Hold | null = lock.newestHold; hold !== null; hold = hold.olderInLock) {
     count += 1;
     permits += hold.permits;
     const name = () => `${key}: the hold with token ${hold.token}`;
@@ -74,7 +74,7 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
       broken.push(`${name()} is older than the last exclusive one (invariant 2)`);
     }
   }
-  if (count === 0) broken.push(`${key}: is kept although nobody holds it`);
+  if (count === 0) broken.push(`${key}: exists although it has no holder`);
   if (mode === LockMode.Exclusive && count > 1) {
     broken.push(`${key}: has ${count} exclusive holders (invariant 1)`);
   }
@@ -93,7 +93,8 @@ function checkQueue(state: State, lock: Lock, broken: string[]): number {
   for (let waiter = findFirstWaiter(lock); waiter !== null; waiter = waiter.behind) {
     count += 1;
     const name = () => `${lock.key}: the waiter with ticket ${waiter.ticket}`;
-    if (waiter.lock !== lock || waiter.before !== before) broken.push(`${name()} is out of place`);
+    if (waiter.lock !== lock || waiter.before !== before)
+      broken.push(`${name()} is linked incorrectly`);
     if (before !== null && before.ticket >= waiter.ticket) {
       broken.push(`${name()} has been overtaken (invariant 8)`);
     }
@@ -102,15 +103,16 @@ function checkQueue(state: State, lock: Lock, broken: string[]): number {
   }
   checkEqual(broken, () => `${lock.key}: waiters`, [lock.details?.waiterCount ?? 0, count]);
   if (lock.details !== null && lock.details.tail !== before) {
-    broken.push(`${lock.key}: its queue has another end`);
+    broken.push(`${lock.key}: the tail of its queue is wrong`);
   }
   return count;
 }
 
 function checkSessionHolds(session: Session, broken: string[]): number {
   let count = 0;
-  for (let hold = session.newestHold; hold !== null; hold = hold.olderOfSession) {
-    if (hold.session !== session) broken.push(`session ${session.id}: has another's hold`);
+  for (let hold = session.newestHold; hold !== null; hold = hold.olderInSession) {
+    if (hold.session !== session)
+      broken.push(`session ${session.id}: has a hold of another session`);
     count += 1;
   }
   checkEqual(broken, () => `session ${session.id}: holds`, [session.holdCount, count]);
@@ -120,12 +122,13 @@ function checkSessionHolds(session: Session, broken: string[]): number {
 function checkSessionWaits(session: Session, broken: string[]): number {
   let count = 0;
   let waiter = session.newestWaiter;
-  for (; waiter !== null; waiter = waiter.olderOfSession) {
+  for (; waiter !== null; waiter = waiter.olderInSession) {
     const { sequence } = waiter;
-    if (waiter.session !== session) broken.push(`session ${session.id}: has another's wait`);
+    if (waiter.session !== session)
+      broken.push(`session ${session.id}: has a wait of another session`);
     const isKept = isRetryable(sequence) && sequence > session.acknowledged;
     if (isKept && findStoredResult(session, sequence) !== waiter) {
-      broken.push(`session ${session.id}: the wait ${sequence} can't be repeated`);
+      broken.push(`session ${session.id}: the wait ${sequence} can't be retried`);
     }
     count += 1;
   }
@@ -136,10 +139,11 @@ function checkSessionWaits(session: Session, broken: string[]): number {
 function checkStoredResults(session: Session, broken: string[]): void {
   let before = session.acknowledged;
   for (const stored of session.results) {
-    const name = () => `session ${session.id}: the answer ${stored.sequence}`;
+    const name = () => `session ${session.id}: the result ${stored.sequence}`;
     if (stored.sequence <= before) broken.push(`${name()} is out of order or acknowledged`);
     if (stored.sequence > session.lastSequence) broken.push(`${name()} is above the last sequence`);
-    if (stored instanceof Waiter && !isQueued(stored)) broken.push(`${name()} is left by a waiter`);
+    if (stored instanceof Waiter && !isQueued(stored))
+      broken.push(`${name()} refers to a waiter that isn't queued`);
     before = stored.sequence;
   }
 }

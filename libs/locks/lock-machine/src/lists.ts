@@ -7,20 +7,20 @@ import type { Hold, Lock, Session, Waiter } from './records.ts';
 
 export function listLockHolds(lock: Lock): Hold[] {
   const holds: Hold[] = [];
-  for (let hold = lock.newestHold; hold !== null; hold = hold.olderOfLock) holds.push(hold);
+  for (let hold = lock.newestHold; hold !== null; hold = hold.olderInLock) holds.push(hold);
   return byToken(holds.reverse());
 }
 
 export function listSessionHolds(session: Session): Hold[] {
   const holds: Hold[] = [];
-  for (let hold = session.newestHold; hold !== null; hold = hold.olderOfSession) holds.push(hold);
+  for (let hold = session.newestHold; hold !== null; hold = hold.olderInSession) holds.push(hold);
   return byToken(holds.reverse());
 }
 
 export function listSessionWaiters(session: Session): Waiter[] {
   const waiters: Waiter[] = [];
   let waiter = session.newestWaiter;
-  for (; waiter !== null; waiter = waiter.olderOfSession) waiters.push(waiter);
+  for (; waiter !== null; waiter = waiter.olderInSession) waiters.push(waiter);
   return byTicket(waiters.reverse());
 }
 
@@ -32,11 +32,11 @@ export function byTicket(waiters: Waiter[]): Waiter[] {
 export function findHold(lock: Lock, session: Session): Hold | null {
   if (lock.details !== null && lock.details.holderCount > session.holdCount) {
     let hold = session.newestHold;
-    while (hold !== null && hold.lock !== lock) hold = hold.olderOfSession;
+    while (hold !== null && hold.lock !== lock) hold = hold.olderInSession;
     return hold;
   }
   let hold = lock.newestHold;
-  while (hold !== null && hold.session !== session) hold = hold.olderOfLock;
+  while (hold !== null && hold.session !== session) hold = hold.olderInLock;
   return hold;
 }
 
@@ -47,13 +47,13 @@ export function findHoldByToken(lock: Lock, session: Session, token: number): Ho
     return hold !== null && hold.lock === lock ? hold : null;
   }
   let hold = lock.newestHold;
-  while (hold !== null && hold.token !== token) hold = hold.olderOfLock;
+  while (hold !== null && hold.token !== token) hold = hold.olderInLock;
   return hold !== null && hold.session === session ? hold : null;
 }
 
 export function findSessionHold(session: Session, token: number): Hold | null {
   let hold = session.newestHold;
-  while (hold !== null && hold.token !== token) hold = hold.olderOfSession;
+  while (hold !== null && hold.token !== token) hold = hold.olderInSession;
   return hold;
 }
 

@@ -59,7 +59,7 @@ describe('a snapshot', () => {
     expect(driver.machine.checkInvariants()).toEqual([]);
   });
 
-  it("can't run twice at a time, and can be closed early", () => {
+  it("can't run concurrently with another one, and can be closed early", () => {
     const driver = filled(10);
     const first = driver.machine.snapshot();
     expect(first.index).toBe(driver.machine.appliedIndex);
@@ -72,7 +72,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('keeps answers, holds, queues and the order in which sessions end', () => {
+  it('preserves results, holds, queues and the order in which sessions end', () => {
     const random = seededRandom('order');
     const driver = filled(300);
     driver.open(11, 12);
@@ -206,7 +206,7 @@ describe('versions (invariant 11)', () => {
     fresh.apply({ kind: 'set-version', version: 4 });
     expect(fresh.take(1, 'c').token).toBe(4);
     expect(() => old.apply({ kind: 'set-version', version: 4 })).toThrow(
-      'runs version 4 of the lock machine, but this program only supports versions up to 3. Install',
+      'runs version 4 of the lock machine, but this binary only supports versions up to 3. Install',
     );
   });
 

@@ -1,5 +1,5 @@
 /**
- * The state machine of the lock manager: log entries in, answers and events out.
+ * The state machine of the lock manager: log entries in, results and events out.
  *
  * Read next: granting.ts (how a request gets its lock), operations.ts (commands of sessions),
  * commands.ts (commands of leaders and operators), state.ts (the state). README.md has the rules.
@@ -59,7 +59,7 @@ export class LockMachine {
    *
    * @param position its index must be higher than that of all earlier entries
    * @throws AssertionError if the index isn't higher
-   * @throws UnknownVersionError if the log needs a newer version of this program
+   * @throws UnknownVersionError if the log needs a newer binary
    */
   apply(position: EntryPosition, commands: readonly Command[]): ApplyOutput {
     const { index, term } = position;
@@ -96,7 +96,7 @@ export class LockMachine {
   ): { readonly valid: boolean; readonly lastExclusiveToken: number } {
     const lock = this.#state.locks.get(key);
     let hold = lock === undefined ? null : lock.newestHold;
-    while (hold !== null && hold.token !== token) hold = hold.olderOfLock;
+    while (hold !== null && hold.token !== token) hold = hold.olderInLock;
     return { valid: hold !== null, lastExclusiveToken: this.#state.lastExclusiveToken(key) };
   }
 
@@ -120,7 +120,7 @@ export class LockMachine {
     return session === undefined ? [] : listSessionWaiters(session).map(({ sequence }) => sequence);
   }
 
-  /** Answers up to this sequence can be deleted if the newest `retainedCount` must stay; 0: none. */
+  /** Results up to this sequence can be deleted, keeping the newest `retainedCount`; 0: none. */
   getDiscardableSequence(sessionId: number, retainedCount: number): number {
     const results = this.#state.sessions.get(sessionId)?.results ?? noResults;
     return results[results.length - retainedCount - 1]?.sequence ?? 0;

@@ -44,7 +44,7 @@ export function applyOperation(
   else perform(state, session, operation, output);
 }
 
-/** The answer if the operation was already applied, or can't be applied; otherwise null. */
+/** The result if the operation was already applied, or can't be applied; otherwise null. */
 function findRetryResult(
   state: State,
   session: Session,
@@ -67,8 +67,8 @@ function findRetryResult(
 }
 
 /**
- * A client may believe that it holds a lock only while it does. So a grant is repeated only as long as it is valid, and
- * never for another lock. Only acquires return tokens.
+ * A client must never believe that it holds a lock when it doesn't. So a grant is replayed only
+ * while it is valid, and never for another lock. Only acquires return tokens.
  */
 function replayResult(
   session: Session,
@@ -88,8 +88,8 @@ function reusedSequenceResult(sequence: number): OperationResult {
 }
 
 /**
- * The answer itself has been deleted. But an acquire can still wait after its acknowledgement, so
- * that clients can do other things meanwhile. Also, its grant can get lost on the way to the
+ * The result itself has been deleted. But an acquire can still wait after its acknowledgement, so
+ * that clients can continue with other operations. Also, its grant can get lost on the way to the
  * client. So a retry still finds its position in the queue, or its hold.
  */
 function getAcknowledgedResult(
@@ -167,7 +167,7 @@ function performRelease(
   } else releaseOnce(state, hold, operation.sequence, output);
 }
 
-/** Reduces the hold count by one, and answers. At 0, the next waiters get the lock. */
+/** Reduces the hold count by one, and adds the result. At 0, the next waiters get the lock. */
 function releaseOnce(state: State, hold: Hold, sequence: number, output: Output): void {
   const { session } = hold;
   const holdCount = hold.holdCount - 1;
@@ -212,7 +212,7 @@ function grantedHold(session: Session, acquireSequence: number): Hold | null {
 
 function findHoldBySequence(session: Session, sequence: number): Hold | null {
   let hold = session.newestHold;
-  while (hold !== null && hold.sequence !== sequence) hold = hold.olderOfSession;
+  while (hold !== null && hold.sequence !== sequence) hold = hold.olderInSession;
   return hold;
 }
 

@@ -3,15 +3,15 @@
  * are small, because there can be millions of holds. So they use intrusive lists instead of sets.
  * What only shared locks, semaphores and queues need is in a separate record (LockDetails).
  *
- * Only state.ts changes them. Invariant: a lock is in the table if and only if somebody holds it,
- * because a free lock is granted to the head of its queue at once.
+ * Only state.ts changes them. Invariant: a lock is in the table if and only if it is held,
+ * because a free lock is immediately granted to the head of its queue.
  */
 import type { LockMode, OperationResult } from '@windlass/lock-wire';
 
-/** A stored answer, or the waiting acquire that has no answer yet. */
+/** A stored result, or the waiting acquire that has no result yet. */
 export type StoredResult = OperationResult | Waiter;
 
-/** Shared by all sessions without answers, to save memory. Never changed. */
+/** Shared by all sessions without results, to save memory. Never changed. */
 export const noResults: StoredResult[] = [];
 
 export class Session {
@@ -23,7 +23,7 @@ export class Session {
   lastIndex: number;
   /** Highest sequence applied. */
   lastSequence = 0;
-  /** Answers up to this sequence have been deleted. */
+  /** Results up to this sequence have been deleted. */
   acknowledged = 0;
   /** Sorted by sequence, all above `acknowledged`. `noResults` if empty. */
   results: StoredResult[] = noResults;
@@ -81,10 +81,10 @@ export class Hold {
   readonly permits: number;
   holdCount = 1;
   metadata: Uint8Array;
-  olderOfLock: Hold | null = null;
-  newerOfLock: Hold | null = null;
-  olderOfSession: Hold | null = null;
-  newerOfSession: Hold | null = null;
+  olderInLock: Hold | null = null;
+  newerInLock: Hold | null = null;
+  olderInSession: Hold | null = null;
+  newerInSession: Hold | null = null;
   /** The newest snapshot that contains this record, or that started before the record existed. */
   epoch: number;
 
@@ -107,7 +107,7 @@ export class Hold {
   }
 }
 
-/** What an acquire asks for. */
+/** The parameters of an acquire. */
 export type Request = {
   readonly sequence: number;
   readonly mode: LockMode;
@@ -128,8 +128,8 @@ export class Waiter {
   readonly metadata: Uint8Array;
   before: Waiter | null = null;
   behind: Waiter | null = null;
-  olderOfSession: Waiter | null = null;
-  newerOfSession: Waiter | null = null;
+  olderInSession: Waiter | null = null;
+  newerInSession: Waiter | null = null;
   /** As in Hold. */
   epoch: number;
 
@@ -174,11 +174,11 @@ export function findFirstWaiter(lock: Lock): Waiter | null {
 /** Adds a hold to its lock and its session, as the newest one. */
 export function linkHold(hold: Hold): void {
   const { lock, session } = hold;
-  hold.olderOfLock = lock.newestHold;
-  if (lock.newestHold !== null) lock.newestHold.newerOfLock = hold;
+  hold.olderInLock = lock.newestHold;
+  if (lock.newestHold !== null) lock.newestHold.newerInLock = hold;
   lock.newestHold = hold;
-  hold.olderOfSession = session.newestHold;
-  if (session.newestHold !== null) session.newestHold.newerOfSession = hold;
+  hold.olderInSession = session.newestHold;
+  if (session.newestHold !== null) session.newestHold.newerInSession = hold;
   session.newestHold = hold;
   session.holdCount += 1;
   if (lock.details === null) return;
@@ -188,12 +188,12 @@ export function linkHold(hold: Hold): void {
 
 export function unlinkHold(hold: Hold): void {
   const { lock, session } = hold;
-  if (hold.newerOfLock === null) lock.newestHold = hold.olderOfLock;
-  else hold.newerOfLock.olderOfLock = hold.olderOfLock;
-  if (hold.olderOfLock !== null) hold.olderOfLock.newerOfLock = hold.newerOfLock;
-  if (hold.newerOfSession === null) session.newestHold = hold.olderOfSession;
-  else hold.newerOfSession.olderOfSession = hold.olderOfSession;
-  if (hold.olderOfSession !== null) hold.olderOfSession.newerOfSession = hold.newerOfSession;
+  if (hold.newerInLock === null) lock.newestHold = hold.olderInLock;
+  else hold.newerInLock.olderInLock = hold.olderInLock;
+  if (hold.olderInLock !== null) hold.olderInLock.newerInLock = hold.newerInLock;
+  if (hold.newerInSession === null) session.newestHold = hold.olderInSession;
+  else hold.newerInSession.olderInSession = hold.olderInSession;
+  if (hold.olderInSession !== null) hold.olderInSession.newerInSession = hold.newerInSession;
   session.holdCount -= 1;
   if (lock.details === null) return;
   lock.details.holderCount -= 1;
@@ -209,8 +209,8 @@ export function linkWaiter(waiter: Waiter): void {
   else details.tail.behind = waiter;
   details.tail = waiter;
   details.waiterCount += 1;
-  waiter.olderOfSession = session.newestWaiter;
-  if (session.newestWaiter !== null) session.newestWaiter.newerOfSession = waiter;
+  waiter.olderInSession = session.newestWaiter;
+  if (session.newestWaiter !== null) session.newestWaiter.newerInSession = waiter;
   session.newestWaiter = waiter;
   session.waitCount += 1;
 }
@@ -223,8 +223,8 @@ export function unlinkWaiter(waiter: Waiter): void {
   if (waiter.behind === null) details.tail = waiter.before;
   else waiter.behind.before = waiter.before;
   details.waiterCount -= 1;
-  if (waiter.newerOfSession === null) session.newestWaiter = waiter.olderOfSession;
-  else waiter.newerOfSession.olderOfSession = waiter.olderOfSession;
-  if (waiter.olderOfSession !== null) waiter.olderOfSession.newerOfSession = waiter.newerOfSession;
+  if (waiter.newerInSession === null) session.newestWaiter = waiter.olderInSession;
+  else waiter.newerInSession.olderInSession = waiter.olderInSession;
+  if (waiter.olderInSession !== null) waiter.olderInSession.newerInSession = waiter.newerInSession;
   session.waitCount -= 1;
 }

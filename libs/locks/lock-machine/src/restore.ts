@@ -26,7 +26,7 @@ import { UnknownVersionError } from './versions.ts';
 export type RestoreError =
   /** The bytes aren't a complete snapshot. */
   | { readonly kind: 'damaged'; readonly message: string }
-  /** This program is too old for the version of the snapshot. */
+  /** This binary is too old for the version of the snapshot. */
   | UnknownVersionError;
 
 export class SnapshotReader {
@@ -71,7 +71,7 @@ export class SnapshotReader {
       case RecordKind.Session:
         this.#addSession(readSession(reader));
         break;
-      case RecordKind.Answers:
+      case RecordKind.Results:
         this.#addResults(reader);
         break;
       case RecordKind.Hold:
@@ -98,7 +98,7 @@ export class SnapshotReader {
   #addSession(session: Session): void {
     const { sessions } = this.#state;
     if (sessions.get(session.id) !== undefined)
-      throw new BytesError('the snapshot has a session twice');
+      throw new BytesError('the snapshot has a duplicate session');
     sessions.add(session.id, session);
   }
 

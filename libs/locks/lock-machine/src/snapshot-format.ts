@@ -2,11 +2,11 @@
  * The records of a snapshot, each after its length in bytes. snapshot.ts writes them, restore.ts
  * reads them. The order is:
  * - the header
- * - all sessions, each followed by its stored answers
+ * - all sessions, each followed by its stored results
  * - holds and waiters, in any order
  * - the end, with counts and the CRC-32 of all bytes before it
  *
- * Lists, counts and the answers of waiting acquires aren't written: they follow from the rest.
+ * Lists, counts and the results of waiting acquires aren't written: they follow from the rest.
  */
 import { type ByteReader, type ByteWriter } from '@windlass/base';
 import {
@@ -22,17 +22,17 @@ const formatVersion = 1;
 export const RecordKind = {
   Header: 1,
   Session: 2,
-  Answers: 3,
+  Results: 3,
   Hold: 4,
   Waiter: 5,
   End: 6,
 } as const;
 export type RecordKind = (typeof RecordKind)[keyof typeof RecordKind];
 
-/** Maximum number of answers in a record, about 30 bytes each. It keeps records small. */
+/** Maximum number of results in a record, about 30 bytes each. It keeps records small. */
 export const resultsPerRecordMax = 1_000;
 
-/** Several times the largest record, which has a key and metadata of maximum length, or answers. */
+/** Several times the largest record, which has a key and metadata of maximum length, or results. */
 export const recordBytesMax = 1 << 20;
 
 export type Header = {
@@ -105,13 +105,13 @@ export function readSession(reader: ByteReader): Session {
   return session;
 }
 
-/** @param results at most resultsPerRecordMax answers of one session, sorted by sequence */
+/** @param results at most resultsPerRecordMax results of one session, sorted by sequence */
 export function writeResults(
   writer: ByteWriter,
   sessionId: number,
   results: readonly OperationResult[],
 ): void {
-  const start = begin(writer, RecordKind.Answers);
+  const start = begin(writer, RecordKind.Results);
   writer.varint(sessionId);
   for (const result of results) {
     writer.varint(result.sequence);

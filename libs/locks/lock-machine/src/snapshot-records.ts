@@ -45,7 +45,7 @@ export class SnapshotRecords {
   /** @throws BytesError if something is missing */
   finish(): void {
     if (this.#phase !== 'end' || this.#rest.length > 0)
-      throw new BytesError('the snapshot ends early');
+      throw new BytesError('the snapshot is truncated');
   }
 
   #read(record: Uint8Array): void {
@@ -54,7 +54,7 @@ export class SnapshotRecords {
     const kind = reader.byte();
     const isHeader = kind === RecordKind.Header;
     if (this.#phase === 'end' || isHeader !== (this.#phase === 'header')) {
-      throw new BytesError(`the snapshot has a record of kind ${kind} out of place`);
+      throw new BytesError(`the snapshot has a record of kind ${kind} in the wrong position`);
     }
     this.#phase = kind === RecordKind.End ? 'end' : 'body';
     if (kind === RecordKind.End) this.#readEnd(reader);

@@ -45,7 +45,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
   #crc = 0;
 
   constructor(state: State) {
-    assert(state.capture === null, 'a snapshot is being written already');
+    assert(state.capture === null, 'a snapshot is already being written');
     state.epoch += 1;
     state.capture = this;
     this.#state = state;
@@ -149,7 +149,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
 
   #gatherLocks(part: number): void {
     for (const lock of this.#state.locks.part(part)) {
-      for (let hold = lock.newestHold; hold !== null; hold = hold.olderOfLock) {
+      for (let hold = lock.newestHold; hold !== null; hold = hold.olderInLock) {
         this.#holds.push(hold);
       }
       for (let waiter = findFirstWaiter(lock); waiter !== null; waiter = waiter.behind) {

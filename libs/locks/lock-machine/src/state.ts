@@ -44,7 +44,7 @@ export class State {
   readonly locks = new Table<string, Lock>(hashText);
   limits: LockLimits = defaultLimits;
   appliedIndex = 0;
-  /** The newest fencing token. One counter for all keys, which a new cluster starts from its clock. */
+  /** The newest fencing token. One counter for all keys; a new cluster seeds it from its clock. */
   lastToken = 0;
   /** Numbers the waiters in the order of their arrival. */
   lastTicket = 0;
@@ -64,7 +64,7 @@ export class State {
     this.features = this.#getFeatures(firstVersion);
   }
 
-  /** True if `locksMax` leaves room for these units (countUnits). Always true without countsMemory. */
+  /** True if `locksMax` has room for these units (countUnits). Always true without countsMemory. */
   hasRoomFor(units: number): boolean {
     return !this.features.countsMemory || this.units + units <= this.limits.locksMax;
   }
@@ -84,7 +84,7 @@ export class State {
     this.sessions.delete(session.id);
   }
 
-  /** The session was active: it is no longer silent, and its acknowledged answers are deleted. */
+  /** The session was active: it is no longer silent, and its acknowledged results are deleted. */
   touchSession(session: Session, acknowledged: number): void {
     this.#beforeSession(session);
     session.lastIndex = this.appliedIndex;
@@ -97,7 +97,7 @@ export class State {
     session.remainingMs = remainingMs;
   }
 
-  /** Stores the answer of an operation. If the operation waited, the answer replaces its waiter. */
+  /** Stores the result of an operation. If the operation waited, the result replaces its waiter. */
   storeResult(session: Session, result: OperationResult): void {
     if (!isRetryable(result.sequence)) return;
     this.#beforeSession(session);

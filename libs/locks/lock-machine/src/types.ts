@@ -15,7 +15,7 @@ export type MachineBugs = {
 /** Position of a batch of commands in the log. */
 export type EntryPosition = { readonly index: number; readonly term: number };
 
-/** An answer for a session: to a command of this batch, or to an acquire that was waiting. */
+/** A result for a session: of a command in this batch, or of an acquire that was waiting. */
 export type SessionResult = { readonly sessionId: number; readonly result: OperationResult };
 
 /** A hold that an operator has force-released. */
@@ -47,7 +47,7 @@ export type LockEvent = {
 /** Result of a command that isn't an operation, in the order of the batch. */
 export type CommandOutcome =
   | { readonly kind: 'opened'; readonly sessionId: number; readonly ttlMs: number }
-  /** The id is taken (the leader picks another) or sessionsMax is reached. */
+  /** The ID is taken (the leader picks another) or sessionsMax is reached. */
   | {
       readonly kind: 'not-opened';
       readonly sessionId: number;
@@ -72,7 +72,7 @@ export type CommandOutcome =
 /** The output of one entry. Only a leader uses all of it. */
 export type ApplyOutput = {
   /**
-   * Answers in the order in which they were created: one for each operation of the batch (even for
+   * Results in the order in which they were created: one for each operation of the batch (even for
    * a retry), plus one for each waiting acquire that was granted or ended.
    */
   readonly results: readonly SessionResult[];

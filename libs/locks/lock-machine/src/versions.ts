@@ -1,6 +1,6 @@
 /**
  * The differences between versions of the lock machine. Each new behaviour is a field of Features.
- * The log switches it on by a version, once all nodes know that version. So two nodes never apply
+ * A version in the log enables it, once all nodes support that version. So two nodes never apply
  * the same entry differently (invariant 11).
  *
  * To add a version: add a field, with the old behaviour in all earlier versions, and a row in the
@@ -9,7 +9,7 @@
 export type Features = {
   /** Increase of the token counter with each grant. */
   readonly tokenStep: number;
-  /** True: `locksMax` limits the memory of holds and waits (countUnits). False: the number of locks */
+  /** Whether `locksMax` limits memory (countUnits) instead of the number of locks. */
   readonly countsMemory: boolean;
   /** True: an acquire can wait until a semaphore's other limit is out of use. False: it fails. */
   readonly waitsForLimit: boolean;
@@ -26,7 +26,7 @@ export const versionTable: VersionTable = new Map([
   [3, { tokenStep: 1, countsMemory: true, waitsForLimit: true }],
 ]);
 
-/** The log or a snapshot needs a version of the lock machine that this program doesn't know. */
+/** The log or a snapshot needs a version of the lock machine that this binary doesn't support. */
 export class UnknownVersionError extends Error {
   override readonly name = 'UnknownVersionError';
   readonly kind = 'unknown-version';
@@ -35,7 +35,7 @@ export class UnknownVersionError extends Error {
   constructor(version: number, versions: VersionTable) {
     const newest = Math.max(...versions.keys());
     super(
-      `The cluster runs version ${version} of the lock machine, but this program only supports versions up to ${newest}. Install a newer version of the program.`,
+      `The cluster runs version ${version} of the lock machine, but this binary only supports versions up to ${newest}. Install a newer version.`,
     );
     this.version = version;
   }

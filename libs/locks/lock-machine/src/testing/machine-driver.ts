@@ -27,12 +27,12 @@ export class MachineDriver {
     this.apply(...sessionIds.map(openSession));
   }
 
-  /** Applies one operation as an entry, and returns the session's last answer. */
+  /** Applies one operation as an entry, and returns the session's last result. */
   operate(sessionId: number, operation: Operation): OperationResult {
     const { results } = this.apply(toCommand(sessionId, operation));
     return required(
       results.findLast((each) => each.sessionId === sessionId),
-      'the answer',
+      'the result',
     ).result;
   }
 
@@ -82,7 +82,7 @@ export function restoreFrom(pieces: readonly Uint8Array[]): LockMachine {
   return read.value;
 }
 
-/** Everything visible of a machine, in an order that doesn't depend on its tables. */
+/** The visible state of a machine, in an order that doesn't depend on its tables. */
 export function stateText(machine: LockMachine): string {
   const sessions = [...machine.sessions()].toSorted(
     (left, right) => left.sessionId - right.sessionId,

@@ -148,7 +148,7 @@ export class NaiveModel {
     else this.#results.push({ sessionId, result: known });
   }
 
-  /** The answer if the operation must not be applied; otherwise null. */
+  /** The result if the operation must not be applied; otherwise null. */
   #known(session: ModelSession, operation: Operation): OperationResult | null {
     const { sequence, kind, key } = operation;
     if (sequence === 0 || sequence >= anonymousSequenceMin) return null;
@@ -298,7 +298,7 @@ export class NaiveModel {
     return units.reduce((sum, each) => sum + each, 0) <= this.limits.locksMax;
   }
 
-  /** Like a new hold, more metadata needs room. The room of the old metadata is free for it. */
+  /** Like a new hold, more metadata needs room. The old metadata no longer counts. */
   #mayCarry(hold: ModelHold, metadata: Uint8Array): boolean {
     if (Math.ceil(metadata.length / 256) <= Math.ceil(hold.metadata.length / 256)) return true;
     const { holds } = this;

@@ -1,4 +1,4 @@
-/** Records and answers of the naive model. */
+/** Records and results of the naive model. */
 import { LockCode, type LockMode, type Operation, type OperationResult } from '@windlass/lock-wire';
 
 export type ModelSession = {
