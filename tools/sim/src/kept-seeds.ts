@@ -24,7 +24,7 @@ export function parseRegressionSeeds(text: string): readonly RegressionSeed[] {
     const content = line.replace(/#.*/, '').trim();
     if (content === '') return [];
     const match = /^(\d+)\s+(\d+)(\s+steady)?$/.exec(content);
-    if (match === null) throw new Error(`not a kept seed: ${line}`);
+    if (match === null) throw new Error(`not a seed and its ticks: ${line}`);
     return [{ seed: Number(match[1]), ticks: Number(match[2]), isSteady: match[3] !== undefined }];
   });
 }

@@ -10,7 +10,7 @@ export type Options = {
   readonly seedsCount: number;
   readonly ticks: number;
   readonly bugs: Bugs;
-  /** Scenario `locks`: no changes of members, programs and disks. Scenario `leases`: no faults. */
+  /** `locks`: no membership changes, upgrades or lost disks. `leases`: no faults. */
   readonly isSteady: boolean;
   /** Stops after this time, even if seeds are left. Null: runs all seeds. */
   readonly secondsMax: number | null;
@@ -25,7 +25,7 @@ export const usage = `npm run sim -- [--scenario=raft|regions|locks|leases|all] 
   --seeds    number of seeds, on all cores
   --ticks    duration with faults, in virtual milliseconds; a quiet time follows
   --bug      a deliberate bug, which must be found: ${bugNames.join(', ')}
-  --steady   locks: no changes of members, programs and disks; leases: no faults
+  --steady   locks: no membership changes, upgrades or lost disks; leases: no faults
   --seconds  stops after this time, even if seeds are left
   --keep     adds failing seeds to tools/sim/seeds`;
 

@@ -14,7 +14,7 @@ export function describeFailure(failure: Failure, bugs: Bugs): string {
     'last events (tick, event):',
     ...events,
     stack,
-    `repeat with: npm run sim -- --scenario=${scenario} --seed=${seed} --ticks=${ticks}${steady}${bug.join('')}`,
+    `reproduce with: npm run sim -- --scenario=${scenario} --seed=${seed} --ticks=${ticks}${steady}${bug.join('')}`,
   ].join('\n');
 }
 

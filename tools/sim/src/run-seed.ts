@@ -1,4 +1,4 @@
-/** Runs a scenario with one seed, and returns its figures or its failure. */
+/** Runs a scenario with one seed, and returns its statistics or its failure. */
 import { AssertionError } from '@windlass/base';
 import type { Scenario, ScenarioOptions, Stats } from './scenario.ts';
 import { InvariantViolation, newWorld } from './world/world.ts';

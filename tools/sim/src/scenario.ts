@@ -7,7 +7,7 @@ import type { World } from './world/world.ts';
 export type Bugs = ReplicaBugs &
   LeaseBugs & {
     readonly grantToExpired?: boolean;
-    /** A node that has lost its disk comes back with its old ID. */
+    /** A node that has lost its disk restarts with its old ID. */
     readonly sameIdAfterWipe?: boolean;
   };
 
@@ -23,7 +23,7 @@ export type ScenarioOptions = {
   /** Duration with faults, in virtual milliseconds. A quiet time follows. */
   readonly ticks: number;
   readonly bugs: Bugs;
-  /** Scenario `locks`: no changes of members, programs and disks. Scenario `leases`: no faults. */
+  /** `locks`: no membership changes, upgrades or lost disks. `leases`: no faults. */
   readonly isSteady?: boolean;
 };
 

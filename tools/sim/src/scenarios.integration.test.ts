@@ -44,7 +44,7 @@ async function* outcomes(
   count: number,
   bugs: Bugs = {},
 ): AsyncGenerator<SeedOutcome> {
-  // With changes of members and programs, waiting sessions expire less often.
+  // With membership changes and upgrades, waiting sessions expire less often.
   const isSteady = bugs.grantToExpired === true;
   const options = { ticks: getTicks(scenario.name), bugs, isSteady };
   for (let seed = 1; seed <= count; seed += 1) yield await runSeed(scenario, seed, options);

@@ -16,13 +16,13 @@ describe('the command line', () => {
   });
 
   it.each([['--scenario=none'], ['--seed=x'], ['--ticks=0'], ['--bug=none'], ['--unknown']])(
-    'refuses %s',
+    'rejects %s',
     (argument) => {
       expect(parseOptions([argument]).ok).toBe(false);
     },
   );
 
-  it('reads kept seeds, without comments, and refuses anything else', () => {
+  it('reads regression seeds, skips comments, and rejects anything else', () => {
     expect(parseRegressionSeeds('# why\n42 10000 # election safety\n7 2000 steady\n\n')).toEqual([
       { seed: 42, ticks: 10_000, isSteady: false },
       { seed: 7, ticks: 2_000, isSteady: true },

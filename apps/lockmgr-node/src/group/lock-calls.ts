@@ -64,7 +64,7 @@ export class LockCalls {
       const cancel = this.runner().call(request, (response) => {
         isSettled = true;
         forget();
-        if (response.kind === 'refused') reject(toLockFailure(response));
+        if (response.kind === 'rejected') reject(toLockFailure(response));
         else resolve(response);
       });
       const fail = (failure: LockFailure) => {
@@ -167,10 +167,11 @@ export class LockCalls {
 
 /** The failure for an answer that isn't the one that the caller has asked for. */
 export function toLockFailure(response: CallResponse): LockFailure {
-  if (response.kind === 'refused') {
+  if (response.kind === 'rejected') {
     return new LockFailure(response.code, response.message, response.leaderAddress);
   }
-  if (response.kind === 'not-now') return new LockFailure(LockCode.Unavailable, response.message);
+  if (response.kind === 'retry-later')
+    return new LockFailure(LockCode.Unavailable, response.message);
   return new LockFailure(LockCode.Unavailable, `unexpected answer: ${response.kind}`);
 }
 

@@ -319,11 +319,12 @@ async function changeMembers(
   for (;;) {
     const response = await calls.submit(request, context);
     if (response.kind === 'members') return response.configuration;
-    if (response.kind === 'program-too-old' && request.kind === 'add-member') {
+    if (response.kind === 'binary-too-old' && request.kind === 'add-member') {
       const { machineVersionMax, member } = request;
       throw versionTooOldError(member.name, machineVersionMax, response.machineVersion);
     }
-    if (response.kind !== 'not-now' || performance.now() > untilMs) throw toLockFailure(response);
+    if (response.kind !== 'retry-later' || performance.now() > untilMs)
+      throw toLockFailure(response);
     await pause(pendingChangePollMs, context.signal);
   }
 }

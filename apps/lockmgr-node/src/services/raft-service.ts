@@ -202,7 +202,7 @@ async function join(
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;
   const response = await group.calls.submit(addition, context);
-  if (response.kind === 'program-too-old') {
+  if (response.kind === 'binary-too-old') {
     throw versionTooOldError(name, supported, response.machineVersion);
   }
   if (response.kind !== 'members') throw toLockFailure(response);

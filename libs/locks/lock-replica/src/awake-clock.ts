@@ -1,7 +1,7 @@
 /**
  * A clock without the pauses of the process, used for sessions, waits and the ticks of Raft. After
- * a pause, the node reads its sockets before it starts an election. And clients aren't considered
- * silent while the node couldn't hear them.
+ * a pause, the node reads its sockets before it starts an election. And sessions don't expire
+ * because the node couldn't receive their renewals.
  */
 
 export type PassedTime = {

@@ -18,18 +18,18 @@ function expiry(sessionId: number): Command {
   return { kind: 'expire-session', sessionId, lastIndex: 1, term: 1 };
 }
 
-/** Proposes all batches. Returns each with the sessions that it ends or its number of commands. */
+/** Proposes all batches. Returns each with the sessions that it expires, or its number of commands. */
 function propose(batcher: Batcher, nowMs: number) {
   const batches = batcher.toPropose(nowMs);
   batcher.proposed();
-  return batches.map((batch) => ({ batch, ended: listExpired(batch.commands) }));
+  return batches.map((batch) => ({ batch, summary: listExpired(batch.commands) }));
 }
 
 function listExpired(commands: readonly Command[]): readonly number[] | number {
-  const ended = commands.flatMap((each) =>
+  const expired = commands.flatMap((each) =>
     each.kind === 'expire-session' ? [each.sessionId] : [],
   );
-  return ended.length > 0 ? ended : commands.length;
+  return expired.length > 0 ? expired : commands.length;
 }
 
 describe('batched commands', () => {
@@ -38,7 +38,7 @@ describe('batched commands', () => {
     for (let sequence = 1; sequence <= 2_001; sequence += 1) {
       batcher.addOperation(operation(sequence), 1);
     }
-    expect(propose(batcher, 0).map(({ ended }) => ended)).toEqual([1_000, 1_000, 1]);
+    expect(propose(batcher, 0).map(({ summary }) => summary)).toEqual([1_000, 1_000, 1]);
     expect(propose(batcher, 0)).toEqual([]);
   });
 
@@ -55,7 +55,7 @@ describe('batched commands', () => {
   it('continue in another entry after an operation that frees many locks', () => {
     const batcher = new Batcher(pace);
     for (const units of [1, 10_000, 1]) batcher.addOperation(operation(1), units);
-    expect(propose(batcher, 0).map(({ ended }) => ended)).toEqual([2, 1]);
+    expect(propose(batcher, 0).map(({ summary }) => summary)).toEqual([2, 1]);
   });
 
   it('expire small sessions together and a large one separately, after everything else', () => {
@@ -66,11 +66,11 @@ describe('batched commands', () => {
     batcher.addExpiry(expiry(4), 1);
     batcher.addOperation(operation(1), 1);
     const [first, second, none] = propose(batcher, 0);
-    expect([first?.ended, second?.ended, none]).toEqual([1, [1, 2], undefined]);
+    expect([first?.summary, second?.summary, none]).toEqual([1, [1, 2], undefined]);
     if (second === undefined) throw new Error('sessions end');
     batcher.applied(second.batch);
     const [third] = propose(batcher, 10);
-    expect(third?.ended).toEqual([3]);
+    expect(third?.summary).toEqual([3]);
   });
 
   it('expire no more sessions until the last expiry was applied and the pause is over', () => {
@@ -83,8 +83,8 @@ describe('batched commands', () => {
     batcher.applied(first.batch);
     expect(propose(batcher, 49)).toEqual([]);
     batcher.addOperation(operation(1), 1);
-    expect(propose(batcher, 49).map(({ ended }) => ended)).toEqual([1]);
-    expect(propose(batcher, 50).map(({ ended }) => ended)).toEqual([[2]]);
+    expect(propose(batcher, 49).map(({ summary }) => summary)).toEqual([1]);
+    expect(propose(batcher, 50).map(({ summary }) => summary)).toEqual([[2]]);
   });
 
   it('wait until they are as many as in the last entry, but at most 3 ms', () => {

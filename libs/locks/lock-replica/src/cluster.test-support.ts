@@ -116,7 +116,7 @@ export class TestCluster {
       }
       this.pass(tickMs);
     }
-    throw new Error('nobody leads');
+    throw new Error('no leader was elected');
   }
 
   connect(node: TestNode): number {

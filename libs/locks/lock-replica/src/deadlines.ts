@@ -1,5 +1,5 @@
 /**
- * Manages many deadlines at low cost. Items are in time slots, and are returned when their slot is
+ * A timer wheel for many deadlines. Items are in time slots, and are returned when their slot is
  * over. If an item was renewed in the meantime, the caller adds it again. So there is never a
  * search or a removal.
  */

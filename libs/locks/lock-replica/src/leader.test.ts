@@ -43,7 +43,7 @@ function revocations(node: TestNode, stream: number) {
     .flatMap(({ frame }) => frame.revocations);
 }
 
-describe('a client that asks about its holds', () => {
+describe('a client that checks its holds', () => {
   it('gets only the revocations that it missed', () => {
     const { cluster, held, holder, leader } = holding();
     leader.replica.disconnect(holder.stream);
@@ -82,7 +82,7 @@ describe('a client that asks about its holds', () => {
 });
 
 describe('a session whose stream ends before it is open', () => {
-  it('is closed at once, with the locks from its first frame', () => {
+  it('is closed immediately, with the locks from its first frame', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     for (const node of cluster.nodes.values()) node.holdsWrites = node !== leader;
@@ -110,7 +110,7 @@ describe('a client that reaches a limit', () => {
     expect(rejected?.message).toMatch(/^holdsPerSessionMax: .*LOCK_HOLDS_PER_SESSION_MAX/);
     const { response } = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' });
     const message = expect.stringMatching(/^sessionsMax: .*LOCK_SESSIONS_MAX/);
-    expect(response()).toMatchObject({ kind: 'refused', message });
+    expect(response()).toMatchObject({ kind: 'rejected', message });
   });
 });
 

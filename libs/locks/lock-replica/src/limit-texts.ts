@@ -1,5 +1,5 @@
 /**
- * Explains to clients which limit is reached. The lock machine only names it: its answers are part
+ * Explains to clients which limit is reached. The lock machine only names it: its results are part
  * of the replicated state, so their text must never change.
  */
 const texts: ReadonlyMap<string, string> = new Map([
@@ -9,7 +9,7 @@ const texts: ReadonlyMap<string, string> = new Map([
   ['sessionsMax', 'the cluster has no room for more sessions (LOCK_SESSIONS_MAX)'],
   [
     'unacknowledgedPerSessionMax',
-    'this session has too many unacknowledged answers (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX)',
+    'this session has too many unacknowledged results (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX)',
   ],
   ['waitersPerLockMax', 'too many requests wait for this lock (LOCK_WAITERS_PER_LOCK_MAX)'],
 ]);

@@ -52,7 +52,7 @@ describe('a leader', () => {
     expect(handedOver?.token).toBeGreaterThan(token);
   });
 
-  it('answers an operation that comes with the hello of its session', () => {
+  it('responds to an operation that comes with the hello of its session', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const stream = cluster.connect(leader);
@@ -97,7 +97,7 @@ describe('a leader', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [successor] = [...cluster.nodes.values()].filter((node) => node !== leader);
-    if (successor === undefined) throw new Error('there are others');
+    if (successor === undefined) throw new Error('the cluster has other nodes');
     // Its own vote isn't durable yet, so it is a candidate but can't be elected.
     successor.holdsWrites = true;
     leader.replica.handOver();
@@ -168,7 +168,7 @@ describe('a leader', () => {
     expect(leader.replica.machine.counts().waiters).toBe(0);
   });
 
-  it('keeps the position of a client that comes back in time with the same sequence', () => {
+  it('keeps the position of a client that reconnects in time with the same sequence', () => {
     const { cluster, leader, waiter } = oneWaits();
     leader.replica.disconnect(waiter.stream);
     cluster.pass(1_000);
@@ -209,7 +209,7 @@ describe('a leader', () => {
     expect(leader.ends).toMatchObject([{ stream: silent.stream, code: LockCode.SessionExpired }]);
   });
 
-  it('continues with the remaining TTL after a change of leaders (invariant 7)', () => {
+  it('continues with the remaining TTL after a failover (invariant 7)', () => {
     const cluster = new TestCluster(three);
     const first = cluster.leader();
     cluster.open(first, 2_000);
@@ -284,7 +284,7 @@ describe('a leader', () => {
     cluster.pass(1_000);
     expect(leader.replica.isServing).toBe(false);
     expect(leader.ends).toMatchObject([{ stream: client.stream, code: LockCode.NotLeader }]);
-    expect(lost.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(lost.response()).toMatchObject({ kind: 'rejected', code: LockCode.Unavailable });
     expect(cluster.leader()).not.toBe(leader);
   });
 
@@ -300,7 +300,7 @@ describe('a leader', () => {
     expect(codes.filter((code) => code === LockCode.ResourceExhausted)).toHaveLength(1);
   });
 
-  it('serves other clients while it ends many sessions of a crashed client', () => {
+  it('serves other clients while it expires many sessions of a crashed client', () => {
     const cluster = new TestCluster(three, 60_000);
     const leader = cluster.leader();
     const user = cluster.open(leader, 60_000);
@@ -323,7 +323,7 @@ describe('a leader', () => {
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 1, locks: 1 });
   });
 
-  it("hands over when its disk doesn't respond", () => {
+  it('transfers the leadership when its disk stalls', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -335,7 +335,7 @@ describe('a leader', () => {
     expect(cluster.leader()).not.toBe(leader);
   });
 
-  it('stays the leader if its disk is as slow as the others', () => {
+  it('stays the leader if its disk is as slow as those of its followers', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -346,12 +346,12 @@ describe('a leader', () => {
     expect(leader.replica.isServing).toBe(true);
   });
 
-  it('hands over again if the successor missed the first attempt', () => {
+  it('retries the transfer if the successor missed the first attempt', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
     const heir = [...cluster.nodes.values()].find((node) => node !== leader);
-    if (heir === undefined) throw new Error('there are others');
+    if (heir === undefined) throw new Error('the cluster has other nodes');
     leader.holdsWrites = true;
     leader.replica.frame(client.stream, requestFrame(2, [lock(1)]));
     cluster.pass(190);
@@ -364,7 +364,7 @@ describe('a leader', () => {
     expect(leader.replica.isServing).toBe(false);
   });
 
-  it('does not count a pause of the process as silence of its clients', () => {
+  it('does not count a pause of the process towards TTLs', () => {
     const cluster = new TestCluster([1]);
     const leader = cluster.leader();
     cluster.open(leader, 1_000);
@@ -383,7 +383,7 @@ describe('a node that lags', () => {
     const leader = cluster.leader();
     const { stream } = cluster.open(leader, 60_000);
     const [lagging] = [...cluster.nodes.values()].filter((node) => node !== leader);
-    if (lagging === undefined) throw new Error('there are others');
+    if (lagging === undefined) throw new Error('the cluster has other nodes');
     lagging.isCut = true;
     for (let sequence = 1; sequence <= 20; sequence += 1) {
       leader.replica.frame(stream, requestFrame(sequence + 1, [lock(sequence, 0, `k${sequence}`)]));
@@ -465,7 +465,7 @@ describe('a new version of the lock machine', () => {
   const newcomer = { id: 4, name: 'node-4', address: 'node-4:9090' };
   const add = (machineVersionMax: number) =>
     ({ kind: 'add-member', member: newcomer, machineVersionMax }) as const;
-  const tooOld = { kind: 'program-too-old', machineVersion: 2 };
+  const tooOld = { kind: 'binary-too-old', machineVersion: 2 };
   const isMember = ({ replica }: TestNode) =>
     replica.raft.status().configuration.members.some(({ id }) => id === newcomer.id);
 

@@ -81,7 +81,7 @@ export class LockReplica {
   #persistSinceMs: number | null = null;
   /** Index of the last entry in the newest write, or 0. */
   #persistIndex = 0;
-  #handedOverMs = Number.NEGATIVE_INFINITY;
+  #transferredMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     settings: ReplicaSettings,
@@ -116,7 +116,7 @@ export class LockReplica {
     return this.#configuration;
   }
 
-  /** The members to connect to. Also uncommitted ones, as a commit can need their answers. */
+  /** The members to connect to. Also uncommitted ones, as a commit can need their responses. */
   get members(): readonly Member[] {
     return this.#reports.listPeers(this.#raft.status().configuration, this.#configuration);
   }
@@ -202,7 +202,7 @@ export class LockReplica {
     else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);
   }
 
-  /** The client is gone, so its call needs no answer. */
+  /** The client is gone, so its call needs no response. */
   cancelCall(call: CallId): void {
     this.#early.delete(call);
     const waiting = this.#routes.removeCall(call);
@@ -241,7 +241,7 @@ export class LockReplica {
     this.#raft.compact(Math.min(keepFromIndex - 1, description.index));
   }
 
-  /** Transfers the leadership to the best other node, before this process ends. */
+  /** Transfers the leadership to the most up-to-date voter, before this process exits. */
   handOver(): boolean {
     return this.#raft.transferLeadership(0).ok;
   }
@@ -287,17 +287,17 @@ export class LockReplica {
     this.#leader.checkMembers(this.#time.awakeMs);
   }
 
-  /** Hands over if this node's disk doesn't respond, but those of the others do. */
+  /** Transfers the leadership if this node's disk stalls while other nodes still commit. */
   #watchDisk(nowMs: number): void {
     const sinceMs = this.#persistSinceMs;
     const { raft, slowDiskMs, tickMs } = this.#settings;
     if (sinceMs === null || nowMs - sinceMs < slowDiskMs) return;
-    // If nobody took over, try again, but not at once: during an attempt, nothing is proposed.
-    if (nowMs - this.#handedOverMs < raft.electionTicks * tickMs + slowDiskMs) return;
+    // Retry a failed transfer only after a delay, because each attempt blocks proposals.
+    if (nowMs - this.#transferredMs < raft.electionTicks * tickMs + slowDiskMs) return;
     if (this.#raft.status().commit < this.#persistIndex) return;
     const target = this.#raft.transferLeadership(0);
     if (!target.ok) return;
-    this.#handedOverMs = nowMs;
+    this.#transferredMs = nowMs;
     this.#outbox.notice({ kind: 'disk-slow', waitMs: nowMs - sinceMs, handedTo: target.value });
   }
 

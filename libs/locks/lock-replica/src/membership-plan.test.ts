@@ -35,7 +35,7 @@ describe('a learner', () => {
     expect(plan({ ...joined, members }, progress(4, 1_000))).toEqual([{ kind: 'promote', id: 4 }]);
   });
 
-  it('waits while it lags, is silent, or a change is in progress', () => {
+  it('waits while it lags, is unreachable, or a change is in progress', () => {
     expect(plan(joined, progress(4, 800))).toEqual([]);
     expect(plan(joined, progress(4, 1_000, false))).toEqual([]);
     expect(plan(joined, null)).toEqual([]);
@@ -44,44 +44,44 @@ describe('a learner', () => {
   });
 });
 
-describe('a change of the members', () => {
-  it('has to wait for the one before it', () => {
+describe('a membership change', () => {
+  it('has to wait for the previous one', () => {
     const cluster = new TestCluster([1, 2, 3]);
     const leader = cluster.leader();
     for (const node of cluster.nodes.values()) node.isCut = true;
     cluster.call(leader, { kind: 'add-member', member: member(4, 'd'), machineVersionMax: 1 });
     const { response } = cluster.call(leader, { kind: 'remove-member', id: 4 });
-    const message = 'another change of the members is in progress; retry later';
-    expect(response()).toEqual({ kind: 'not-now', message });
+    const message = 'another membership change is in progress; retry later';
+    expect(response()).toEqual({ kind: 'retry-later', message });
   });
 });
 
 describe('the removal of a node', () => {
-  it('is refused by the leader while the cluster needs it', () => {
+  it('is rejected by the leader while the cluster needs it', () => {
     const ids = [1, 2, 3];
     const cluster = new TestCluster(ids);
     const leader = cluster.leader();
-    const [silent, needed] = ids.filter((id) => cluster.nodes.get(id) !== leader);
+    const [down, needed] = ids.filter((id) => cluster.nodes.get(id) !== leader);
     const remove = (id = 0) => cluster.call(leader, { kind: 'remove-member', id }).response();
-    for (const [id, node] of cluster.nodes) node.isCut = id === silent;
+    for (const [id, node] of cluster.nodes) node.isCut = id === down;
     cluster.pass(500);
-    expect(remove(needed)).toMatchObject({ kind: 'not-now' });
+    expect(remove(needed)).toMatchObject({ kind: 'retry-later' });
     expect(leader.replica.raft.status().configuration.voters).toEqual(ids);
-    expect(remove(silent)).toMatchObject({ kind: 'members' });
+    expect(remove(down)).toMatchObject({ kind: 'members' });
     expect(remove(needed)).toMatchObject({ kind: 'members' });
   });
 
-  /** Those in `silent` don't answer. */
-  const needs = (names: readonly string[], removed: number, ...silent: readonly number[]) => {
+  /** `down` lists the unreachable nodes. */
+  const needs = (names: readonly string[], removed: number, ...down: readonly number[]) => {
     const voters = names.map((_, at) => at + 1);
     const members = names.map((name, at) => member(at + 1, name));
-    const views = voters.map((id) => progress(id, 1_000, !silent.includes(id)));
+    const views = voters.map((id) => progress(id, 1_000, !down.includes(id)));
     const configuration = { voters, outgoing: [], learners: [], members };
     return isNeeded(removed, { configuration, progress: views });
   };
   const five = ['a', 'b', 'c', 'd', 'e'];
 
-  it('must leave a quorum of nodes that answer', () => {
+  it('must leave a quorum of reachable nodes', () => {
     expect(needs(five, 5)).toBe(false);
     expect(needs(five, 5, 1)).toBe(false);
     expect(needs(five, 5, 1, 2)).toBe(true);
@@ -89,7 +89,7 @@ describe('the removal of a node', () => {
     expect(needs(['a', 'b', 'c'], 1)).toBe(false);
   });
 
-  it('is always possible for a silent node', () => {
+  it('is always possible for an unreachable node', () => {
     expect(needs(five, 1, 1, 2)).toBe(false);
     expect(needs(['a', 'b', 'c'], 2, 2)).toBe(false);
   });
@@ -101,12 +101,12 @@ describe('the removal of a node', () => {
     expect(needs(regions, 1, 1)).toBe(false);
   });
 
-  it('needs nobody else if it is a learner', () => {
+  it('is always possible for a learner', () => {
     const views = [1, 2, 3, 4].map((id) => progress(id, 1_000, id !== 3));
     expect(isNeeded(4, { configuration: joined, progress: views })).toBe(false);
   });
 
-  it("doesn't count on nodes that a new leader hasn't heard yet", () => {
+  it("doesn't count on nodes that a new leader hasn't heard from yet", () => {
     const views = [progress(1, 1_000), progress(2, 1_000), progress(3, 0)];
     expect(isNeeded(2, { configuration: joined, progress: views })).toBe(true);
   });

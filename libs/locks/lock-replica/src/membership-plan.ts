@@ -1,5 +1,5 @@
 /**
- * Plans the changes of members that a leader makes automatically: a learner that has caught up
+ * Plans the membership changes that a leader makes automatically: a learner that has caught up
  * becomes a voter, and replaces an older member with the same name, whose disk was lost. Also
  * explains to operators why a change was rejected.
  */
@@ -52,8 +52,9 @@ export function withReplacedLearners(
 }
 
 /**
- * True if the cluster would stop without this voter, because too many of the others don't answer.
- * Raft itself would accept the removal, which applies at once but could never be committed.
+ * True if the cluster would stop without this voter, because too many other voters are unreachable.
+ * Raft itself would accept the removal, which takes effect immediately but could never be
+ * committed.
  */
 export function isNeeded(
   id: number,
@@ -69,20 +70,19 @@ export function isNeeded(
 }
 
 export const neededMessage =
-  'too few of the other nodes answer; bring them back, or remove the silent ones first';
+  'the removal would lose the quorum; restore or remove the unreachable nodes first';
 
-/** The answer for an operator whose request Raft rejects. */
+/** The response for an operator whose request Raft rejects. */
 export function toRejection(request: MemberRequest, rejection: ProposalRejection): CallResponse {
   if (rejection !== ProposalRejection.InvalidConfiguration) {
-    return { kind: 'not-now', message: obstacles[rejection] };
+    return { kind: 'retry-later', message: transientMessages[rejection] };
   }
   const message = explainInvalid(request);
-  return { kind: 'refused', code: LockCode.Invalid, message, leaderAddress: '' };
+  return { kind: 'rejected', code: LockCode.Invalid, message, leaderAddress: '' };
 }
 
-const obstacles = {
-  [ProposalRejection.ConfigurationPending]:
-    'another change of the members is in progress; retry later',
+const transientMessages = {
+  [ProposalRejection.ConfigurationPending]: 'another membership change is in progress; retry later',
   [ProposalRejection.NotLeader]: 'the leader has just changed; retry later',
   [ProposalRejection.TooMuchUncommitted]: 'too many changes are in progress; retry later',
   [ProposalRejection.Transferring]: 'the leadership is being transferred; retry later',

@@ -34,11 +34,11 @@ export class Membership {
       else outbox.respond(call, toRejection(request, target.error));
     } else if (request.kind === 'remove-member') {
       if (isNeeded(request.id, raft.status())) {
-        outbox.respond(call, { kind: 'not-now', message: neededMessage });
+        outbox.respond(call, { kind: 'retry-later', message: neededMessage });
       } else this.#propose(call, request, [{ kind: 'remove', id: request.id }]);
     } else if (request.machineVersionMax < this.#machineVersion) {
       // The new member would exit when it applies the current version.
-      outbox.respond(call, { kind: 'program-too-old', machineVersion: this.#machineVersion });
+      outbox.respond(call, { kind: 'binary-too-old', machineVersion: this.#machineVersion });
     } else {
       const add = { kind: 'add-learner', member: request.member } as const;
       this.#propose(call, request, withReplacedLearners([add], raft.status().configuration));

@@ -12,7 +12,7 @@ export class Outbox {
   }
 
   reject(call: CallId, code: LockCode, message: string, leaderAddress = ''): void {
-    this.respond(call, { kind: 'refused', code, message, leaderAddress });
+    this.respond(call, { kind: 'rejected', code, message, leaderAddress });
   }
 
   end(stream: number, code: LockCode, message: string, leaderAddress = ''): void {

@@ -1,9 +1,9 @@
-/** How long answers are stored for retries. All nodes have them in memory. */
+/** How long results are stored for retries. All nodes have them in memory. */
 import { cancel, LockCode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { requestFrame, TestCluster, type TestNode } from './cluster.test-support.ts';
 
-/** The answer is NotFound, and it is stored. */
+/** The result is NotFound, and it is stored. */
 const idle = (sequence: number) => cancel({ sequence, acquireSequence: 0 });
 
 function callIdle(cluster: TestCluster, node: TestNode, sessionId: number, sequence: number) {
@@ -27,7 +27,7 @@ function streamIdle(cluster: TestCluster, node: TestNode, stream: number, count:
   }
 }
 
-describe('the answers of a session', () => {
+describe('the results of a session', () => {
   it("are limited by the number of sessions, if its calls don't acknowledge them", () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();

@@ -1,5 +1,5 @@
 /**
- * How many answers of a session are stored for retries if its client doesn't acknowledge them. All
+ * How many results of a session are stored for retries if its client doesn't acknowledge them. All
  * nodes have them in memory, 130 bytes each. So all sessions share one limit.
  */
 import type { LockMachine, MachineCounts } from '@windlass/lock-machine';
@@ -13,12 +13,12 @@ const perSessionMax = 1_000;
 /** A call is rejected if more later calls than this overtake it. 10,000 sessions need 42 MB. */
 const perSessionMin = 32;
 
-/** Without acknowledgements, answers up to this sequence are deleted; 0: none. */
+/** Without acknowledgements, results up to this sequence are deleted; 0: none. */
 export function getAutoAcknowledged(machine: LockMachine, sessionId: number): number {
   return machine.getDiscardableSequence(sessionId, computeShare(machine.counts()));
 }
 
-/** True if so many answers are stored that an acknowledgement is worth a separate command. */
+/** True if so many results are stored that an acknowledgement is worth a separate command. */
 export function isWorthLogging(
   machine: LockMachine,
   sessionId: number,

@@ -21,18 +21,18 @@ function clockWith(remainingMs: number | null): SessionClock {
   return clock;
 }
 
-/** The findings while time passes in steps of 10 ms, as `kind@time`. */
-function findings(clock: SessionClock, fromMs: number, toMs: number): readonly string[] {
+/** The timeouts while time passes in steps of 10 ms, as `kind@time`. */
+function listTimeouts(clock: SessionClock, fromMs: number, toMs: number): readonly string[] {
   const found: string[] = [];
   for (let nowMs = fromMs; nowMs <= toMs; nowMs += 10) {
-    for (const finding of clock.due(nowMs)) found.push(`${finding.kind}@${nowMs}`);
+    for (const timeout of clock.due(nowMs)) found.push(`${timeout.kind}@${nowMs}`);
   }
   return found;
 }
 
 describe('a silent session', () => {
   it('is logged at each quarter of its TTL and expires at its end (invariant 7)', () => {
-    expect(findings(clockWith(null), 0, 1_100)).toEqual([
+    expect(listTimeouts(clockWith(null), 0, 1_100)).toEqual([
       'silent@260',
       'silent@520',
       'silent@780',
@@ -41,25 +41,25 @@ describe('a silent session', () => {
   });
 
   it('expires after its remaining TTL from the log, not after a full TTL (invariant 7)', () => {
-    expect(findings(clockWith(250), 0, 400).at(-1)).toBe('expire@260');
+    expect(listTimeouts(clockWith(250), 0, 400).at(-1)).toBe('expire@260');
   });
 
-  it('stays alive when it is heard, and its first renewal goes through the log', () => {
+  it('stays alive when it is renewed, and its first renewal goes through the log', () => {
     const clock = clockWith(null);
-    findings(clock, 0, 300);
+    listTimeouts(clock, 0, 300);
     expect(clock.mayAcknowledge(1)).toBe(false);
     expect(clock.renew(1)).toBe(Renewal.Log);
     expect(clock.mayAcknowledge(1)).toBe(false);
     clock.cleared(1);
     expect(clock.mayAcknowledge(1)).toBe(true);
     expect(clock.renew(1)).toBe(Renewal.Confirm);
-    expect(findings(clock, 310, 1_300).at(-1)).not.toContain('expire');
+    expect(listTimeouts(clock, 310, 1_300).at(-1)).not.toContain('expire');
   });
 
   it("can't be renewed after its expiry was proposed (invariant 5)", () => {
     const clock = clockWith(null);
-    findings(clock, 0, 1_010);
-    expect(clock.renew(1)).toBe(Renewal.Refused);
+    listTimeouts(clock, 0, 1_010);
+    expect(clock.renew(1)).toBe(Renewal.Rejected);
     expect(clock.mayAcknowledge(1)).toBe(false);
     clock.expiryOvertaken(1, 1_030);
     clock.cleared(1);
@@ -71,6 +71,6 @@ describe('a silent session', () => {
     const clock = clockWith(null);
     clock.closed(1);
     expect(clock.ttlMs(1)).toBeNull();
-    expect(findings(clock, 0, 2_000)).toEqual([]);
+    expect(listTimeouts(clock, 0, 2_000)).toEqual([]);
   });
 });

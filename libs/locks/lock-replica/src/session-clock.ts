@@ -1,24 +1,23 @@
 /**
- * Measures how long the sessions of a leader are silent, and decides what must be logged about it.
+ * Tracks the TTLs of sessions in the leader's memory, and decides what must be logged about them.
  *
- * Only a leader has this data, in memory. After each quarter of a TTL without a message, the
- * remaining time is written to the log, and the next leader continues from there. So a session
- * expires even if the leader changes again and again. This uses the replica's awake time: a pause
- * of the process doesn't count as silence of the clients. So a pause can only extend a session.
+ * A session without a renewal for a quarter of its TTL is silent. Its remaining TTL is then
+ * checkpointed in the log, as with etcd's leases, so it expires even if failovers are frequent.
+ * Times come from AwakeClock, so a pause of the process can only extend a session.
  */
 import { assert } from '@windlass/base';
 import type { SessionView } from '@windlass/lock-machine';
 import { Deadlines } from './deadlines.ts';
 
-/** The silence of a session is logged after each quarter of its TTL. */
+/** The remaining TTL of a silent session is logged after each quarter of its TTL. */
 const checkpointsPerTtl = 4;
 
 type ClockedSession = {
   readonly sessionId: number;
   readonly ttlMs: number;
-  /** Start of the silence that isn't logged yet, or of this leadership. */
+  /** Time of the last renewal or checkpoint, or the start of this leadership. */
   renewedMs: number;
-  /** Remaining TTL at renewedMs. Invariant: 0 <= leftMs <= ttlMs. */
+  /** Remaining TTL at renewedMs. Invariant: 0 <= remainingMs <= ttlMs. */
   remainingMs: number;
   /** Silent according to the log, now or soon. So the next renewal must go through the log. */
   silent: boolean;
@@ -35,17 +34,17 @@ export type SessionTimeout =
 export const Renewal = {
   /** A confirmation of the leadership is enough. */
   Confirm: 'confirm',
-  /** First, the log must record that the session was heard. */
+  /** First, the log must record that the session is active again. */
   Log: 'log',
   /** The session is unknown, or its expiry was proposed. */
-  Refused: 'refused',
+  Rejected: 'rejected',
 } as const;
 export type Renewal = (typeof Renewal)[keyof typeof Renewal];
 
 export class SessionClock {
   readonly #sessions = new Map<number, ClockedSession>();
   readonly #deadlines = new Deadlines<ClockedSession>();
-  /** Sessions that were heard since the last due(). */
+  /** Sessions that were renewed since the last due(). */
   #renewed: ClockedSession[] = [];
 
   /** Starts with the data from the log, when this node becomes the leader. */
@@ -73,13 +72,13 @@ export class SessionClock {
    */
   renew(sessionId: number): Renewal {
     const session = this.#sessions.get(sessionId);
-    if (session === undefined || session.expiring) return Renewal.Refused;
+    if (session === undefined || session.expiring) return Renewal.Rejected;
     session.remainingMs = session.ttlMs;
     this.#renewed.push(session);
     return session.silent ? Renewal.Log : Renewal.Confirm;
   }
 
-  /** The log has ended the silence, by a command of the session or by `session-heard`. */
+  /** The session is no longer silent in the log, after its own command or `session-heard`. */
   cleared(sessionId: number): void {
     const session = this.#sessions.get(sessionId);
     if (session !== undefined) session.silent = false;
@@ -110,21 +109,21 @@ export class SessionClock {
   due(nowMs: number): readonly SessionTimeout[] {
     for (const session of this.#renewed) session.renewedMs = nowMs;
     this.#renewed = [];
-    const findings: SessionTimeout[] = [];
+    const timeouts: SessionTimeout[] = [];
     for (const session of this.#deadlines.due(nowMs)) {
       if (session.closed || session.expiring) continue;
       const silentMs = nowMs - session.renewedMs;
       const remainingMs = session.remainingMs - silentMs;
       if (remainingMs <= 0) {
         session.expiring = true;
-        findings.push({ kind: 'expire', sessionId: session.sessionId });
+        timeouts.push({ kind: 'expire', sessionId: session.sessionId });
         continue;
       }
       if (silentMs >= session.ttlMs / checkpointsPerTtl) {
         session.silent = true;
         session.remainingMs = remainingMs;
         session.renewedMs = nowMs;
-        findings.push({
+        timeouts.push({
           kind: 'silent',
           sessionId: session.sessionId,
           remainingMs: Math.ceil(remainingMs),
@@ -132,16 +131,22 @@ export class SessionClock {
       }
       this.#watch(session);
     }
-    return findings;
+    return timeouts;
   }
 
-  #add(sessionId: number, ttlMs: number, leftMs: number, silent: boolean, nowMs: number): void {
+  #add(
+    sessionId: number,
+    ttlMs: number,
+    remainingMs: number,
+    silent: boolean,
+    nowMs: number,
+  ): void {
     assert(!this.#sessions.has(sessionId), 'a session is opened once');
     const session: ClockedSession = {
       sessionId,
       ttlMs,
       renewedMs: nowMs,
-      remainingMs: Math.min(leftMs, ttlMs),
+      remainingMs: Math.min(remainingMs, ttlMs),
       silent,
       expiring: false,
       closed: false,

@@ -34,7 +34,7 @@ export type ReplicaBugs = RaftBugs & {
   readonly switchEarly?: boolean;
 };
 
-/** How fast sessions expire. A unit is a session, or a lock that it holds or waits for. */
+/** The rate limit for expiries. A unit is a session, or a lock that it holds or waits for. */
 export type ExpiryPace = {
   /** Maximum per log entry. A session with more units gets a separate entry. */
   readonly unitsMax: number;
@@ -58,22 +58,22 @@ export type ReplicaSettings = {
   /** Commands and lock changes that one turn applies. Its last entry can exceed this. */
   readonly turnUnitsMax: number;
   readonly expiryPace: ExpiryPace;
-  /** A leader hands over if a write takes longer than this. */
+  /** A leader transfers its leadership if a write takes longer than this. */
   readonly slowDiskMs: number;
-  /** Newest version of the lock machine that this program can run. */
+  /** Newest version of the lock machine that this binary supports. */
   readonly machineVersionMax: number;
   /** Returns a new session ID: a random number in [1, 2^53) that can't be guessed. */
   readonly newSessionId: () => number;
 };
 
-/** A unary request. Every one is answered once, unless it is cancelled. */
+/** A unary request. Each one gets exactly one response, unless it is cancelled. */
 export type CallRequest =
   | { readonly kind: 'open'; readonly ttlMs: number; readonly clientName: string }
   | { readonly kind: 'renew'; readonly sessionId: number }
   | { readonly kind: 'operation'; readonly sessionId: number; readonly operation: Operation }
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'validate'; readonly key: string; readonly token: number }
-  /** Asks for a log index. Once it is applied, a read of the machine is linearizable. */
+  /** Requests a log index. Once it is applied, a read of the machine is linearizable. */
   | { readonly kind: 'barrier' }
   | {
       readonly kind: 'force-release';
@@ -85,7 +85,7 @@ export type CallRequest =
   | {
       readonly kind: 'add-member';
       readonly member: Member;
-      /** Newest version of the lock machine that its program supports; 0 if unknown. */
+      /** Newest version of the lock machine that its binary supports; 0 if unknown. */
       readonly machineVersionMax: number;
     }
   | { readonly kind: 'remove-member'; readonly id: NodeId }
@@ -110,12 +110,12 @@ export type CallResponse =
   | { readonly kind: 'force-released'; readonly released: number }
   | { readonly kind: 'members'; readonly configuration: Configuration }
   /** The new member doesn't support the version that the cluster runs, or is about to run. */
-  | { readonly kind: 'program-too-old'; readonly machineVersion: number }
+  | { readonly kind: 'binary-too-old'; readonly machineVersion: number }
   | { readonly kind: 'transferring'; readonly to: NodeId }
   /** The members or the leader can't be changed at this moment. The same request may work soon. */
-  | { readonly kind: 'not-now'; readonly message: string }
+  | { readonly kind: 'retry-later'; readonly message: string }
   | {
-      readonly kind: 'refused';
+      readonly kind: 'rejected';
       readonly code: LockCode;
       readonly message: string;
       /** '' if unknown or not relevant. */
@@ -133,7 +133,7 @@ export type StreamEnd = {
   readonly leaderAddress: string;
 };
 
-/** An event for the program's log, for operators. */
+/** An event for the process's log, for operators. */
 export type ReplicaNotice =
   | { readonly kind: 'leadership-acquired'; readonly term: number }
   | { readonly kind: 'leadership-lost'; readonly term: number }

@@ -35,7 +35,7 @@ describe('a unary call', () => {
       [{ kind: 'remove-member', id: 9 }, "id: 9 isn't a member"],
       [{ kind: 'add-member', member, machineVersionMax: 99 }, 'id: 2 is already a member'],
     ] as const) {
-      const rejected = { kind: 'refused', code: LockCode.Invalid };
+      const rejected = { kind: 'rejected', code: LockCode.Invalid };
       const response = cluster.call(leader, request).response();
       expect(response).toMatchObject({ ...rejected, message: expect.stringContaining(message) });
     }
@@ -61,7 +61,7 @@ describe('a unary call', () => {
     cluster.call(leader, { kind: 'operation', sessionId, operation: close({ sequence: 8 }) });
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 1, waiters: 0 });
     for (const { call } of [silent, closed]) {
-      expect(call.response()).toMatchObject({ kind: 'refused', code: LockCode.SessionExpired });
+      expect(call.response()).toMatchObject({ kind: 'rejected', code: LockCode.SessionExpired });
     }
   });
 
@@ -70,7 +70,7 @@ describe('a unary call', () => {
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
     const [successor] = [...cluster.nodes.values()].filter((node) => node !== leader);
-    if (successor === undefined) throw new Error('there are others');
+    if (successor === undefined) throw new Error('the cluster has other nodes');
     successor.holdsWrites = true;
     leader.replica.handOver();
     cluster.settle();
@@ -95,7 +95,7 @@ describe('a unary call', () => {
     for (const node of cluster.nodes.values()) node.isCut = false;
     cluster.pass(60);
     expect(leader.replica.machine.session(sessionId)).not.toBeNull();
-    expect(renewal.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(renewal.response()).toMatchObject({ kind: 'rejected', code: LockCode.Unavailable });
     const again = cluster.call(leader, { kind: 'renew', sessionId });
     expect(again.response()).toMatchObject({ kind: 'renewed' });
   });
@@ -115,7 +115,7 @@ describe('a unary call', () => {
     cluster.pass(300);
     leader.holdsWrites = true;
     const heard = cluster.call(leader, { kind: 'renew', sessionId });
-    // The disk needs almost a full TTL to log that the session was heard, then its later silences.
+    // The disk needs almost a full TTL to log the renewal, and then the later checkpoints.
     cluster.pass(800);
     writeOne();
     expect(heard.response()).toMatchObject({ kind: 'renewed' });
@@ -125,7 +125,7 @@ describe('a unary call', () => {
     leader.holdsWrites = false;
     cluster.settle();
     expect(leader.replica.machine.session(sessionId)).toBeNull();
-    expect(late.response()).toMatchObject({ kind: 'refused' });
+    expect(late.response()).toMatchObject({ kind: 'rejected' });
   });
 
   it('that renews while its leader is blocked restarts the full TTL', () => {
@@ -142,7 +142,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.session(sessionId)).toBeNull();
   });
 
-  it('can follow any number of others: the oldest answers are deleted', () => {
+  it('can follow any number of others: the oldest results are deleted', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
@@ -166,7 +166,7 @@ describe('a unary call', () => {
     expect(getCode(1)).toBe(LockCode.SequenceForgotten);
   });
 
-  it('gets its first answer again, even if sequences have large gaps, like timestamps', () => {
+  it('gets its first result again, even if sequences have large gaps, like timestamps', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
@@ -208,7 +208,7 @@ describe('a unary call', () => {
     const wait = { kind: 'operation', sessionId, operation: lock(7) } as const;
     const awaited = cluster.call(leader, wait);
     cluster.call(leader, wait);
-    expect(awaited.response()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(awaited.response()).toMatchObject({ kind: 'rejected', code: LockCode.Unavailable });
     const again = cluster.call(leader, wait);
     cluster.pass(1_100);
     expect(again.response()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
@@ -299,7 +299,7 @@ describe('a unary call', () => {
     if (other === undefined) throw new Error('no other node');
     const rejected = cluster.call(other, { kind: 'get', key: 'k' });
     expect(rejected.response()).toMatchObject({
-      kind: 'refused',
+      kind: 'rejected',
       code: LockCode.NotLeader,
       leaderAddress: expect.stringMatching(/^node-[123]:9090$/),
     });

@@ -19,7 +19,7 @@ const kinds = [
   'old lists',
   'short lists',
 ] as const;
-/** Added later, and drawn separately, so that kept seeds still give the same runs. */
+/** Added later, and drawn separately, so that regression seeds still give the same runs. */
 const laterKind = 'lost row';
 type FaultKind = (typeof kinds)[number] | typeof laterKind;
 
@@ -65,7 +65,7 @@ export class Faults {
     pods.endDoubles();
     for (const worker of fleet.workers.values()) {
       worker.process.resume();
-      for (const link of linksOf(worker)) link.heal();
+      for (const link of listLinks(worker)) link.heal();
     }
     fleet.tables.isThrottled = false;
     fleet.output.isFull = false;
@@ -133,7 +133,7 @@ export class Faults {
   }
 
   #all(worker: FleetWorker, change: Partial<Link['trouble']>, lastsMs: number): void {
-    for (const link of linksOf(worker)) this.#change(link, change, lastsMs);
+    for (const link of listLinks(worker)) this.#change(link, change, lastsMs);
   }
 
   #change(link: Link, change: Partial<Link['trouble']>, lastsMs: number): void {
@@ -148,6 +148,6 @@ export class Faults {
   }
 }
 
-function linksOf({ links }: FleetWorker): readonly Link[] {
+function listLinks({ links }: FleetWorker): readonly Link[] {
   return [links.tables, links.stream, links.output];
 }

@@ -34,7 +34,7 @@ describe('a lease that another worker takes while its owner relies on it', () =>
     expect(() => checker.check()).toThrow('heir took shardId-000000000000 from owner');
   });
 
-  it('is none if an earlier process gave it away that could not know about the later one', async () => {
+  it('is no violation if an earlier process gave it away, unaware of the later one', async () => {
     const checker = await checkerAfterGiving('owner 1', true);
     expect(() => checker.check()).not.toThrow();
   });

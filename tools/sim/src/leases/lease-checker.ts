@@ -34,7 +34,7 @@ export class LeaseChecker {
     fleet.output.stored = (record, position) => this.#stored(record, position);
   }
 
-  /** @throws InvariantViolation for the first breach */
+  /** @throws InvariantViolation for the first violation */
   check(): void {
     if (this.#broken !== null) throw this.#broken;
   }
@@ -51,7 +51,7 @@ export class LeaseChecker {
 
   /**
    * At most one process at a time may rely on a lease, by its own clock (3). Leases that KCL's
-   * leader has assigned aren't checked: it only looks at owners, and can take a lease from a worker
+   * leader has assigned aren't checked: it only compares owners, and can take a lease from a worker
    * that has just renewed it. Then only the fencing of the output keeps the two workers apart.
    */
   taken(taker: FleetWorker, shardId: string, reason: string): void {
@@ -106,7 +106,7 @@ export class LeaseChecker {
     if (owner !== null && owner !== currentOwner(after))
       this.#ownerChanged(leaseKey, owner, writer);
     const counters = `${before.counter} to ${after.counter}`;
-    // KCL's leader asks the owner for a handover without changing the counter.
+    // KCL's leader requests a handover from the owner without changing the counter.
     const isRequested = before.checkpointOwner === null && after.checkpointOwner === before.owner;
     const counts = isRequested && after.checkpointOwner !== null ? 0 : 1;
     this.#mustHold(after.counter === before.counter + counts, '3 counter', () => {
@@ -137,7 +137,7 @@ export class LeaseChecker {
     this.#mustHold(isForward, '2 checkpoint never goes back', () => text);
     const isOwner = writer.startsWith(`${currentOwner(before) ?? ''} `);
     this.#mustHold(isOwner, '2 only the owner writes checkpoints', () => text);
-    if (isShardEnd(checkpoint)) this.#ended(leaseKey);
+    if (isShardEnd(checkpoint)) this.#shardFinished(leaseKey);
     else if (!isSentinel(checkpoint.sequenceNumber)) {
       const last = this.#fleet.output.entriesOf(leaseKey).at(-1)?.record;
       const isStored = last !== undefined && compareCheckpoints(checkpoint, last) <= 0;
@@ -145,7 +145,7 @@ export class LeaseChecker {
     }
   }
 
-  #ended(shardId: string): void {
+  #shardFinished(shardId: string): void {
     const { output, stream, tables } = this.#fleet;
     const isOver = this.#isOver(shardId);
     const stored = output.entriesOf(shardId).length;
@@ -158,7 +158,7 @@ export class LeaseChecker {
       const isThere = tables.leases.has(child.shardId) || stream.isGone(child.shardId);
       this.#mustHold(
         isThere,
-        '1 ended shards have leases for children',
+        '1 finished shards have leases for children',
         () => `${child.shardId} of ${shardId}`,
       );
     }

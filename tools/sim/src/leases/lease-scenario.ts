@@ -89,7 +89,7 @@ class LeaseRun {
         this.#checker.started(worker);
         if (this.#isSlow) worker.links.output.trouble.latencyMsMax = slowOutputMsMax;
       },
-      ended: (worker) => note('has ended', worker.name),
+      exited: (worker) => note('has exited', worker.name),
     });
     const parts = { fleet: this.#fleet, pods: this.#pods, note, count };
     this.#kclVersion = this.#pickKclVersion(random.child('kcl shape'), bugs);
@@ -146,7 +146,7 @@ class LeaseRun {
       events: time.events,
       'virtual ms': Math.round(time.nowMs),
       records: this.#operators.records,
-      'late or stale batches refused': output.refused,
+      'late or stale batches rejected': output.refused,
       'calm runs': this.#isCalm ? 1 : 0,
       'ms to settle': Math.round(settledMs),
       ...Object.fromEntries([...this.#counts].toSorted(([one], [other]) => (one < other ? -1 : 1))),
@@ -189,7 +189,7 @@ class LeaseRun {
 
   #failed(worker: FleetWorker, error: unknown): void {
     this.#note(worker.name, 'fails', String(error));
-    // Like the real program: the process ends, and its pod is started again.
+    // As in production: the process exits, and its pod is restarted.
     if (error instanceof Error && error.message.startsWith('another process has the name')) {
       this.#count('replaced processes');
       void worker.stop().then(() => worker.kill());

@@ -13,7 +13,7 @@ const graceMs = 20_000;
 
 export type PodEvents = {
   readonly started: (worker: FleetWorker) => void;
-  readonly ended: (worker: FleetWorker) => void;
+  readonly exited: (worker: FleetWorker) => void;
 };
 
 export class StatefulSet {
@@ -43,7 +43,7 @@ export class StatefulSet {
     this.#fleet.time.after(reconcileMs, () => this.run());
   }
 
-  /** Sends SIGTERM. The pod is started again if its ordinal is still wanted. */
+  /** Sends SIGTERM. The pod is restarted if its ordinal is still below the replicas. */
   end(worker: FleetWorker): void {
     if (this.#terminating.has(worker)) return;
     this.#terminating.add(worker);
@@ -51,7 +51,7 @@ export class StatefulSet {
       this.#terminating.delete(worker);
       if (worker.process.state === 'dead') return;
       worker.kill();
-      this.#events.ended(worker);
+      this.#events.exited(worker);
     };
     worker.process.deliver(() => void worker.stop().then(over));
     this.#fleet.time.after(graceMs, over);

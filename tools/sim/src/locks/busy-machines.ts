@@ -10,11 +10,11 @@ import type { SimulatedNode } from './node.ts';
 const lastsMs = 10_000;
 /** Time for an election, in case the leader was stopped. */
 const electionMs = 2_000;
-/** A stall can come before slow answers are noticed. No run of 2,000 lost more than two leaders. */
+/** A stall can precede the first slow response. None of 2,000 runs lost more than two leaders. */
 const leadersLostMax = 2;
 
 /**
- * How long a process runs at a time, and how long it then stands still. Measured on nodes next to
+ * How long a process runs at a time, and how long it then stalls. Measured on nodes next to
  * processes that compute and write (`npm run bench -- failover --parts=busy`).
  */
 const runMaxMs = 10;

@@ -30,7 +30,7 @@ export type ClientDeps = {
   readonly world: World;
   readonly connections: Connections;
   readonly history: History;
-  /** Places where nodes may run. The name of the service leads to one of them. */
+  /** Ordinals at which nodes may run. The service name resolves to one of them. */
   readonly ordinals: () => readonly number[];
 };
 
@@ -76,13 +76,13 @@ export class ClientTransport implements Transport {
         this.#host.run(() => {
           const bytes = response === null ? null : encodeResponse(response);
           if (this.#isOver) return;
-          if (bytes === null) reject(Object.assign(new Error('no answer'), unavailable));
+          if (bytes === null) reject(Object.assign(new Error('no response'), unavailable));
           else resolve(bytes);
         });
       };
       const broken = () => settle(null);
       const forward = (response: CallResponse) => {
-        const leader = response.kind === 'refused' ? parseOrdinal(response.leaderAddress) : 0;
+        const leader = response.kind === 'rejected' ? parseOrdinal(response.leaderAddress) : 0;
         if (leader === 0) settle(response);
         else id = connections.call(endpoint, leader, decoded, settle, broken);
       };
@@ -110,14 +110,14 @@ export class ClientTransport implements Transport {
     });
   }
 
-  /** The process has ended. @param isLost the whole machine has, and can't close its connection */
+  /** The process has exited. @param isLost its machine is down, so the connection isn't closed */
   end(isLost: boolean): void {
     this.#isOver = true;
     if (this.#stream !== null) this.#close(this.#stream.id, isLost);
     this.log.end();
   }
 
-  /** The name of the service leads to any node. */
+  /** The service name resolves to any node. */
   #resolve(address: string): number {
     return parseOrdinal(address) || this.#random.pick(this.#deps.ordinals());
   }
@@ -157,7 +157,7 @@ function decodeRequest(path: string, bytes: Uint8Array): CallRequest {
   return { kind: 'validate', key, token: Number(token) };
 }
 
-/** Null if the node refuses the call. */
+/** Null if the node rejects the call. */
 function encodeResponse(response: CallResponse): Uint8Array | null {
   if (response.kind === 'validity') {
     return toBinary(validate.output, create(validate.output, { valid: response.valid }));

@@ -1,7 +1,7 @@
 /**
- * All nodes of a run, with what no node can know: all disks that ever existed, the program of each
- * ID, and the settled members. A place is an address (a pod with its volume). The node there has an
- * ID, which changes when its disk is lost.
+ * All nodes of a run, with what no node can know: all disks that ever existed, the version of each
+ * ID, and the settled members. As in a StatefulSet, an ordinal identifies a pod with its volume.
+ * Its node has an ID, which changes when its disk is lost.
  */
 import { required } from '@windlass/base';
 import type { LockReplica } from '@windlass/lock-replica';
@@ -11,11 +11,11 @@ import type { Disk } from '../world/disk.ts';
 import type { SimulatedNode } from './node.ts';
 import type { Image } from './programs.ts';
 
-/** New IDs start here. The first members have the numbers of their places as IDs. */
+/** New IDs start here. The first members use their ordinals as IDs. */
 const firstNewId = 11;
 
 export class LockCluster {
-  /** By place, from 1. */
+  /** By ordinal, from 1. */
   readonly nodes: SimulatedNode[] = [];
   /** Includes old IDs, because entries may have been committed with their disks. */
   readonly #disks = new Map<NodeId, Disk<Image>>();
@@ -51,7 +51,7 @@ export class LockCluster {
     return this.nodes.find((node) => node.id === id);
   }
 
-  /** Registers a new ID with its disk and program. */
+  /** Registers a new ID with its disk and the newest version that it supports. */
   register(id: NodeId, disk: Disk<Image>, versionMax: number): void {
     this.#disks.set(id, disk);
     this.#versions.set(id, versionMax);
@@ -79,7 +79,7 @@ export class LockCluster {
     return [this.#settled, ...known.filter((each) => each !== undefined)];
   }
 
-  /** True if the others are still a quorum when these nodes are gone. */
+  /** True if the cluster still has a quorum without these nodes. */
   canSpare(nodes: readonly SimulatedNode[]): boolean {
     const names = new Set(nodes.map(({ name }) => name));
     const gone = this.#settled.members.filter(({ name }) => names.has(name)).map(({ id }) => id);
@@ -87,8 +87,8 @@ export class LockCluster {
   }
 
   /**
-   * True if a quorum of the voters has the index on disk. If the configuration is joint, both halves
-   * need a quorum.
+   * True if a quorum of the voters has the index on disk. If the configuration is joint, both
+   * halves need a quorum.
    */
   isDurable(index: number, { members, outgoing, voters }: Configuration): boolean {
     const holds = (id: NodeId) => holdsIndex(required(this.#disks.get(id), 'a disk'), index);

@@ -1,6 +1,6 @@
 /**
  * The connections between clients and nodes: streams, which keep the order and can break, and unary
- * calls. If a connection breaks, the client notices it at once, and the node by keepalive.
+ * calls. If a connection breaks, the client notices it immediately, and the node by keepalive.
  */
 import { required } from '@windlass/base';
 import type { CallRequest, CallResponse, StreamEnd } from '@windlass/lock-replica';
@@ -9,7 +9,7 @@ import type { Member } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { SimulatedNode } from './node.ts';
 
-/** A node closes a silent connection after this time (keepalive). */
+/** A node closes an unresponsive connection after this time (keepalive). */
 const keepAliveMs = 2_000;
 
 /** The client's operating system reports a broken connection after this time. */
@@ -45,7 +45,7 @@ export class Connections {
     this.#findNode = findNode;
   }
 
-  /** Opens a stream to a node. For the client, it is open at once. */
+  /** Opens a stream to a node. For the client, it is open immediately. */
   open(node: number, listener: StreamListener): number {
     this.#ids += 1;
     const id = this.#ids;
@@ -138,12 +138,12 @@ export class Connections {
     network.forget(`${id}>`);
   }
 
-  /** Number of calls without an answer whose callers have no timeout. */
+  /** Number of calls without a response whose callers have no timeout. */
   get pendingCalls(): number {
     return [...this.#calls.values()].filter(({ broken }) => broken !== null).length;
   }
 
-  /** A node asks another one to become a learner, in place of the member with its name. */
+  /** A node requests to join as a learner, to replace the member with its name. */
   join(
     endpoint: number,
     node: number,

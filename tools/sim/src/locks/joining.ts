@@ -1,7 +1,7 @@
 /**
  * How a node with an empty disk becomes a member, like formation/ and the Join call of
- * apps/lockmgr-node. It asks all other nodes. If one of them lists its ID as a member, it takes
- * part. Otherwise, it asks the leader to join in place of the member with its name.
+ * apps/lockmgr-node. It probes all other nodes. If one of them lists its ID, it starts as a
+ * member. Otherwise, it sends the leader a request to replace the member with its name.
  */
 import type { CallResponse } from '@windlass/lock-replica';
 import type { NodeId } from '@windlass/raft';
@@ -11,7 +11,7 @@ import type { Connections } from './connections.ts';
 import type { ProbeResponse, SimulatedNode } from './node.ts';
 
 const joinRoundMs = 200;
-/** Timeout of a request to join. It is answered when a quorum has the new learner in its log. */
+/** Timeout of a join request. The leader responds when a quorum has the new learner in its log. */
 const joinDeadlineMs = 5_000;
 
 export function toAddress(ordinal: number): string {
@@ -49,7 +49,7 @@ export class Joining {
     this.#tooOld = deps.tooOld;
   }
 
-  /** Asks all other nodes and acts on each answer, until the node has the cluster's state. */
+  /** Probes all other nodes and acts on each response, until the node has the cluster's state. */
   round(): void {
     if (this.#isOver) return;
     this.#node.host.after(joinRoundMs, () => this.round());
@@ -95,7 +95,7 @@ export class Joining {
   #onResponse({ kind }: CallResponse): void {
     this.#pendingUntilMs = 0;
     if (this.#isOver) return;
-    if (kind === 'program-too-old') this.#tooOld(this.#node);
+    if (kind === 'binary-too-old') this.#tooOld(this.#node);
     if (kind === 'members') this.#node.startAsMember();
   }
 }

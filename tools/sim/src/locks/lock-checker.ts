@@ -19,7 +19,7 @@ export type Belief = {
   readonly key: string;
   readonly token: number;
   readonly mode: LockMode;
-  /** In true time. The client knows about all locks that were taken away before. */
+  /** In true time. The client knows about all locks that were revoked before. */
   readonly notifiedMs: number;
 };
 
@@ -32,9 +32,9 @@ export class LockChecker {
   readonly #revoked = new Map<number, number>();
   /** The changes at each index, from the first node that applied it. */
   readonly #events = new Map<number, readonly LockEvent[]>();
-  /** The visible state at each surveyed index, from the first node that was surveyed there. */
+  /** The visible state at each compared index, from the first node that was compared there. */
   readonly #views = new Map<number, object>();
-  /** The applied index of each machine at its last survey. */
+  /** The applied index of each machine at its last comparison. */
   readonly #surveyed = new WeakMap<LockMachine, number>();
   readonly #leaders = new Map<number, number>();
   /** The waiters of each lock on each node, when they were last seen, and at which index. */
@@ -67,7 +67,7 @@ export class LockChecker {
     return this.#leaders.size;
   }
 
-  /** Called after each turn of a node, before clients get its answers. */
+  /** Called after each turn of a node, before clients get its responses. */
   afterTurn(node: SimulatedNode, replica: LockReplica, output: ReplicaOutput): void {
     this.#checkLeader(node, replica);
     for (const { events, index } of output.events) {
@@ -172,24 +172,24 @@ export class LockChecker {
   }
 
   /**
-   * 4: an answer must be on the disks of a majority of the members at that index. If a change of
+   * 4: a result must be on the disks of a majority of the members at that index. If a change of
    * members has followed, a majority of those who committed the index is enough.
    */
   #checkDurable(node: SimulatedNode, replica: LockReplica): void {
     const { appliedIndex: index } = replica.machine;
     const { configuration } = replica;
-    // A node that has just joined has no state. It only answers that it knows no leader.
+    // A node that has just joined has no state. It only responds that it knows no leader.
     if (index === 0) return;
     const isDurable = (each: Configuration) => this.#cluster.isDurable(index, each);
     mustHold(
       isDurable(configuration) || this.#cluster.configurations().some(isDurable),
       '4: nothing is acknowledged before a quorum has it on disk',
       () =>
-        `node ${node.id} answers at ${index}, but no majority of ${configuration.voters.join(' ')} has it on disk`,
+        `node ${node.id} responds at ${index}, but no majority of ${configuration.voters.join(' ')} has it on disk`,
     );
   }
 
-  /** 11: a version is only enabled when the programs of all members support it. */
+  /** 11: a version is only enabled when all members support it. */
   #checkVersion(node: SimulatedNode, replica: LockReplica): void {
     const { version } = replica.machine.counts();
     if (version <= this.#version) return;

@@ -15,7 +15,7 @@ import { driftMax } from './lock-node.ts';
 /** Each key is named after the modes that it is used with. */
 export const keys = ['exclusive', 'mixed', 'semaphore'] as const;
 
-/** Leads to any node, like a headless service in Kubernetes. */
+/** Resolves to any node, like a headless service in Kubernetes. */
 const serviceAddress = 'lockmgr:9090';
 /** Each process uses one of them, as if its configuration had changed. */
 const semaphoreLimits = [2, 2, 3] as const;
@@ -73,7 +73,7 @@ export class LockClient {
     this.host.start();
     void this.#use(this.#process);
     this.host.after(this.#random.integer(1, lifeMsMax), () => {
-      // An event of its own, so that nothing of the old process still continues after it.
+      // A separate event, so that no work of the old process runs after it.
       if (!this.isStopping) this.#deps.world.scheduler.after(0, () => this.crash());
     });
   }
@@ -160,7 +160,7 @@ export class LockClient {
   }
 
   /**
-   * Does one thing at a time. Unknown outcomes in the middle of a session would make the
+   * Runs one operation at a time. Unknown outcomes in the middle of a session would make the
    * linearizability check too expensive.
    */
   async #work(process: Process): Promise<void> {

@@ -36,11 +36,11 @@ export const driftMax = 0.004;
 const snapshotEveryEntries = 80;
 const keptEntries = 20;
 const snapshotDeadlineMs = 1_000;
-/** Short, so that versions can change between faults. In production, the leader asks every 5 s. */
+/** Short, so that versions can change between faults. In production, it is 5 s. */
 const versionsIntervalMs = 300;
 
 export type LockNodeDeps = {
-  /** Number of the place, from 1. The address is derived from it. */
+  /** As in a StatefulSet, but from 1. The address is derived from it. */
   readonly ordinal: number;
   /** Name of the member that this node is or replaces. */
   readonly name: string;
@@ -54,11 +54,11 @@ export type LockNodeDeps = {
   /** Null: its disk is empty. */
   readonly configuration: Configuration | null;
   readonly cluster: LockCluster;
-  /** If true, it asks the other nodes for their versions while it leads. */
+  /** If true, it probes the versions of the other nodes while it leads. */
   readonly learnsVersions: boolean;
   /** Called after each turn of the node, before any output leaves it. */
   readonly watch: (node: SimulatedNode) => void;
-  /** Called if the node can't join because its program is too old. */
+  /** Called if the node can't join because its binary is too old. */
   readonly tooOld: (node: SimulatedNode) => void;
 };
 
@@ -152,12 +152,12 @@ export class LockNode implements SimulatedNode {
     this.#deps.connections.nodeCrashed(this.ordinal);
   }
 
-  /** Stops the node, and changes its program. */
+  /** Stops the node, and changes its binary. */
   upgrade(versionMax: number): void {
     this.crash();
     this.#versionMax = versionMax;
     this.#deps.cluster.upgraded(this.id, versionMax);
-    this.#deps.world.trace.add('node', this.id, 'gets program', versionMax);
+    this.#deps.world.trace.add('node', this.id, 'is upgraded to version', versionMax);
   }
 
   /** Stops the node, and deletes its disk. The node gets a new ID. */
@@ -186,7 +186,7 @@ export class LockNode implements SimulatedNode {
     this.#run();
   }
 
-  /** Answers a node that looks for the cluster. Null while this node isn't a member. */
+  /** Responds to a node that is discovering the cluster. Null while this node isn't a member. */
   probe(caller: NodeId): ProbeResponse | null {
     const replica = this.#replica;
     if (replica === null) return null;
@@ -194,7 +194,7 @@ export class LockNode implements SimulatedNode {
     return { listsCaller, leaderAddress: replica.leaderAddress };
   }
 
-  /** A node can only join by itself if it replaces a member with the same name. */
+  /** A node can only join without an operator if it replaces a member with the same name. */
   join(call: number, member: Member, machineVersionMax: number): void {
     this.#act((replica) => {
       const { configuration } = replica;
@@ -312,7 +312,7 @@ export class LockNode implements SimulatedNode {
     if (persist !== null) {
       const image = persist.snapshot === null ? null : this.#takeReceived(persist.snapshot.index);
       this.disk.write(persist, image, () => this.#act((running) => running.persisted()));
-      // The disk was full, which has ended the process.
+      // The disk was full, so the process has exited.
       if (this.#replica !== replica) return;
     }
     this.#deps.cluster.applied(replica);
@@ -384,7 +384,7 @@ export class LockNode implements SimulatedNode {
     const arrive = () => {
       if (isDone) return;
       target.receive(message.to, (replica) => {
-        // The previous snapshot isn't written yet. The sender tries again.
+        // The previous snapshot isn't written yet. The sender retries.
         if (replica.awaitsSnapshot) return;
         const machine = restoreMachine(snapshot.image, target.versionMax, bugs);
         if (replica.receivedSnapshot({ message, machine })) {

@@ -1,8 +1,8 @@
 /**
  * Simulates whole lock managers: three or five nodes, clients with sessions, random faults, and
- * operators who change members and programs. Each change is checked when the first node applies it.
- * At the end, all faults are removed. Then the clients must make progress, nothing may be left
- * behind, and the history must be linearizable.
+ * operators who change members and upgrade nodes. Each change is checked when the first node
+ * applies it. At the end, all faults are removed. Then the clients must make progress, nothing may
+ * be left behind, and the history must be linearizable.
  */
 import { checkLockHistory, explainLockHistory } from '@windlass/linearizability';
 import { loseRegion } from '../regions/lose-region.ts';
@@ -158,7 +158,7 @@ export class LockRun {
     return this.#layout?.nameAt(ordinal) ?? toAddress(ordinal);
   }
 
-  /** Adds a node at a new place. By default, it is named after the place. */
+  /** Adds a node with a new ordinal. By default, it is named after the ordinal. */
   #addNode(
     deps: Pick<LockNodeDeps, 'bugs' | 'configuration' | 'id' | 'name' | 'versionMax'>,
   ): LockNode {
@@ -203,8 +203,8 @@ export class LockRun {
     const { pendingCalls } = this.#connections;
     mustHold(
       pendingCalls === 0,
-      'every call is answered',
-      () => `${pendingCalls} calls got no answer`,
+      'every call gets a response',
+      () => `${pendingCalls} calls got no response`,
     );
   }
 
@@ -233,7 +233,7 @@ export class LockRun {
     });
   }
 
-  /** Faults only for this scenario: clients that pause or crash, handovers, forced releases. */
+  /** This scenario's own faults: client pauses and crashes, transfers, force-releases. */
   #injectScenarioFault(): void {
     const random = this.#random;
     if (this.#layout !== null && random.chance(0.5)) {
@@ -264,7 +264,7 @@ export class LockRun {
   #forceRelease(): void {
     const key = this.#random.pick(keys);
     const record = this.#history.begin('operator', key, { kind: 'force-release', token: 0 });
-    let isAnswered = false;
+    let hasResponse = false;
     const request = {
       kind: 'force-release',
       key,
@@ -278,11 +278,11 @@ export class LockRun {
     for (const client of this.#clients) if (this.#random.chance(0.5)) client.loseStream();
     this.#connections.call(operatorEndpoint, node.ordinal, request, (response) => {
       if (response.kind !== 'force-released') return;
-      isAnswered = true;
+      hasResponse = true;
       this.#history.returned(record, { kind: 'done' });
     });
     this.#world.scheduler.after(operatorPatienceMs, () => {
-      if (!isAnswered) this.#history.unknown(record);
+      if (!hasResponse) this.#history.unknown(record);
     });
   }
 }

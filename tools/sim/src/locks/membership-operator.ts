@@ -1,7 +1,7 @@
 /**
  * An operator who adds, removes and replaces nodes, one at a time, with the calls AddMember and
- * RemoveMember. Calls that fail or get no answer are repeated until the members are as wanted. The
- * leader promotes learners.
+ * RemoveMember. Calls that fail or time out are retried until the cluster has the desired members.
+ * The leader promotes learners.
  */
 import { type Random, unreachable } from '@windlass/base';
 import type { CallRequest } from '@windlass/lock-replica';
@@ -33,8 +33,8 @@ type Task =
   | { readonly kind: 'add'; readonly node: SimulatedNode }
   | { readonly kind: 'remove'; readonly node: SimulatedNode }
   /**
-   * A new node with the name of another one, which may still be running. The new node joins by
-   * itself, and the leader replaces the other one with it.
+   * A new node with the name of another one, which may still be running. The new node joins
+   * automatically, and the leader replaces the other one with it.
    */
   | { readonly kind: 'replace'; readonly node: SimulatedNode; readonly leaving: SimulatedNode };
 
@@ -67,13 +67,13 @@ export class MembershipOperator {
     readonly connections: Connections;
     readonly random: Random;
     readonly endpoint: number;
-    /** Starts an empty node at a new place. With the name '', it is named after its place. */
+    /** Starts an empty node with a new ordinal. With the name '', it is named after the ordinal. */
     readonly newNode: (name: string) => SimulatedNode;
     /** False while the cluster can't spare another voter. */
     readonly mayRemove: () => boolean;
     /** False for a node that has lost its disk, because it replaces itself. */
     readonly isWhole: (node: SimulatedNode) => boolean;
-    /** Called if a new node can't join because its program is too old. */
+    /** Called if a new node can't join because its binary is too old. */
     readonly tooOld: (node: SimulatedNode) => void;
   }) {
     this.#world = deps.world;
@@ -185,7 +185,7 @@ export class MembershipOperator {
     const leader = this.#leader;
     if (request === null || leader === undefined) return;
     this.#connections.call(this.#endpoint, leader.ordinal, request, ({ kind }) => {
-      if (kind === 'program-too-old' && !task.node.isMember) this.#tooOld(task.node);
+      if (kind === 'binary-too-old' && !task.node.isMember) this.#tooOld(task.node);
     });
   }
 

@@ -1,4 +1,4 @@
-/** A node, as the parts around it see it. The implementation is LockNode in lock-node.ts. */
+/** The interface of a simulated node. The implementation is LockNode in lock-node.ts. */
 import type { CallRequest, LockReplica } from '@windlass/lock-replica';
 import type { SessionRequestFrame } from '@windlass/lock-wire';
 import type { Member, NodeId } from '@windlass/raft';
@@ -6,11 +6,11 @@ import type { Disk } from '../world/disk.ts';
 import type { Host } from '../world/host.ts';
 import type { Image } from './programs.ts';
 
-/** How a member answers a probe. */
+/** A member's response to a probe. */
 export type ProbeResponse = { readonly listsCaller: boolean; readonly leaderAddress: string };
 
 export type SimulatedNode = {
-  /** Number of the place, from 1. The address is derived from it. */
+  /** As in a StatefulSet, but from 1. The address is derived from it. */
   readonly ordinal: number;
   readonly name: string;
   readonly host: Host;
@@ -42,7 +42,7 @@ export type SimulatedNode = {
 
   /** A message for the node with this ID. Ignored if the node has another ID now. */
   readonly receive: (id: NodeId, work: (replica: LockReplica) => void) => void;
-  /** Keeps the image of a leader's snapshot until the node asks for it. */
+  /** Keeps the image of a leader's snapshot until the node installs it. */
   readonly keepImage: (index: number, image: Image) => void;
 
   readonly connect: (stream: number) => void;

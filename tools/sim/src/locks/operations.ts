@@ -1,6 +1,6 @@
 /**
- * What happens to a cluster in its life: members are added and removed, disks are lost, and a new
- * program is rolled out. Each run has some of these. The plans follow the rules for operators: one
+ * The lifecycle of a cluster: members are added and removed, disks are lost, and a new
+ * binary is rolled out. Each run has some of these. The plans follow the rules for operators: one
  * change at a time, and never so many lost disks that no quorum is left.
  */
 import type { Random } from '@windlass/base';
@@ -28,7 +28,7 @@ export function drawOperations(random: Random, isSteady: boolean): OperationKind
   };
 }
 
-/** Longest time that a node is down to get a new disk or a new program. */
+/** Longest time that a node is down to get a new disk or a new binary. */
 const downMsMax = 1_500;
 /** Longest time that a node still runs after SIGTERM. */
 const handOverMsMax = 100;
@@ -40,11 +40,11 @@ export class Operations {
   readonly #random: Random;
   readonly #kinds: OperationKinds;
   readonly #meanMs: number;
-  /** Mean time between two nodes that get the new program. */
+  /** Mean time between two nodes that get the new binary. */
   readonly #rolloutMs: number;
   /** Some rollouts are never finished. */
   readonly #finishesUpgrade: boolean;
-  /** Some runs still create nodes with the old program. After the switch, these can't join. */
+  /** Some runs still create nodes with the old binary. After the switch, these can't join. */
   readonly #createsOld: boolean;
   /** The nodes that have lost their disks, until their new IDs are voters. */
   #wiped: readonly SimulatedNode[] = [];
@@ -52,7 +52,7 @@ export class Operations {
   #wipes = 0;
   #upgrades = 0;
   #tooOld = 0;
-  /** The program of new nodes. */
+  /** The newest version that new nodes support. */
   #versionMax = oldProgram;
 
   constructor(deps: {
@@ -61,7 +61,7 @@ export class Operations {
     readonly connections: Connections;
     /** The operator's endpoint. */
     readonly endpoint: number;
-    /** Starts an empty node at a new place. With the name '', it is named after its place. */
+    /** Starts an empty node with a new ordinal. With the name '', it is named after the ordinal. */
     readonly newNode: (versionMax: number, name: string) => SimulatedNode;
     readonly random: Random;
     readonly kinds: OperationKinds;
@@ -102,12 +102,12 @@ export class Operations {
     this.#operator.watch(node);
   }
 
-  /** The node can't join, and ends. It is then started with the newer program. */
+  /** The node can't join, and exits. It is then restarted with the newer binary. */
   tooOld(node: SimulatedNode): void {
     if (node.isRetired || node.versionMax === newProgram) return;
     this.#tooOld += 1;
     this.#versionMax = newProgram;
-    this.#world.trace.add('node', node.id, 'is refused: its program is too old');
+    this.#world.trace.add('node', node.id, 'is rejected: its binary is too old');
     this.#restart(node);
   }
 
@@ -141,7 +141,7 @@ export class Operations {
     mustHold(
       version === expected && (expected === newProgram || !this.#mustBeNew()),
       '11: a version is enabled when all members support it',
-      () => `the version is ${version}, with programs ${programs.join(' ')}`,
+      () => `the version is ${version}, but the nodes support ${programs.join(' ')}`,
     );
   }
 
@@ -168,11 +168,12 @@ export class Operations {
   }
 
   /**
-   * Nodes lose their disks, but never so many that the others aren't a quorum. The same nodes may
-   * lose their disks again. During the removal of a member, another lost disk could be one too many.
+   * Nodes lose their disks, but never so many that the quorum is lost. The same nodes may
+   * lose their disks again. During the removal of a member, another lost disk could be one too
+   * many.
    */
   #wipe(): void {
-    const victims = this.#someOfRegion(this.#random.pick(this.#cluster.present));
+    const victims = this.#pickVictims(this.#random.pick(this.#cluster.present));
     const isAgain = victims.every((victim) => this.#wiped.includes(victim));
     if (!this.#isReplaced() && !isAgain) return;
     if (victims.some((victim) => this.#operator.isLeaving(victim))) return;
@@ -186,7 +187,7 @@ export class Operations {
   }
 
   /** This node. With several regions, sometimes all nodes of its region. */
-  #someOfRegion(node: SimulatedNode): readonly SimulatedNode[] {
+  #pickVictims(node: SimulatedNode): readonly SimulatedNode[] {
     const region = parseRegion(node.name);
     if (region === '' || this.#random.chance(0.5)) return [node];
     return this.#cluster.present.filter(({ name }) => parseRegion(name) === region);
@@ -198,8 +199,8 @@ export class Operations {
     const members = old.filter(({ isMember }) => isMember);
     const node = this.#random.pick(members.length > 0 ? members : old);
     if (!this.#createsOld) this.#versionMax = newProgram;
-    for (const each of this.#someOfRegion(node)) {
-      // As after SIGTERM: the node hands over its leadership before the process ends.
+    for (const each of this.#pickVictims(node)) {
+      // As after SIGTERM: the node transfers its leadership before the process exits.
       if (each.replica?.isServing === true) each.handOver();
       const delayMs = this.#random.integer(0, handOverMsMax);
       this.#world.scheduler.after(delayMs, () => this.#restart(each));

@@ -37,7 +37,7 @@ export function toOutput(
     case LockCode.Held:
       return { kind: 'held' };
     case LockCode.NotHeld:
-      // An acquire was granted, but the lock was released before its answer arrived.
+      // An acquire was granted, but the lock was released before its result arrived.
       return operation.kind === OperationKind.Acquire ? null : { kind: 'not-held' };
     case LockCode.ModeConflict:
       return { kind: 'mode-conflict' };

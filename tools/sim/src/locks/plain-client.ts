@@ -1,7 +1,7 @@
 /**
  * A client without a stream, like curl or a program in another language. It opens a session with
- * unary calls, and has two independent tasks that take locks in it. Each task repeats unanswered
- * operations with the same sequence.
+ * unary calls, and has two independent tasks that take locks in it. Each task retries
+ * operations that got no response, with the same sequence.
  */
 import type { Random } from '@windlass/base';
 import type { CallRequest, CallResponse } from '@windlass/lock-replica';
@@ -27,7 +27,7 @@ import { computeDeadline } from './session-log.ts';
 
 const tickMs = 40;
 const ttlMs = 2_000;
-/** Probability per tick that a caller cancels its call. It calls again while its place is kept. */
+/** Probability per tick that a caller cancels its call. It retries within the grace period. */
 const leaveRate = 0.01;
 /** Sequences must increase, by any step. */
 const sequenceStepMax = 10_000;
@@ -109,7 +109,7 @@ export class PlainClient {
     if (this.host.clockMs >= this.#deadlineMs) return [];
     return this.#tasks.flatMap(({ held, key, pending }) => {
       if (held === null || pending !== null) return [];
-      // Clients with unary calls aren't notified when a lock is taken away.
+      // Clients with unary calls aren't notified when a lock is revoked.
       const notifiedMs = Number.NEGATIVE_INFINITY;
       return [{ client: this.name, session: this.#sessionId, key, notifiedMs, ...held }];
     });
@@ -120,7 +120,7 @@ export class PlainClient {
     return this.#tasks.find((task) => task.key === key)?.pending?.operation.mode ?? null;
   }
 
-  /** The session is gone. Each call that still waits must get its own answer. */
+  /** The session is gone. Each call that still waits must get its own response. */
   end(): void {
     for (const { pending } of this.#tasks) {
       if (pending !== null) this.#history.unknown(pending.record);
@@ -237,8 +237,8 @@ export class PlainClient {
       this.host.run(() => {
         const isWaited = [this.#upkeep, ...this.#tasks.map((task) => task.call)].includes(call);
         if (!isWaited) return;
-        const leader = response?.kind === 'refused' ? parseOrdinal(response.leaderAddress) : 0;
-        const isLost = response === null || response.kind === 'refused';
+        const leader = response?.kind === 'rejected' ? parseOrdinal(response.leaderAddress) : 0;
+        const isLost = response === null || response.kind === 'rejected';
         if (this.#ordinals().includes(leader)) this.#target = leader;
         else if (isLost) this.#target = this.#random.pick(this.#ordinals());
         onResponse(response, call);
@@ -252,5 +252,5 @@ export class PlainClient {
 }
 
 function isExpired(response: CallResponse | null): boolean {
-  return response?.kind === 'refused' && response.code === LockCode.SessionExpired;
+  return response?.kind === 'rejected' && response.code === LockCode.SessionExpired;
 }

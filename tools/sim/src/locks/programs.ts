@@ -1,7 +1,7 @@
 /**
- * The programs of the nodes. Each one supports the versions of the lock machine up to its own.
- * Version 2 exists only here. Its tokens increase in larger steps, so that nodes give different
- * answers if they apply an entry with different versions.
+ * The binaries that the nodes run. Each one supports the versions of the lock machine up to its
+ * own. Version 2 exists only here. Its tokens increase in larger steps, so that nodes give
+ * different results if they apply an entry with different versions.
  */
 import {
   type Features,
@@ -14,7 +14,7 @@ import type { Bugs } from '../scenario.ts';
 export const oldProgram = 1;
 export const newProgram = 2;
 
-/** The versions that each program supports. A program stops if it meets another version. */
+/** The versions that each binary supports. It exits on any other version. */
 const first: readonly [number, Features] = [
   firstVersion,
   { tokenStep: 1, countsMemory: false, waitsForLimit: false },
@@ -46,7 +46,7 @@ export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
   return pieces;
 }
 
-/** @throws Error if the program doesn't support the version of the image */
+/** @throws Error if the binary doesn't support the version of the image */
 export function restoreMachine(image: Image, versionMax: number, bugs: Bugs): LockMachine {
   const restore = LockMachine.restore(machineBugs(bugs), tables.get(versionMax));
   for (const piece of image) restore.push(piece);

@@ -1,7 +1,7 @@
 /**
  * What the frames between one client and the nodes show: the outcome of each operation, until when
- * the session is certain, and which lost locks the client must know. It doesn't ask the client, so
- * that the client's mistakes are found.
+ * the session is certain, and which lost locks the client must know. It doesn't use the client's
+ * state, so that the client's mistakes are found.
  */
 import {
   LockCode,
@@ -20,14 +20,14 @@ import { toInput, toOutput } from './outputs.ts';
 type Call = {
   readonly operation: Operation;
   readonly record: OpenRecord;
-  /** After more than one, a refusal says nothing about the first. */
+  /** After a retry, a rejection doesn't prove that the first attempt failed. */
   sends: number;
   isCompleted: boolean;
 };
 
 export class SessionLog {
   sessionId = 0;
-  /** In true time. The client knows about all locks that were taken away before. */
+  /** In true time. The client knows about all locks that were revoked before. */
   notifiedMs = Number.NEGATIVE_INFINITY;
   readonly #client: { readonly name: string; readonly host: Host };
   readonly #history: History;
@@ -47,7 +47,7 @@ export class SessionLog {
     this.#world = world;
   }
 
-  /** The mode in which the session waits for a lock. If there are several, not the exclusive one. */
+  /** The mode in which the session waits for a lock. Of several, a non-exclusive one. */
   requestedMode(session: number, key: string): LockMode | null {
     const modes = [...this.#calls.values()]
       .filter(({ isCompleted, operation }) => !isCompleted && operation.key === key)
@@ -73,7 +73,7 @@ export class SessionLog {
     }
   }
 
-  /** @param deliver passes the frame to the client, which may send others at once */
+  /** @param deliver passes the frame to the client, which may send others immediately */
   heard({ renewedFrame, results, welcome }: SessionResponseFrame, deliver: () => void): void {
     const isNew = welcome !== null && welcome.sessionId !== this.sessionId;
     if (isNew) {
@@ -89,8 +89,8 @@ export class SessionLog {
     }
     const repeated = results.filter((result) => this.#onResponse(result) && result.token !== 0);
     deliver();
-    // Some locks may have been taken away while there was no stream, or before a repeated grant
-    // arrived. By now, the client must have asked for them.
+    // Some locks may have been revoked while there was no stream, or before a repeated grant
+    // arrived. By now, the client must have checked them.
     if ((welcome !== null && !isNew) || repeated.length > 0) {
       this.#queryFrame = this.#lastFrame;
       this.notifiedMs = Number.NEGATIVE_INFINITY;
@@ -106,12 +106,12 @@ export class SessionLog {
     this.#calls = new Map();
   }
 
-  /** Returns true if it is the final answer of an operation that was sent more than once. */
+  /** Returns true if it is the final result of an operation that was sent more than once. */
   #onResponse(result: OperationResult): boolean {
     const call = this.#calls.get(result.sequence);
     if (call === undefined || result.code === LockCode.Queued) return false;
     const output = toOutput(call.operation, result, call.sends);
-    // Without an output, the client asks again, or the session is over.
+    // Without an output, the client retries, or the session is over.
     if (output !== null && !call.isCompleted) {
       call.isCompleted = true;
       this.#history.returned(call.record, output);

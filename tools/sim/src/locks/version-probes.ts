@@ -1,10 +1,10 @@
-/** How a leader learns which versions of the lock machine the members support: it asks each one. */
+/** A leader probes each member for the versions of the lock machine that it supports. */
 import type { NodeId } from '@windlass/raft';
 import type { World } from '../world/world.ts';
 import type { LockCluster } from './cluster.ts';
 import type { SimulatedNode } from './node.ts';
 
-/** @param onVersion runs in the asker's process, unless that has restarted in the meantime */
+/** @param onVersion runs in the caller's process, unless that has restarted in the meantime */
 export function probeVersions(
   { cluster, world }: { readonly cluster: LockCluster; readonly world: World },
   caller: SimulatedNode,
@@ -17,7 +17,7 @@ export function probeVersions(
     const other = cluster.withId(id);
     if (other === undefined || other === caller) continue;
     const respond = () => {
-      // The node at this place has a new ID now.
+      // The node with this ordinal has a new ID now.
       if (other.id !== id) return;
       const { versionMax } = other;
       network.send(other.ordinal, caller.ordinal, () => {

@@ -142,7 +142,7 @@ export class RaftChecker {
     );
   }
 
-  /** A leader applies only what is on the disks of a majority of those who vote. */
+  /** A leader applies only what is on the disks of a majority of the voters. */
   checkDurable(
     leader: CheckedNode,
     raft: Raft,
@@ -173,18 +173,19 @@ export class RaftChecker {
     this.#readsRequested.set(`${node.id}/${readId}`, this.appliedMax);
   }
 
-  /** Read index: the answer is as new as everything that was applied when the read started. */
+  /** ReadIndex: a read sees everything that was applied when it started. */
   readCompleted(node: CheckedNode, readId: number, index: number): void {
     const key = `${node.id}/${readId}`;
     const least = this.#readsRequested.get(key);
     if (least === undefined)
-      throw new InvariantViolation('reads', `read ${key} was answered, but not requested`);
+      throw new InvariantViolation('reads', `read ${key} was served, but not requested`);
     this.#readsRequested.delete(key);
     this.readsCompleted += 1;
     mustHold(
       index >= least && node.applied >= index,
       'read freshness',
-      () => `node ${node.id} answers at ${index} (applied ${node.applied}); ${least} was applied`,
+      () =>
+        `node ${node.id} serves a read at ${index} (applied ${node.applied}); ${least} was applied`,
     );
   }
 

@@ -133,7 +133,7 @@ export class RaftNode {
         const image = snapshot === null ? null : this.#adopt(snapshot.index, snapshot.term);
         checker.handedOut(this, persist);
         this.disk.write(persist, image, () => this.act((running) => running.persisted()));
-        // The disk was full, which has ended the process.
+        // The disk was full, so the process has exited.
         if (this.#raft !== raft) return;
       }
       for (const entry of committed) {

@@ -1,7 +1,7 @@
 /**
  * Simulates the Raft engine alone: three to five nodes, and others that come and go. There are
- * proposals, reads, membership changes, handovers, snapshots and random faults. At the end, all
- * faults are removed, and the cluster must make progress.
+ * proposals, reads, membership changes, leadership transfers, snapshots and random faults. At the
+ * end, all faults are removed, and the cluster must make progress.
  */
 import { type ConfigurationChange, type Member, type NodeId, RaftRole } from '@windlass/raft';
 import { loseRegion } from '../regions/lose-region.ts';
@@ -20,7 +20,7 @@ const logsCheckedEveryMs = 500;
 const settleMs = 10_000;
 
 /** What happens in addition to the faults of the nemesis. Each run has one of these. */
-const schemes = ['none', 'none', 'split-changes', 'short-reigns', 'short-reigns'] as const;
+const schemes = ['none', 'none', 'split-changes', 'short-terms', 'short-terms'] as const;
 
 export const raftScenario: Scenario = {
   name: 'raft',
@@ -38,8 +38,8 @@ export class RaftRun {
   readonly #random;
   readonly #changesMembers: boolean;
   readonly #splitChanges: SplitChanges;
-  readonly #shortReigns: ShortTerms;
-  /** Proposals that their leader hasn't applied yet, and their places in the log. */
+  readonly #shortTerms: ShortTerms;
+  /** Proposals that their leader hasn't applied yet, and their positions in the log. */
   #waiting: { readonly node: number; readonly index: number; readonly term: number }[] = [];
   #proposals = 0;
 
@@ -72,11 +72,11 @@ export class RaftRun {
         configuration: voters.includes(id) ? configuration : null,
         settings,
         findNode: (other) => this.#nodes[other - 1],
-        watch: (node) => this.#shortReigns.watch(node),
+        watch: (node) => this.#shortTerms.watch(node),
       });
     });
     this.#splitChanges = new SplitChanges(world, this.#nodes);
-    this.#shortReigns = new ShortTerms(world, this.#nodes, (node, bytes) => {
+    this.#shortTerms = new ShortTerms(world, this.#nodes, (node, bytes) => {
       if (node.raft?.role === RaftRole.Leader) this.#propose(node, bytes);
     });
   }
@@ -95,10 +95,10 @@ export class RaftRun {
     const drawn = this.#world.random.child('scheme').pick(schemes);
     const scheme = this.#layout === null ? drawn : 'none';
     if (scheme === 'split-changes') this.#splitChanges.begin();
-    if (scheme === 'short-reigns') this.#shortReigns.begin();
+    if (scheme === 'short-terms') this.#shortTerms.begin();
     scheduler.runUntil(this.#options.ticks);
     this.#splitChanges.end();
-    this.#shortReigns.end();
+    this.#shortTerms.end();
     nemesis.end();
     this.#world.trace.add('healed');
     this.#settle();
@@ -109,7 +109,7 @@ export class RaftRun {
       elections,
       reads: readsCompleted,
       'split changes': this.#splitChanges.strikes,
-      'short reigns': this.#shortReigns.recounts,
+      'short terms': this.#shortTerms.recounts,
       ...nemesis.counts,
     };
   }

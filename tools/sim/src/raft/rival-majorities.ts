@@ -31,6 +31,6 @@ export function getMajoritySize(ids: readonly NodeId[]): number {
 }
 
 export function shuffle<Item>(items: readonly Item[], random: Random): readonly Item[] {
-  const drawn = items.map((item) => ({ item, place: random.next() }));
-  return drawn.toSorted((left, right) => left.place - right.place).map(({ item }) => item);
+  const drawn = items.map((item) => ({ item, rank: random.next() }));
+  return drawn.toSorted((left, right) => left.rank - right.rank).map(({ item }) => item);
 }

@@ -29,7 +29,7 @@ const downMsMax = 2_500;
 type Leadership = {
   readonly leader: RaftNode;
   readonly term: number;
-  /** At the start of the reign: the commit index, and the last entry of an earlier term. */
+  /** At the start of the term: the commit index, and the last entry of an earlier term. */
   readonly commit: number;
   readonly inherited: number;
 };
@@ -40,7 +40,7 @@ export class ShortTerms {
   readonly #nodes: readonly RaftNode[];
   readonly #propose: (node: RaftNode, bytes: number) => void;
   #isOn = false;
-  #reign: Leadership | null = null;
+  #leadership: Leadership | null = null;
   #heal: () => void = () => undefined;
   #down: RaftNode | null = null;
   #lastTerm = 0;
@@ -75,21 +75,22 @@ export class ShortTerms {
     const { raft } = node;
     if (!this.#isOn || raft?.role !== RaftRole.Leader) return;
     if (raft.term > this.#lastTerm) this.#onElected(node, raft.status());
-    else if (this.#reign?.leader === node && this.#reign.term === raft.term) {
-      if (isOldEntryOnMajority(this.#reign, raft.status())) this.#isolateAndCrash(this.#reign);
+    else if (this.#leadership?.leader === node && this.#leadership.term === raft.term) {
+      if (isOldEntryOnMajority(this.#leadership, raft.status()))
+        this.#isolateAndCrash(this.#leadership);
     }
   };
 
   #onElected(leader: RaftNode, { commit, configuration, lastIndex, term }: RaftStatus): void {
     const { scheduler, trace } = this.#world;
     this.#lastTerm = term;
-    this.#reign = null;
+    this.#leadership = null;
     this.#heal();
     this.#heal = () => undefined;
     if (this.#random.chance(0.1)) return;
-    const reign = { leader, term, commit, inherited: lastIndex - 1 };
-    this.#reign = reign;
-    const keepsMajority = reign.inherited > commit;
+    const leadership = { leader, term, commit, inherited: lastIndex - 1 };
+    this.#leadership = leadership;
+    const keepsMajority = leadership.inherited > commit;
     trace.add(
       'node',
       leader.id,
@@ -99,11 +100,11 @@ export class ShortTerms {
     );
     this.#isolate(leader, keepsMajority ? this.#pickFollowers(leader, configuration.voters) : []);
     if (keepsMajority) {
-      scheduler.after(recountMsMax, () => this.#crash(reign));
+      scheduler.after(recountMsMax, () => this.#crash(leadership));
       return;
     }
     scheduler.after(1, () => this.#propose(leader, largeBytes));
-    scheduler.after(this.#random.integer(aloneMsMin, aloneMsMax), () => this.#crash(reign));
+    scheduler.after(this.#random.integer(aloneMsMin, aloneMsMax), () => this.#crash(leadership));
   }
 
   /** The nodes with the oldest logs. Nodes with newer entries would reject the leader's. */
@@ -130,18 +131,18 @@ export class ShortTerms {
   }
 
   /** The leader knows that a majority has the earlier entries. It is cut off before others know. */
-  #isolateAndCrash(reign: Leadership): void {
+  #isolateAndCrash(leadership: Leadership): void {
     this.#recounts += 1;
-    this.#isolate(reign.leader, []);
-    this.#world.scheduler.after(1, () => this.#crash(reign));
+    this.#isolate(leadership.leader, []);
+    this.#world.scheduler.after(1, () => this.#crash(leadership));
   }
 
-  #crash(reign: Leadership): void {
-    if (!this.#isOn || this.#reign !== reign) return;
-    this.#reign = null;
+  #crash(leadership: Leadership): void {
+    if (!this.#isOn || this.#leadership !== leadership) return;
+    this.#leadership = null;
     this.#heal();
     this.#heal = () => undefined;
-    const { leader } = reign;
+    const { leader } = leadership;
     const back = this.#down;
     this.#down = leader;
     leader.crash();

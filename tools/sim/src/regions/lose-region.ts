@@ -13,7 +13,7 @@ export type NodeInRegion = {
 const lossMaxMs = 4_000;
 const slowMaxMs = 200;
 
-/** The region crashes, is cut off in one or both directions, or answers slowly. */
+/** The region crashes, is cut off in one or both directions, or responds slowly. */
 export function loseRegion(
   { network, scheduler, trace }: World,
   random: Random,

@@ -13,9 +13,9 @@ const layouts = [
 ] as const;
 
 export type RegionLayout = {
-  /** Number of nodes at the start. Their places are 1 to this number. */
+  /** Number of nodes at the start. Their ordinals are 1 to this number. */
   readonly count: number;
-  /** Name of the node at a place, such as `r0/node-1`. More nodes can be added later. */
+  /** Name of the node with an ordinal, such as `r0/node-1`. More nodes can be added later. */
   readonly nameAt: (ordinal: number) => string;
   readonly drawRegion: (random: Random) => string;
 };

@@ -1,7 +1,7 @@
 /**
  * Two or three regions, which are lost as a whole. Most runs simulate only the Raft engine, because
  * they are fast. The others simulate whole lock managers with clients, and regions also lose their
- * disks, or get a new program at once.
+ * disks, or are upgraded as a whole.
  */
 import { LockRun } from '../locks/lock-scenario.ts';
 import { RaftRun } from '../raft/raft-scenario.ts';

@@ -108,8 +108,8 @@ export class Disk<Image> {
       const { index, term } = snapshot.description;
       const newest = this.#snapshot?.description.index ?? 0;
       if (index <= newest) return;
-      // An applied entry may only be durable on other nodes yet, while this log has an older one in
-      // its place. So wait for the log first.
+      // An applied entry may so far be durable only on other nodes, while this log has an older
+      // one at its index. So wait for the log first.
       if (!this.holds(index, term)) {
         this.#scheduler.after(syncMaxMs, save);
         return;

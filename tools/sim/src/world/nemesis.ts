@@ -1,5 +1,5 @@
 /**
- * Draws from the seed what goes wrong, and when. Each run has only some kinds of faults, so that
+ * Injects random faults, chosen by the seed. Each run has only some kinds of faults, so that
  * common faults don't hide the rare ones. Each fault ends after a while.
  */
 import { type Random, required, unreachable } from '@windlass/base';
@@ -125,7 +125,7 @@ export class Nemesis {
       case FaultKind.SlowLink: {
         const other = random.pick(endpoints);
         network.slow(endpoint, other, random.integer(5, 400));
-        return this.#later(lastsMs, () => network.mend(endpoint, other));
+        return this.#later(lastsMs, () => network.healLink(endpoint, other));
       }
       case FaultKind.SlowDisk:
         node.disk.slowFactor = random.pick([10, 100, 400]);

@@ -75,8 +75,8 @@ export class Network {
   healAll(inside: readonly Endpoint[], outside: readonly Endpoint[]): void {
     for (const near of inside) {
       for (const far of outside) {
-        this.mend(near, far);
-        this.mend(far, near);
+        this.healLink(near, far);
+        this.healLink(far, near);
       }
     }
   }
@@ -85,7 +85,7 @@ export class Network {
     this.#slowMs.set(link(from, to), extraMs);
   }
 
-  mend(from: Endpoint, to: Endpoint): void {
+  healLink(from: Endpoint, to: Endpoint): void {
     this.#cut.delete(link(from, to));
     this.#slowMs.delete(link(from, to));
   }

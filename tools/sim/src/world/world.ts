@@ -24,9 +24,8 @@ export function newWorld(scenario: string, seed: number): World {
   return { random, scheduler, network, trace: new Trace(() => scheduler.nowMs) };
 }
 
-/** An invariant is broken. */
 export class InvariantViolation extends Error {
-  override readonly name = 'InvariantBroken';
+  override readonly name = 'InvariantViolation';
   readonly invariant: string;
 
   constructor(invariant: string, message: string) {
