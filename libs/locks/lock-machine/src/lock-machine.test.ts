@@ -30,7 +30,7 @@ function filled(lockCount = 4_000): MachineDriver {
 }
 
 /** Takes or releases a random lock, or changes its metadata. */
-function stir(driver: MachineDriver, random: ReturnType<typeof seededRandom>): void {
+function changeRandomLock(driver: MachineDriver, random: ReturnType<typeof seededRandom>): void {
   const key = formatKey(random.integer(0, 4_500));
   const holder = driver.machine.get(key)?.holders[0];
   if (holder === undefined) driver.take(random.integer(1, 10), key);
@@ -46,10 +46,10 @@ describe('a snapshot', () => {
   it('has the state at its index, even if the state changes meanwhile', () => {
     const driver = filled();
     const twin = filled();
-    const random = seededRandom('stir');
+    const random = seededRandom('changes');
     expect(stateText(driver.machine)).toBe(stateText(twin.machine));
     const pieces = snapshotPieces(driver.machine, 1_500, () => {
-      for (let left = 8; left > 0; left -= 1) stir(driver, random);
+      for (let left = 8; left > 0; left -= 1) changeRandomLock(driver, random);
     });
     expect(pieces.length).toBeGreaterThan(50);
     expect(driver.machine.appliedIndex).toBeGreaterThan(twin.machine.appliedIndex + 500);

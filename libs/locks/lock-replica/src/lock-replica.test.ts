@@ -252,23 +252,23 @@ describe('a leader', () => {
   it.each([
     [0, 100],
     [4_096, 20],
-  ])('with %i bytes of metadata, accepts at most %i operations at once', (bytes, atOnce) => {
+  ])('with %i bytes of metadata, accepts at most %i operations at once', (bytes, acceptedMax) => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
     for (const node of cluster.nodes.values()) node.holdsWrites = true;
     const metadata = new Uint8Array(bytes);
-    const operations = Array.from({ length: atOnce + 1 }, (_, at) =>
+    const operations = Array.from({ length: acceptedMax + 1 }, (_, at) =>
       acquire({ sequence: at + 1, key: `k${at}`, mode: LockMode.Exclusive, metadata }),
     );
     leader.replica.frame(client.stream, requestFrame(2, operations));
     cluster.settle();
-    const rejected = { code: LockCode.ResourceExhausted, sequence: atOnce + 1 };
+    const rejected = { code: LockCode.ResourceExhausted, sequence: acceptedMax + 1 };
     expect(results(leader, client.stream)).toMatchObject([rejected]);
     for (const node of cluster.nodes.values()) node.holdsWrites = false;
     cluster.pass(100);
-    expect(results(leader, client.stream)).toHaveLength(atOnce + 1);
-    leader.replica.frame(client.stream, requestFrame(3, operations.slice(atOnce)));
+    expect(results(leader, client.stream)).toHaveLength(acceptedMax + 1);
+    leader.replica.frame(client.stream, requestFrame(3, operations.slice(acceptedMax)));
     cluster.settle();
     expect(results(leader, client.stream).at(-1)).toMatchObject({ code: LockCode.Ok });
   });
@@ -350,14 +350,14 @@ describe('a leader', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
-    const heir = [...cluster.nodes.values()].find((node) => node !== leader);
-    if (heir === undefined) throw new Error('the cluster has other nodes');
+    const successor = [...cluster.nodes.values()].find((node) => node !== leader);
+    if (successor === undefined) throw new Error('the cluster has other nodes');
     leader.holdsWrites = true;
     leader.replica.frame(client.stream, requestFrame(2, [lock(1)]));
     cluster.pass(190);
-    heir.isCut = true;
+    successor.isCut = true;
     cluster.pass(200);
-    heir.isCut = false;
+    successor.isCut = false;
     expect(leader.notices.filter(({ kind }) => kind === 'disk-slow')).toHaveLength(1);
     expect(leader.replica.isServing).toBe(true);
     cluster.pass(600);

@@ -414,8 +414,8 @@ export class LockReplica {
    * wait at the node that takes over, because the old leader already redirects them to it.
    */
   #keepEarly(item: Early): boolean {
-    const isToLead = this.#leadTerm !== 0 || this.#raft.status().isTransferCandidate;
-    if (!isToLead || this.#early.size >= earlyMax) return false;
+    const willLead = this.#leadTerm !== 0 || this.#raft.status().isTransferCandidate;
+    if (!willLead || this.#early.size >= earlyMax) return false;
     this.#early.set(item.kind === 'call' ? item.call : item, item);
     return true;
   }

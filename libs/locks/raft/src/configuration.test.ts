@@ -38,7 +38,7 @@ describe('changeConfiguration', () => {
     ['promoting a stranger', [{ kind: 'promote', id: 9 }]],
     ['removing a stranger', [{ kind: 'remove', id: 9 }]],
     ['updating a stranger', [{ kind: 'update', member: { ...five, id: 9 } }]],
-    ['removing everybody who votes', [1, 2, 3].map((id) => ({ kind: 'remove', id }))],
+    ['removing all voters', [1, 2, 3].map((id) => ({ kind: 'remove', id }))],
     [
       'making a voter a learner',
       [

@@ -22,8 +22,8 @@ const latenessDecay = 0.9986;
 /**
  * Extra time for a late leader: ticks per tick of lateness; and the maximum, in election timeouts.
  */
-const patiencePerLateness = 3;
-const patienceMax = 2;
+const extensionPerLateness = 3;
+const extensionMax = 2;
 
 /** Maximum growth of the timeout after failed elections. Votes need two disk writes in sequence. */
 const electionGrowthMax = 16;
@@ -69,7 +69,7 @@ export function recordLateness(node: NodeState): void {
   const { electionElapsed, lateness: latenessBefore, settings } = node;
   const lateness = Math.min(
     electionElapsed - settings.heartbeatTicks,
-    (patienceMax * settings.electionTicks) / patiencePerLateness,
+    (extensionMax * settings.electionTicks) / extensionPerLateness,
   );
   node.lateness = Math.max(latenessBefore, lateness);
 }
@@ -81,7 +81,7 @@ export function recordLateness(node: NodeState): void {
  */
 function getElectionTimeout(node: NodeState): number {
   const { electionTimeout, lateness, leader, leaderlessTerms, role } = node;
-  if (leader !== 0) return electionTimeout + patiencePerLateness * lateness;
+  if (leader !== 0) return electionTimeout + extensionPerLateness * lateness;
   if (role === RaftRole.PreCandidate) return electionTimeout;
   const failedElections = Math.max(leaderlessTerms - 1, 0);
   return electionTimeout * Math.min(2 ** failedElections, electionGrowthMax);

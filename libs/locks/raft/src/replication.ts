@@ -105,10 +105,10 @@ function recordActivity(node: NodeState, peer: Progress, message: Message): void
 
 function handleMatch(node: NodeState, peer: Progress, index: number): void {
   if (index > node.log.lastIndex) return;
-  const rose = peer.matched(index);
+  const hasAdvanced = peer.matched(index);
   switch (peer.state) {
     case 'probe':
-      if (rose || index === peer.match) peer.becomeReplicate();
+      if (hasAdvanced || index === peer.match) peer.becomeReplicate();
       break;
     case 'replicate':
       peer.inflight.freeUpTo(index);
@@ -118,7 +118,7 @@ function handleMatch(node: NodeState, peer: Progress, index: number): void {
       if (node.log.termAt(peer.match) !== unknownTerm) peer.becomeReplicate();
       break;
   }
-  if (!rose) return;
+  if (!hasAdvanced) return;
   advanceCommit(node);
   continueTransfer(node, peer);
 }

@@ -25,7 +25,7 @@ function run(cluster: ScriptCluster, directive: Directive): void {
   const number = (key: string, otherwise: number): number =>
     Number(directive.named.get(key)?.[0] ?? otherwise);
   const listed = (key: string): readonly number[] => (directive.named.get(key) ?? []).map(Number);
-  const everybody = new Set(ids.length > 0 ? ids : cluster.nodes.keys());
+  const selected = new Set(ids.length > 0 ? ids : cluster.nodes.keys());
   switch (directive.name) {
     case 'add-nodes':
       addNodes(cluster, directive, ids, listed('learners'));
@@ -56,16 +56,16 @@ function run(cluster: ScriptCluster, directive: Directive): void {
       }
       return;
     case 'work':
-      for (const each of everybody) cluster.work(each);
+      for (const each of selected) cluster.work(each);
       return;
     case 'finish-write':
-      for (const each of everybody) cluster.finishWrite(each);
+      for (const each of selected) cluster.finishWrite(each);
       return;
     case 'deliver':
-      cluster.deliver(everybody, new Set(listed('drop')));
+      cluster.deliver(selected, new Set(listed('drop')));
       return;
     case 'stabilize':
-      cluster.stabilize(everybody);
+      cluster.stabilize(selected);
       return;
     case 'cut':
       cluster.cut = new Set(ids);

@@ -125,7 +125,7 @@ it('reports a full disk, and does not confirm a batch that has no space', async 
 it('continues after an incomplete write', async () => {
   const disk = new MemoryDisk();
   const files = disk.files();
-  const stingy = {
+  const shortWrites = {
     ...files,
     open: async (...args: Parameters<typeof files.open>) => {
       const file = await files.open(...args);
@@ -138,7 +138,7 @@ it('continues after an incomplete write', async () => {
       };
     },
   };
-  const { wal } = await opened(folder, { ...settings, files: stingy });
+  const { wal } = await opened(folder, { ...settings, files: shortWrites });
   await wal.setIdentity(identity);
   for (let index = 1; index <= 7; index += 1) {
     await wal.append(batchAt(index));

@@ -62,7 +62,7 @@ const folderMode = 0o700;
  * Smaller writes are synchronous. They only copy to the page cache, which takes microseconds. A
  * thread of the pool would cost 0.1 ms. Only the sync waits for the disk.
  */
-const writtenAtOnceBytesMax = 256 * 1024;
+const inlineWriteBytesMax = 256 * 1024;
 
 /** The real file system. */
 export const systemFiles: WalFiles = {
@@ -109,7 +109,7 @@ function systemFile(descriptor: number): WalFile {
     });
   return {
     write: (bytes, start, length, position, done) => {
-      if (length > writtenAtOnceBytesMax) {
+      if (length > inlineWriteBytesMax) {
         write(descriptor, bytes, start, length, position, done);
         return;
       }

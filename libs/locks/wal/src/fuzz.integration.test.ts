@@ -20,8 +20,8 @@ it.each(['first', 'second', 'third'])(
 it('does this for many seeds', { timeout: 3_600_000 }, async () => {
   let damaged = 0;
   for (let seed = 1; seed <= seedsCount; seed += 1) {
-    const harmed = fuzz(seededRandom(seed), { flips: 60, cuts: 20 });
-    const { cuts, flips } = await harmed.catch((error: unknown) => {
+    const fuzzing = fuzz(seededRandom(seed), { flips: 60, cuts: 20 });
+    const { cuts, flips } = await fuzzing.catch((error: unknown) => {
       throw new Error(`seed ${seed}`, { cause: error });
     });
     damaged += cuts.damaged + flips.damaged;

@@ -295,11 +295,11 @@ class LogReader {
       );
     }
     const name = segmentName(mark.segment);
-    const isThere = this.#names.has(name);
+    const exists = this.#names.has(name);
     const message =
       `had record ${mark.sequence}, which was confirmed` +
-      (isThere ? ', but its header is damaged or that of another segment' : ', but is missing');
-    const kind = isThere ? WalDamageKind.DamagedSegment : WalDamageKind.MissingSegment;
+      (exists ? ', but its header is damaged or that of another segment' : ', but is missing');
+    const kind = exists ? WalDamageKind.DamagedSegment : WalDamageKind.MissingSegment;
     return createDamageError(kind, name, 0, message);
   }
 

@@ -163,11 +163,8 @@ export class SnapshotStore {
         return;
       }
       this.#saved.push(snapshot);
-      const superfluous = this.#saved.splice(
-        0,
-        Math.max(0, this.#saved.length - snapshotsRetained),
-      );
-      for (const each of superfluous) await files.remove(`${folder}/${each.name}`);
+      const obsolete = this.#saved.splice(0, Math.max(0, this.#saved.length - snapshotsRetained));
+      for (const each of obsolete) await files.remove(`${folder}/${each.name}`);
     });
   }
 }

@@ -4,7 +4,7 @@ import { FleetModel } from '@windlass/kinesis-consumer/testing';
 import { describe, expect, it } from 'vitest';
 import { LeaseChecker } from './lease-checker.ts';
 
-/** `owner 2` holds the only lease and relies on it, when `writer` gives it to `heir`. */
+/** `owner 2` holds the only lease and relies on it, when `writer` gives it to `successor`. */
 async function checkerAfterGiving(writer: string, isRowLost: boolean): Promise<LeaseChecker> {
   const fleet = new FleetModel(1, 1);
   const checker = new LeaseChecker(fleet);
@@ -12,26 +12,26 @@ async function checkerAfterGiving(writer: string, isRowLost: boolean): Promise<L
   const owner = fleet.start('owner');
   checker.started(owner);
   await fleet.time.until(() => owner.consumer.holdings.length === 1, 5_000);
-  const heir = fleet.start('heir');
+  const successor = fleet.start('successor');
   const { leaseKey } = required(owner.consumer.holdings[0], 'what it holds').held;
   if (isRowLost) fleet.tables.workers.delete('owner');
-  const isThere = () => true;
-  fleet.tables.change(writer, leaseKey, isThere, ({ counter }) => ({
-    owner: 'heir',
+  const exists = () => true;
+  fleet.tables.change(writer, leaseKey, exists, ({ counter }) => ({
+    owner: 'successor',
     counter: counter + 1,
   }));
-  checker.taken(heir, leaseKey, 'adopted');
+  checker.taken(successor, leaseKey, 'adopted');
   return checker;
 }
 
 describe('a lease that another worker takes while its owner relies on it', () => {
   it.each([
     ['its owner', 'owner 2', true],
-    ['the other worker', 'heir 3', true],
+    ['the other worker', 'successor 3', true],
     ['an earlier process with its name, which could know about the later one,', 'owner 1', false],
   ])('is a violation if %s gave it away', async (_, writer, isRowLost) => {
     const checker = await checkerAfterGiving(writer, isRowLost);
-    expect(() => checker.check()).toThrow('heir took shardId-000000000000 from owner');
+    expect(() => checker.check()).toThrow('successor took shardId-000000000000 from owner');
   });
 
   it('is no violation if an earlier process gave it away, unaware of the later one', async () => {

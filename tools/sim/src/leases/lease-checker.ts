@@ -25,7 +25,7 @@ export class LeaseChecker {
   readonly #workers = new Set<FleetWorker>();
   readonly #startedMs = new WeakMap<FleetWorker, number>();
   /** `lease owner`: an earlier process with this name gave it away, unaware of the later one. */
-  readonly #givenUnknowing = new Set<string>();
+  readonly #releasedByFormer = new Set<string>();
   #broken: InvariantViolation | null = null;
 
   constructor(fleet: FleetModel) {
@@ -66,7 +66,7 @@ export class LeaseChecker {
       }
       // The table can't tell two processes with the same name apart. The fencing of the output can.
       if (name === taker.name || this.#fleet.workers.get(name) !== worker) continue;
-      if (this.#givenUnknowing.has(`${shardId} ${name}`)) continue;
+      if (this.#releasedByFormer.has(`${shardId} ${name}`)) continue;
       const holding = consumer.holdings.find(({ held }) => held.leaseKey === shardId);
       if (holding === undefined || holding.handover !== null) continue;
       const { held } = holding;
@@ -77,9 +77,9 @@ export class LeaseChecker {
 
   /** While KCL balances the leases, our workers must not. */
   handedOver(worker: FleetWorker, shardId: string, reason: string, besideKclMs: number): void {
-    const isAlien = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
+    const isKclBalancing = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
     const startedMs = this.#startedMs.get(worker) ?? this.#fleet.time.nowMs;
-    if (!isAlien || this.#fleet.time.nowMs - startedMs < noticeMs) return;
+    if (!isKclBalancing || this.#fleet.time.nowMs - startedMs < noticeMs) return;
     const isResponse = ['asked', 'leaving', 'unable'].includes(reason);
     this.#mustHold(isResponse, 'no balancing while KCL balances', () => {
       return `${worker.name} hands ${shardId} over: ${reason}`;
@@ -126,8 +126,8 @@ export class LeaseChecker {
     const isByFormer = writer.startsWith(`${owner} `) && writer !== `${owner} ${later}`;
     const hasRow = Number(this.#fleet.tables.workers.get(owner)?.instanceId) === later;
     const key = `${leaseKey} ${owner}`;
-    if (isByFormer && !hasRow) this.#givenUnknowing.add(key);
-    else this.#givenUnknowing.delete(key);
+    if (isByFormer && !hasRow) this.#releasedByFormer.add(key);
+    else this.#releasedByFormer.delete(key);
   }
 
   /** Only the owner writes checkpoints (2). They never go back, and never pass what is stored. */
@@ -155,9 +155,9 @@ export class LeaseChecker {
       () => `${shardId} after ${stored} records`,
     );
     for (const child of stream.childrenOf(shardId)) {
-      const isThere = tables.leases.has(child.shardId) || stream.isGone(child.shardId);
+      const exists = tables.leases.has(child.shardId) || stream.isGone(child.shardId);
       this.#mustHold(
-        isThere,
+        exists,
         '1 finished shards have leases for children',
         () => `${child.shardId} of ${shardId}`,
       );

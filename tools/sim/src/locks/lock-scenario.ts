@@ -36,7 +36,7 @@ const emptyMs = 7_000;
 /** A client waits up to 1 s for the end of its session. */
 const closeMs = 1_500;
 /** Timeout of a force-release. After this, its outcome is unknown. */
-const operatorPatienceMs = 4_000;
+const operatorTimeoutMs = 4_000;
 
 export const lockScenario: Scenario = {
   name: 'locks',
@@ -281,7 +281,7 @@ export class LockRun {
       hasResponse = true;
       this.#history.returned(record, { kind: 'done' });
     });
-    this.#world.scheduler.after(operatorPatienceMs, () => {
+    this.#world.scheduler.after(operatorTimeoutMs, () => {
       if (!hasResponse) this.#history.unknown(record);
     });
   }

@@ -112,12 +112,12 @@ export class MembershipOperator {
     const { voters } = this.#cluster.settled;
     const staying = this.#cluster.present.filter((each) => !this.isLeaving(each));
     const node = this.#random.pick(staying);
-    const dice = this.#onlyReplaces ? 1 : this.#random.next();
+    const roll = this.#onlyReplaces ? 1 : this.#random.next();
     const hasRoom = this.#cluster.nodes.length < ordinalsMax;
-    if (dice < 0.3 && voters.length > votersMin) this.#begin({ kind: 'remove', node });
-    else if (dice < 0.6 && voters.length < votersMax && hasRoom) {
+    if (roll < 0.3 && voters.length > votersMin) this.#begin({ kind: 'remove', node });
+    else if (roll < 0.6 && voters.length < votersMax && hasRoom) {
       this.#begin({ kind: 'add', node: this.#newNode('') });
-    } else if (dice >= 0.6 && hasRoom && this.#isWhole(node)) {
+    } else if (roll >= 0.6 && hasRoom && this.#isWhole(node)) {
       this.#begin({ kind: 'replace', node: this.#newNode(node.name), leaving: node });
     }
   }

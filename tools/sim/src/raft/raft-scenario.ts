@@ -109,7 +109,7 @@ export class RaftRun {
       elections,
       reads: readsCompleted,
       'split changes': this.#splitChanges.strikes,
-      'short terms': this.#shortTerms.recounts,
+      'short terms': this.#shortTerms.figure8Count,
       ...nemesis.counts,
     };
   }
@@ -144,13 +144,13 @@ export class RaftRun {
       this.#workload();
       this.#acknowledge();
       const node = this.#random.pick(this.#nodes);
-      const dice = this.#random.next();
+      const roll = this.#random.next();
       for (const leader of this.#nodes) {
         if (leader.raft?.status().role !== RaftRole.Leader) continue;
-        if (dice < 0.7) this.#propose(leader);
+        if (roll < 0.7) this.#propose(leader);
         else this.#read(leader);
       }
-      if (dice > 0.99) node.act((raft) => raft.transferLeadership(this.#random.integer(0, 6)));
+      if (roll > 0.99) node.act((raft) => raft.transferLeadership(this.#random.integer(0, 6)));
     });
   }
 

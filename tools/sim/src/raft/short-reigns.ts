@@ -21,7 +21,7 @@ const largeBytes = 12_000;
 const aloneMsMin = 5;
 const aloneMsMax = 60;
 /** A leader with entries from earlier terms crashes after this time at the latest. */
-const recountMsMax = 600;
+const crashMsMax = 600;
 /** How long a node stays down if its successor doesn't crash. Enough for two failed elections. */
 const downMsMin = 1_000;
 const downMsMax = 2_500;
@@ -44,7 +44,7 @@ export class ShortTerms {
   #heal: () => void = () => undefined;
   #down: RaftNode | null = null;
   #lastTerm = 0;
-  #recounts = 0;
+  #figure8Count = 0;
 
   constructor(
     world: World,
@@ -58,8 +58,8 @@ export class ShortTerms {
   }
 
   /** Number of leaders that crashed at the moment of figure 8 (c). */
-  get recounts(): number {
-    return this.#recounts;
+  get figure8Count(): number {
+    return this.#figure8Count;
   }
 
   begin(): void {
@@ -100,7 +100,7 @@ export class ShortTerms {
     );
     this.#isolate(leader, keepsMajority ? this.#pickFollowers(leader, configuration.voters) : []);
     if (keepsMajority) {
-      scheduler.after(recountMsMax, () => this.#crash(leadership));
+      scheduler.after(crashMsMax, () => this.#crash(leadership));
       return;
     }
     scheduler.after(1, () => this.#propose(leader, largeBytes));
@@ -132,7 +132,7 @@ export class ShortTerms {
 
   /** The leader knows that a majority has the earlier entries. It is cut off before others know. */
   #isolateAndCrash(leadership: Leadership): void {
-    this.#recounts += 1;
+    this.#figure8Count += 1;
     this.#isolate(leadership.leader, []);
     this.#world.scheduler.after(1, () => this.#crash(leadership));
   }

@@ -58,7 +58,7 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
   const { records } = history;
   const heardAt = lastHeard(records);
   const seen = findObservedSessions(records);
-  const hasSeenStrangers = hasValidatedUnknownToken(records);
+  const hasUnknownTokens = hasValidatedUnknownToken(records);
   const cancelled = new Set(
     records.flatMap(({ input }) =>
       input.kind === 'cancel' ? [`${input.session}:${input.acquireSequence}`] : [],
@@ -83,7 +83,7 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
     }
     const cancellable = cancelled.has(`${input.session}:${input.sequence}`);
     const isHeard = (heardAt.get(input.session) ?? -Infinity) >= record.calledAt;
-    const abandoned = !isHeard && !seen.has(input.session) && !hasSeenStrangers;
+    const abandoned = !isHeard && !seen.has(input.session) && !hasUnknownTokens;
     add(key, { ...record, input: { ...input, key, cancellable, abandoned, previousToken: 0 } });
   }
   addEnds(history, keysBySession, add);

@@ -190,9 +190,9 @@ function forceRelease(state: LockState, token: number): LockState | null {
 }
 
 function stepValidate(state: LockState, token: number, valid: boolean): LockState | null {
-  const sure = state.holds.find((hold) => hold.token === token);
-  if (!valid) return sure === undefined ? state : null;
-  if (sure !== undefined) return state;
+  const knownHold = state.holds.find((hold) => hold.token === token);
+  if (!valid) return knownHold === undefined ? state : null;
+  if (knownHold !== undefined) return state;
   const hold = state.holds.find((each) => mayHaveToken(each, token));
   return hold === undefined ? null : assignToken(state, hold, token);
 }

@@ -79,8 +79,8 @@ class Maker {
       if (!client.isBusy && this.#random.chance(0.3)) this.#call(client);
     }
     for (const call of this.#calls) {
-      const isBack = call.output !== null && !call.isLost && this.#random.chance(0.2);
-      if (isBack) this.#respond(call);
+      const responds = call.output !== null && !call.isLost && this.#random.chance(0.2);
+      if (responds) this.#respond(call);
     }
   }
 

@@ -67,12 +67,12 @@ export class PlainFacts {
     const known = this.#releases.get(token ?? 0) ?? [];
     const removers = known.length > 0 ? known : (this.#expired.get(session) ?? []);
     const absences = token === null ? [] : (this.#absences.get(token) ?? []);
-    const isToCome = (number: number) =>
+    const isUpcoming = (number: number) =>
       number === target || reads.includes(number) || this.#operation(number).calledAt > at;
     let deadline = Infinity;
     for (const number of [...removers, ...absences]) {
       // A pending release also counts.
-      if (!known.includes(number) && !isToCome(number)) continue;
+      if (!known.includes(number) && !isUpcoming(number)) continue;
       deadline = Math.min(deadline, this.#operation(number).returnedAt ?? Infinity);
     }
     for (const number of [target, ...reads]) {

@@ -176,8 +176,8 @@ class PlainLock {
   /** Steps towards a state with exactly these holds, if the pending operations allow it. */
   #towardsHolders(choice: LockChoice, shown: readonly number[]): readonly number[] {
     const { holds, lastToken } = choice.state;
-    const isThere = (token: number) => holds.some((hold) => hold.token === token);
-    if (shown.some((token) => token <= lastToken && !isThere(token))) return [];
+    const exists = (token: number) => holds.some((hold) => hold.token === token);
+    if (shown.some((token) => token <= lastToken && !exists(token))) return [];
     const extra = holds.filter(({ token }) => token === null || !shown.includes(token));
     const removers = extra.map((hold) => this.#facts.findRemover(hold, choice));
     if (removers.includes(null)) return [];

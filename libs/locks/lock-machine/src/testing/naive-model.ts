@@ -196,10 +196,10 @@ export class NaiveModel {
   }
 
   #queued(session: ModelSession, sequence: number): OperationResult {
-    const isIt = (each: ModelWaiter) =>
+    const isSameWait = (each: ModelWaiter) =>
       each.session === session && each.operation.sequence === sequence;
-    const { key } = this.waiters.find(isIt)?.operation ?? { key: '' };
-    const position = this.#queue(key).findIndex(isIt) + 1;
+    const { key } = this.waiters.find(isSameWait)?.operation ?? { key: '' };
+    const position = this.#queue(key).findIndex(isSameWait) + 1;
     return { ...plainResult(sequence, LockCode.Queued), position };
   }
 
@@ -213,8 +213,8 @@ export class NaiveModel {
 
   #perform(session: ModelSession, operation: Operation): void {
     const { kind, sequence, key, token } = operation;
-    const mine = this.holds.filter((each) => each.session === session);
-    const hold = mine.find((each) => each.key === key && each.token === token);
+    const sessionHolds = this.holds.filter((each) => each.session === session);
+    const hold = sessionHolds.find((each) => each.key === key && each.token === token);
     if (kind === OperationKind.Acquire) {
       const result = this.#acquire(session, operation);
       if (result.code === LockCode.Queued) this.#sendResult(session, result);
@@ -226,7 +226,7 @@ export class NaiveModel {
     else if (hold === undefined)
       this.#storeResult(session, plainResult(sequence, LockCode.NotHeld));
     else if (kind === OperationKind.Release) this.#release(hold, sequence);
-    else if (!this.#mayCarry(hold, operation.metadata)) {
+    else if (!this.#hasRoomForMetadata(hold, operation.metadata)) {
       this.#storeResult(session, exhaustedResult(sequence, 'locksMax'));
     } else {
       hold.metadata = operation.metadata;
@@ -299,7 +299,7 @@ export class NaiveModel {
   }
 
   /** Like a new hold, more metadata needs room. The old metadata no longer counts. */
-  #mayCarry(hold: ModelHold, metadata: Uint8Array): boolean {
+  #hasRoomForMetadata(hold: ModelHold, metadata: Uint8Array): boolean {
     if (Math.ceil(metadata.length / 256) <= Math.ceil(hold.metadata.length / 256)) return true;
     const { holds } = this;
     this.holds = holds.filter((each) => each !== hold);
@@ -436,8 +436,8 @@ export class NaiveModel {
 
   #timeoutText({ key, limit, mode }: Operation): string {
     if (!this.#waitsForLimit || mode !== LockMode.Semaphore) return '';
-    const inFront = [this.#holders(key)[0], this.#queue(key)[0]?.operation];
-    const other = inFront.find((each) => each?.limit !== limit);
+    const blockers = [this.#holders(key)[0], this.#queue(key)[0]?.operation];
+    const other = blockers.find((each) => each?.limit !== limit);
     if (other?.mode !== LockMode.Semaphore) return '';
     return `not granted in time: others use the semaphore with limit ${other.limit}, not ${limit}`;
   }

@@ -72,8 +72,9 @@ function anyOperation(
 ): Operation {
   const key = random.pick(keys);
   const metadata = new Uint8Array(random.integer(0, 2)).fill(sequence);
-  const mine = model.holds.filter((hold) => hold.session.id === sessionId);
-  const hold = mine.length > 0 && random.chance(0.9) ? random.pick(mine) : { key, token: 1 };
+  const sessionHolds = model.holds.filter((hold) => hold.session.id === sessionId);
+  const hold =
+    sessionHolds.length > 0 && random.chance(0.9) ? random.pick(sessionHolds) : { key, token: 1 };
   const kind = random.next();
   if (kind < 0.55) {
     const mode = random.pick([LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore]);

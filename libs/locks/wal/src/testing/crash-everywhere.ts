@@ -69,7 +69,7 @@ async function openCrashed(
     await wal.close();
     return;
   }
-  const models = [expectation.acknowledged, ...expectation.underWay];
+  const models = [expectation.acknowledged, ...expectation.inProgress];
   const found = await expectOneOf(result.value, models, context);
   expect(start.snapshot?.index ?? 0).toBeGreaterThanOrEqual(expectation.snapshotIndexMin);
   if (!writesOn) {

@@ -34,7 +34,7 @@ export async function fuzz(
     const bit = random.integer(0, 7);
     contents[at] = (contents[at] ?? 0) ^ (1 << bit);
     const context = `bit ${bit} of ${at} in ${path}`;
-    await openHarmed(left, path, contents, workload.model, flips, context);
+    await openCorrupted(left, path, contents, workload.model, flips, context);
   }
   const cuts = { right: 0, damaged: 0 };
   for (let round = 0; round < settings.cuts; round += 1) {
@@ -42,12 +42,12 @@ export async function fuzz(
     const contents = left.read(path);
     const at = random.integer(0, contents.length - 1);
     const cut = contents.subarray(0, at);
-    await openHarmed(left, path, cut, workload.model, cuts, `${path} cut at ${at}`);
+    await openCorrupted(left, path, cut, workload.model, cuts, `${path} cut at ${at}`);
   }
   return { flips, cuts };
 }
 
-async function openHarmed(
+async function openCorrupted(
   left: MemoryDisk,
   path: string,
   contents: Buffer,

@@ -12,7 +12,7 @@ export type Expectation = {
   /** Everything that was confirmed. */
   readonly acknowledged: ModelLog;
   /** The possible results of the operation that is running. */
-  readonly underWay: readonly ModelLog[];
+  readonly inProgress: readonly ModelLog[];
   /** Minimum index of the newest snapshot. */
   readonly snapshotIndexMin: number;
 };
@@ -42,20 +42,20 @@ export class Workload {
 
   async run(steps: number): Promise<void> {
     for (let step = 0; step < steps; step += 1) {
-      const dice = this.#random.next();
-      if (dice < 0.72) await this.#append();
-      else if (dice < 0.8) this.#beginSave();
-      else if (dice < 0.92) await this.#compact();
-      else if (dice < 0.96) await this.#install();
+      const roll = this.#random.next();
+      if (roll < 0.72) await this.#append();
+      else if (roll < 0.8) this.#beginSave();
+      else if (roll < 0.92) await this.#compact();
+      else if (roll < 0.96) await this.#install();
       else await this.#saving;
     }
     await this.#saving;
   }
 
-  #note(underWay: readonly ModelLog[]): void {
+  #note(inProgress: readonly ModelLog[]): void {
     this.#disk.note(this.expectations.length);
     const snapshotIndexMin = this.model.snapshot?.index ?? 0;
-    this.expectations.push({ acknowledged: this.model, underWay, snapshotIndexMin });
+    this.expectations.push({ acknowledged: this.model, inProgress, snapshotIndexMin });
   }
 
   async #append(): Promise<void> {
