@@ -1,7 +1,7 @@
 /** Runs a scenario with many seeds, on all cores, and prints the progress. */
 import { availableParallelism } from 'node:os';
-import { keepSeed, type RegressionSeed, readRegressionSeeds } from './kept-seeds.ts';
 import type { Options } from './options.ts';
+import { keepSeed, type RegressionSeed, readRegressionSeeds } from './regression-seeds.ts';
 import { addStats, describeFailure, formatStats } from './report.ts';
 import type { SeedOutcome } from './run-seed.ts';
 import type { Scenario } from './scenario.ts';

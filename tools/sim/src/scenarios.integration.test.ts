@@ -1,6 +1,6 @@
 /** Runs each scenario with some seeds, and with its deliberate bugs. Too slow for a unit test. */
 import { describe, expect, it } from 'vitest';
-import { readRegressionSeeds } from './kept-seeds.ts';
+import { readRegressionSeeds } from './regression-seeds.ts';
 import { runSeed, type SeedOutcome } from './run-seed.ts';
 import type { Bugs, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';

@@ -1,7 +1,7 @@
 import { documentedArguments } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { parseRegressionSeeds } from './kept-seeds.ts';
 import { parseOptions } from './options.ts';
+import { parseRegressionSeeds } from './regression-seeds.ts';
 
 describe('the command line', () => {
   it('takes all scenarios, one seed and no bug by default', () => {

@@ -4,7 +4,6 @@
  * token (State.addHold).
  */
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
-import { exhaustedResult, findWaiter, isRetryable, plainResult, queuedResult } from './answers.ts';
 import { countUnits, holdCountMax } from './limits.ts';
 import { findHold } from './lists.ts';
 import type { Output } from './output.ts';
@@ -17,6 +16,13 @@ import {
   type Session,
 } from './records.ts';
 import type { State } from './state.ts';
+import {
+  exhaustedResult,
+  findWaiter,
+  isRetryable,
+  plainResult,
+  queuedResult,
+} from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** What happens to a request, given the current holders. The queue is not considered. */

@@ -1,10 +1,10 @@
 /** The deterministic state machine of the lock manager. Start at lock-machine.ts. */
-export { exhaustedResult } from './answers.ts';
+
 export { SnapshotInspection, type SnapshotSummary } from './inspection.ts';
 export { defaultLimits } from './limits.ts';
 export { LockMachine } from './lock-machine.ts';
-
 export type { LockScan } from './scan.ts';
+export { exhaustedResult } from './stored-results.ts';
 export * from './types.ts';
 export {
   type Features,

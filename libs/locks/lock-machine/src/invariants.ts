@@ -1,6 +1,5 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
-import { findStoredResult, isRetryable } from './answers.ts';
 import { countUnits } from './limits.ts';
 import {
   countHolders,
@@ -12,6 +11,7 @@ import {
   Waiter,
 } from './records.ts';
 import type { State } from './state.ts';
+import { findStoredResult, isRetryable } from './stored-results.ts';
 
 /** Returns one sentence for each problem, sorted. */
 export function findViolations(state: State): readonly string[] {

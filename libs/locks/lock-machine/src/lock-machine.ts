@@ -6,7 +6,6 @@
  */
 import { assert, fail, ok, type Result } from '@windlass/base';
 import type { Command } from '@windlass/lock-wire';
-import { findWaiter } from './answers.ts';
 import { applyCommand } from './commands.ts';
 import { findViolations } from './invariants.ts';
 import { findHoldByToken, listSessionWaiters } from './lists.ts';
@@ -16,6 +15,7 @@ import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
 import { State } from './state.ts';
+import { findWaiter } from './stored-results.ts';
 import type {
   ApplyOutput,
   EntryPosition,

@@ -7,6 +7,13 @@ import {
   OperationKind,
   type OperationResult,
 } from '@windlass/lock-wire';
+import { type AcquireRequest, acquire, grantResult, grantToWaiters } from './granting.ts';
+import { countUnits } from './limits.ts';
+import { findHoldByToken, findSessionHold } from './lists.ts';
+import { noMetadata, type Output } from './output.ts';
+import { type Hold, type Session, Waiter } from './records.ts';
+import { endSession } from './session-end.ts';
+import type { State } from './state.ts';
 import {
   exhaustedResult,
   findStoredResult,
@@ -15,14 +22,7 @@ import {
   isRetryable,
   plainResult,
   queuedResult,
-} from './answers.ts';
-import { type AcquireRequest, acquire, grantResult, grantToWaiters } from './granting.ts';
-import { countUnits } from './limits.ts';
-import { findHoldByToken, findSessionHold } from './lists.ts';
-import { noMetadata, type Output } from './output.ts';
-import { type Hold, type Session, Waiter } from './records.ts';
-import { endSession } from './session-end.ts';
-import type { State } from './state.ts';
+} from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 export function applyOperation(

@@ -4,7 +4,6 @@
  */
 import { type ByteReader, BytesError, fail, ok, type Result } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
-import { storeResult } from './answers.ts';
 import { byTicket } from './lists.ts';
 import { ensureDetails, Hold, Lock, type Session, Waiter } from './records.ts';
 import {
@@ -20,6 +19,7 @@ import {
 } from './snapshot-format.ts';
 import { SnapshotRecords } from './snapshot-records.ts';
 import type { State } from './state.ts';
+import { storeResult } from './stored-results.ts';
 import { UnknownVersionError } from './versions.ts';
 
 /** Why a snapshot can't be restored. */

@@ -1,11 +1,11 @@
 /** Ends sessions and waits, and force-releases locks. */
 import { LockCode } from '@windlass/lock-wire';
-import { findWaiter, plainResult } from './answers.ts';
 import { grantToWaiters } from './granting.ts';
 import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import type { State } from './state.ts';
+import { findWaiter, plainResult } from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** Ends a session, with all its holds and waits. */

@@ -9,7 +9,6 @@ import {
   LockMode as Mode,
   type OperationResult,
 } from '@windlass/lock-wire';
-import { discardResults, isRetryable, storeResult } from './answers.ts';
 import { countUnits, defaultLimits } from './limits.ts';
 import { noMetadata } from './output.ts';
 import {
@@ -26,6 +25,7 @@ import {
   unlinkWaiter,
   Waiter,
 } from './records.ts';
+import { discardResults, isRetryable, storeResult } from './stored-results.ts';
 import { hashId, hashText, Table } from './table.ts';
 import type { MachineBugs } from './types.ts';
 import { type Features, firstVersion, UnknownVersionError, type VersionTable } from './versions.ts';

@@ -13,7 +13,7 @@ import {
 } from '@windlass/lock-wire';
 import { type Batch, operationLoad } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
-import { explainLimit } from './limit-texts.ts';
+import { explainLimit } from './limit-messages.ts';
 import { getAutoAcknowledged, isWorthLogging } from './result-retention.ts';
 import type { Stream } from './routes.ts';
 import { countCloseUnits, type Sessions } from './sessions.ts';

@@ -3,7 +3,7 @@ import type { CommandOutcome, SessionView } from '@windlass/lock-machine';
 import { type Hello, LockCode, type SessionRequestFrame } from '@windlass/lock-wire';
 import type { Batch, OpenWaiter, SessionRead } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
-import { explainLimit } from './limit-texts.ts';
+import { explainLimit } from './limit-messages.ts';
 import type { Stream } from './routes.ts';
 import { Renewal, SessionClock } from './session-clock.ts';
 

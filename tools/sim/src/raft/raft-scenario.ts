@@ -11,7 +11,7 @@ import { Nemesis } from '../world/nemesis.ts';
 import { mustHold, type World } from '../world/world.ts';
 import { RaftChecker } from './raft-checker.ts';
 import { RaftNode } from './raft-node.ts';
-import { ShortTerms } from './short-reigns.ts';
+import { ShortTerms } from './short-terms.ts';
 import { SplitChanges } from './split-changes.ts';
 
 const membersMax = 6;
