@@ -8,7 +8,7 @@
 import { close, constants, fdatasync, fstat, open, read, write, writeSync } from 'node:fs';
 import { mkdir, open as openHandle, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, resolve as resolvePath } from 'node:path';
-import { lockFile } from './folder-lock.ts';
+import { DatabaseSync } from 'node:sqlite';
 
 type WriteDone = (error: Error | null, written: number) => void;
 export type SyncDone = (error: Error | null) => void;
@@ -217,4 +217,28 @@ function settle(resolve: () => void, reject: (error: Error) => void): SyncDone {
     if (error === null) resolve();
     else reject(error);
   };
+}
+
+/** SQLITE_BUSY, from SQLite's list of result codes. */
+const sqliteBusy = 5;
+
+/**
+ * Allows only one process per folder. Node.js has no flock, but SQLite holds a kernel lock
+ * (fcntl(2)) on its file while a transaction is open. The kernel releases the lock when the process
+ * ends in any way, so locks are never stale. Unlike a PID file or a socket, this also works between
+ * containers on one machine that share the volume. SQLite also prevents one process from opening
+ * the folder twice, which fcntl alone wouldn't. Nothing is ever written to the file.
+ *
+ * Returns null if the file is already locked. Throws if it can't be created.
+ */
+function lockFile(path: string): (() => void) | null {
+  const database = new DatabaseSync(path, { timeout: 0 });
+  try {
+    database.exec('BEGIN EXCLUSIVE');
+  } catch (error) {
+    database.close();
+    if (error instanceof Error && 'errcode' in error && error.errcode === sqliteBusy) return null;
+    throw error;
+  }
+  return () => database.close();
 }

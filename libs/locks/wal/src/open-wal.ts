@@ -6,6 +6,7 @@
  * Next: read-log.ts, choose-snapshot.ts, then wal.ts.
  */
 import { randomBytes } from 'node:crypto';
+import { basename } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert, fail, ok, type Result } from '@windlass/base';
 import type { HardState, SnapshotDescription } from '@windlass/raft';
@@ -18,7 +19,14 @@ import {
   WalDamagedError,
   WalDamageKind,
 } from './damage.ts';
-import { syncData, systemFiles, temporarySuffix, type WalFiles, writeAt } from './files.ts';
+import {
+  syncData,
+  systemFiles,
+  temporarySuffix,
+  type WalFile,
+  type WalFiles,
+  writeAt,
+} from './files.ts';
 import { logIdBytes } from './framed-file.ts';
 import { readIdentity } from './identity-file.ts';
 import {
@@ -44,8 +52,8 @@ import { type ReadLog, readLog } from './read-log.ts';
 import { recordSeed } from './record.ts';
 import { SegmentPool } from './segment-pool.ts';
 import { SnapshotStore } from './snapshot-store.ts';
+import { hasCode } from './system-error.ts';
 import type { Identity, OpenedWal, WalOptions } from './types.ts';
-import { withReadErrors } from './unreadable.ts';
 import { type CurrentSegment, WriteAheadLog } from './wal.ts';
 
 type Settings = Required<WalOptions>;
@@ -286,4 +294,27 @@ function startState(
   // A node knows the term of its newest entry. If the term is new to it, it hasn't voted in it.
   if (position.term > found.term) return { term: position.term, votedFor: 0, commit };
   return { ...found, commit };
+}
+
+/** Like `files`, but reads that fail with EIO throw WalDamagedError. */
+function withReadErrors(files: WalFiles): WalFiles {
+  return {
+    ...files,
+    open: async (path, mode) => withNamedReads(await files.open(path, mode), basename(path)),
+  };
+}
+
+function withNamedReads(file: WalFile, name: string): WalFile {
+  return {
+    ...file,
+    read: async (into, position) => {
+      try {
+        return await file.read(into, position);
+      } catch (error) {
+        if (!hasCode(error, 'EIO')) throw error;
+        const message = "can't be read (EIO)";
+        throw createDamageError(WalDamageKind.Unreadable, name, position, message);
+      }
+    },
+  };
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkLockHistory } from './check-lock-history.ts';
-import { explainLockHistory } from './explain-lock-history.ts';
+import { checkLockHistory, explainLockHistory } from './check-lock-history.ts';
 import { HoldMode, type LockHistory, type LockInput, type LockOutput } from './types.ts';
 
 type Times = readonly [number, number | null];

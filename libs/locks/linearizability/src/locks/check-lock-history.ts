@@ -3,8 +3,9 @@
  * are checked for all keys together, because they come from one counter.
  */
 
-import { required } from '@windlass/base';
+import { required, unreachable } from '@windlass/base';
 import { checkLinearizability, defaultCheckLimits } from '../check.ts';
+import { explainViolation } from '../explain.ts';
 import type { CheckLimits, Verdict } from '../types.ts';
 import type { LockState, ModelInput } from './model.ts';
 import { createModel } from './plain-lock.ts';
@@ -143,4 +144,24 @@ function lastHeard(records: readonly LockRecord[]): ReadonlyMap<number, number> 
     heardAt.set(input.session, Math.max(heardAt.get(input.session) ?? -Infinity, returnedAt));
   }
   return heardAt;
+}
+
+/** Null if the history is linearizable. The text also lists locks without a verdict. */
+export function explainLockHistory({ keys, tokenProblems }: LockHistoryCheck): string | null {
+  const problems = keys.flatMap(({ key, verdict }) => {
+    switch (verdict.kind) {
+      case 'linearizable':
+        return [];
+      case 'unknown':
+        return [
+          `lock ${key}: no verdict within the limit, after ${verdict.prefixLength} completed operations`,
+        ];
+      case 'violation':
+        return [`lock ${key}: ${explainViolation(verdict.violation)}`];
+      default:
+        return unreachable(verdict);
+    }
+  });
+  const all = [...tokenProblems, ...problems];
+  return all.length === 0 ? null : all.join('\n');
 }

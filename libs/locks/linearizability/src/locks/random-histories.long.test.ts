@@ -1,7 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { checkLockHistory } from './check-lock-history.ts';
-import { explainLockHistory } from './explain-lock-history.ts';
+import { checkLockHistory, explainLockHistory } from './check-lock-history.ts';
 import { makeHistory } from './sequential-locks.test-support.ts';
 import type { LockHistory, LockRecord } from './types.ts';
 
