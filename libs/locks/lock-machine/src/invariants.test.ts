@@ -1,4 +1,4 @@
-/** The invariants of the lock manager that the state machine must maintain, by number. */
+/** The invariants that the state machine must maintain. tools/sim/README.md lists them all. */
 import { seededRandom } from '@windlass/base';
 import {
   acquire,

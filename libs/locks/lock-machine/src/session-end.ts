@@ -67,7 +67,7 @@ function revokeHold(state: State, hold: Hold, output: Output): void {
   output.addEvent(LockEventKind.ForceReleased, hold, noMetadata);
 }
 
-/** Names the limit that others use, if a semaphore request had to wait for its end. Otherwise ''. */
+/** If a semaphore request was blocked by a different limit, names that limit. Otherwise ''. */
 function timeoutReason(state: State, { limit, lock }: Waiter): string {
   const { head, limit: held } = ensureDetails(lock);
   // If the holders use the same limit, the first request in the queue can be the reason.

@@ -18,7 +18,7 @@ function expiry(sessionId: number): Command {
   return { kind: 'expire-session', sessionId, lastIndex: 1, term: 1 };
 }
 
-/** Proposes all batches. Returns each with the sessions that it expires, or its number of commands. */
+/** Proposes all batches. Summarizes each by its expired sessions, or its number of commands. */
 function propose(batcher: Batcher, nowMs: number) {
   const batches = batcher.toPropose(nowMs);
   batcher.proposed();

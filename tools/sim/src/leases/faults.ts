@@ -40,9 +40,9 @@ export class Faults {
   readonly #everyMs: number;
   #isOver = false;
 
-  constructor(parts: FaultDeps) {
-    this.#deps = parts;
-    const random = parts.random.child('shape');
+  constructor(deps: FaultDeps) {
+    this.#deps = deps;
+    const random = deps.random.child('shape');
     const chosen = kinds.filter(() => random.chance(0.4));
     const first = chosen.length > 0 ? chosen : kinds;
     this.#kinds = random.child(laterKind).chance(0.5) ? [...first, laterKind] : first;

@@ -24,9 +24,9 @@ export class KclVisitors {
   /** Since when at least one KCL worker has been running. Null: none is running. */
   #sinceMs: number | null = null;
 
-  constructor(parts: KclVisitorDeps) {
-    this.#deps = parts;
-    this.#everyMs = parts.random.child('shape').pick([8_000, 20_000, 40_000]);
+  constructor(deps: KclVisitorDeps) {
+    this.#deps = deps;
+    this.#everyMs = deps.random.child('shape').pick([8_000, 20_000, 40_000]);
   }
 
   /** For how long at least one KCL worker has been running without a break. */

@@ -1,5 +1,5 @@
 /**
- * Checks the invariants of the lease consumer at every moment. The numbers are those of its design.
+ * Checks the invariants of the lease consumer at every moment. README.md lists them by number.
  * Violations are stored, and thrown by `check()`, because they are noticed inside the code under
  * test.
  */

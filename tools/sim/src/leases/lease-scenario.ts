@@ -30,7 +30,7 @@ const kclShare = 0.35;
 /** KCL workers act only every 20 to 30 s, so runs with them are longer by this factor. */
 const kclTicks = 6;
 
-/** Real clocks drift far less. The design allows 10 %. */
+/** Real clocks drift far less. The consumer tolerates 10 %. */
 const clockDriftMax = 0.01;
 
 export const leaseScenario: Scenario = {
@@ -91,15 +91,15 @@ class LeaseRun {
       },
       exited: (worker) => note('has exited', worker.name),
     });
-    const parts = { fleet: this.#fleet, pods: this.#pods, note, count };
+    const deps = { fleet: this.#fleet, pods: this.#pods, note, count };
     this.#kclVersion = this.#pickKclVersion(random.child('kcl shape'), bugs);
     this.#operators = new Operators({
-      ...parts,
+      ...deps,
       random: random.child('operators'),
       // The model of the KCL workers doesn't support expired shards.
       mayExpire: this.#kclVersion === null,
     });
-    this.#faults = new Faults({ ...parts, random: random.child('faults') });
+    this.#faults = new Faults({ ...deps, random: random.child('faults') });
     this.#ticks = this.#kclVersion === null ? ticks : kclTicks * ticks;
     this.#kcl = new KclVisitors({
       fleet: this.#fleet,

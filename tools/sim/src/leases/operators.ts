@@ -30,13 +30,13 @@ export class Operators {
   #isOver = false;
   #records = 0;
 
-  constructor(parts: OperatorDeps) {
-    this.#deps = parts;
-    const random = parts.random.child('shape');
+  constructor(deps: OperatorDeps) {
+    this.#deps = deps;
+    const random = deps.random.child('shape');
     this.#putEveryMs = random.pick([20, 50, 200]);
     this.#reshardEveryMs = random.pick([2_000, 6_000, 15_000]);
     this.#scaleEveryMs = random.pick([5_000, 10_000, 20_000]);
-    const retentions = parts.mayExpire ? [null, null, 3_000, 12_000] : [null];
+    const retentions = deps.mayExpire ? [null, null, 3_000, 12_000] : [null];
     this.#retentionMs = random.child('retention').pick(retentions);
   }
 

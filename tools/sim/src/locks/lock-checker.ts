@@ -1,6 +1,6 @@
 /**
- * Checks the invariants of the lock manager for all nodes and clients together. The numbers are
- * those of its design. The checker sees each change when the first node applies it, and knows what
+ * Checks the invariants of the lock manager for all nodes and clients together. README.md lists
+ * them by number. The checker sees each change when the first node applies it, and knows what
  * each client believes.
  */
 import { isDeepStrictEqual } from 'node:util';

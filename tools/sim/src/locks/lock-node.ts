@@ -31,7 +31,7 @@ const tickMs = 10;
 const turnPauseMs = 1;
 const electionTicks = 15;
 const heartbeatTicks = 5;
-/** The design allows two clocks to differ by 1 %. */
+/** The lock manager allows two clocks to differ by 1 %. */
 export const driftMax = 0.004;
 const snapshotEveryEntries = 80;
 const keptEntries = 20;

@@ -5,18 +5,19 @@
  *
  * 1. Grants are ordered by token (tighten.ts), so at most one can be next.
  * 2. An operation that neither the target nor a pending read needs can also take effect later. The
- *    other operations stay possible: a grant may only get more room, and the hold of a release stays.
- *    If the operation would make a `get` impossible, this `get` is one of the goals below, so it is
- *    also tried first.
- * 3. If a grant needs room, remove the hold that has the earliest deadline. Proof: A and B are equal
+ *    other operations stay possible: a grant may only get more room, and the hold of a release
+ *    stays. If the operation would make a `get` impossible, this `get` is one of the goals below,
+ *    so it is also tried first.
+ * 3. If a grant needs room, remove the hold that has the earliest deadline. Proof: A and B are
+ * equal
  *    holds (mode, permits, limit) that can both be removed, and A has the earlier deadline. Take an
- *    order that removes B now, and A at a later time p, before its deadline. (If A is never removed,
- *    then B needn't be removed either.) Now swap them: remove A now, and B at p. The number of holds
- *    is the same at every moment. Only operations that see A or B in between could tell the
- *    difference. If one saw that A was there, it was already called (tighten.ts), and A couldn't be
- *    removed now. If one saw that B was gone, it returns after B's deadline, so after p, and can also
- *    take effect after p. The same is true for outputs that report the end of B's session. So the
- *    order that removes A first is also valid.
+ *    order that removes B now, and A at a later time p, before its deadline. (If A is never
+ *    removed, then B needn't be removed either.) Now swap them: remove A now, and B at p. The
+ *    number of holds is the same at every moment. Only operations that see A or B in between could
+ *    tell the difference. If one saw that A was there, it was already called (tighten.ts), and A
+ *    couldn't be removed now. If one saw that B was gone, it returns after B's deadline, so after
+ *    p, and can also take effect after p. The same is true for outputs that report the end of B's
+ *    session. So the order that removes A first is also valid.
  *
  * This proof doesn't cover a lost session with several holds, which all end together. So its end is
  * always tried too.
