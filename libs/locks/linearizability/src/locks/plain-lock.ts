@@ -8,8 +8,7 @@
  *    other operations stay possible: a grant may only get more room, and the hold of a release
  *    stays. If the operation would make a `get` impossible, this `get` is one of the goals below,
  *    so it is also tried first.
- * 3. If a grant needs room, remove the hold that has the earliest deadline. Proof: A and B are
- * equal
+ * 3. If a grant needs room, remove the hold with the earliest deadline. Proof: A and B are equal
  *    holds (mode, permits, limit) that can both be removed, and A has the earlier deadline. Take an
  *    order that removes B now, and A at a later time p, before its deadline. (If A is never
  *    removed, then B needn't be removed either.) Now swap them: remove A now, and B at p. The
