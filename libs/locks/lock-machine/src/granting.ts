@@ -4,7 +4,6 @@
  * token (State.addHold).
  */
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
-import { exhaustedResult, findWaiter, isRetryable, plainResult, queuedResult } from './answers.ts';
 import { countUnits, holdCountMax } from './limits.ts';
 import { findHold } from './lists.ts';
 import type { Output } from './output.ts';
@@ -17,6 +16,13 @@ import {
   type Session,
 } from './records.ts';
 import type { State } from './state.ts';
+import {
+  exhaustedResult,
+  findWaiter,
+  isRetryable,
+  plainResult,
+  queuedResult,
+} from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** What happens to a request, given the current holders. The queue is not considered. */
@@ -24,7 +30,7 @@ type Admission = 'grant' | 'reenter' | 'wait' | 'mode-conflict' | 'limit-mismatc
 
 export type AcquireRequest = Request & { readonly key: string; readonly waitMs: number };
 
-/** Grants a lock or queues the request. The caller must store the answer, unless it's Queued. */
+/** Grants a lock or queues the request. The caller must store the result, unless it's Queued. */
 export function acquire(
   state: State,
   session: Session,
@@ -74,7 +80,7 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
   if (lock.newestHold === null) state.dropLock(lock);
 }
 
-/** The answer to the session that holds the lock. */
+/** The result for the session that holds the lock. */
 export function grantResult(hold: Hold, sequence: number): OperationResult {
   return {
     sequence,

@@ -30,7 +30,7 @@ function filled(lockCount = 4_000): MachineDriver {
 }
 
 /** Takes or releases a random lock, or changes its metadata. */
-function stir(driver: MachineDriver, random: ReturnType<typeof seededRandom>): void {
+function changeRandomLock(driver: MachineDriver, random: ReturnType<typeof seededRandom>): void {
   const key = formatKey(random.integer(0, 4_500));
   const holder = driver.machine.get(key)?.holders[0];
   if (holder === undefined) driver.take(random.integer(1, 10), key);
@@ -46,10 +46,10 @@ describe('a snapshot', () => {
   it('has the state at its index, even if the state changes meanwhile', () => {
     const driver = filled();
     const twin = filled();
-    const random = seededRandom('stir');
+    const random = seededRandom('changes');
     expect(stateText(driver.machine)).toBe(stateText(twin.machine));
     const pieces = snapshotPieces(driver.machine, 1_500, () => {
-      for (let left = 8; left > 0; left -= 1) stir(driver, random);
+      for (let left = 8; left > 0; left -= 1) changeRandomLock(driver, random);
     });
     expect(pieces.length).toBeGreaterThan(50);
     expect(driver.machine.appliedIndex).toBeGreaterThan(twin.machine.appliedIndex + 500);
@@ -59,7 +59,7 @@ describe('a snapshot', () => {
     expect(driver.machine.checkInvariants()).toEqual([]);
   });
 
-  it("can't run twice at a time, and can be closed early", () => {
+  it("can't run concurrently with another one, and can be closed early", () => {
     const driver = filled(10);
     const first = driver.machine.snapshot();
     expect(first.index).toBe(driver.machine.appliedIndex);
@@ -72,7 +72,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('keeps answers, holds, queues and the order in which sessions end', () => {
+  it('preserves results, holds, queues and the order in which sessions end', () => {
     const random = seededRandom('order');
     const driver = filled(300);
     driver.open(11, 12);
@@ -206,7 +206,7 @@ describe('versions (invariant 11)', () => {
     fresh.apply({ kind: 'set-version', version: 4 });
     expect(fresh.take(1, 'c').token).toBe(4);
     expect(() => old.apply({ kind: 'set-version', version: 4 })).toThrow(
-      'runs version 4 of the lock machine, but this program only supports versions up to 3. Install',
+      'runs version 4 of the lock machine, but this binary only supports versions up to 3. Install',
     );
   });
 

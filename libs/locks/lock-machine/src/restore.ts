@@ -4,7 +4,6 @@
  */
 import { type ByteReader, BytesError, fail, ok, type Result } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
-import { storeResult } from './answers.ts';
 import { byTicket } from './lists.ts';
 import { ensureDetails, Hold, Lock, type Session, Waiter } from './records.ts';
 import {
@@ -20,13 +19,14 @@ import {
 } from './snapshot-format.ts';
 import { SnapshotRecords } from './snapshot-records.ts';
 import type { State } from './state.ts';
+import { storeResult } from './stored-results.ts';
 import { UnknownVersionError } from './versions.ts';
 
 /** Why a snapshot can't be restored. */
 export type RestoreError =
   /** The bytes aren't a complete snapshot. */
   | { readonly kind: 'damaged'; readonly message: string }
-  /** This program is too old for the version of the snapshot. */
+  /** This binary is too old for the version of the snapshot. */
   | UnknownVersionError;
 
 export class SnapshotReader {
@@ -71,7 +71,7 @@ export class SnapshotReader {
       case RecordKind.Session:
         this.#addSession(readSession(reader));
         break;
-      case RecordKind.Answers:
+      case RecordKind.Results:
         this.#addResults(reader);
         break;
       case RecordKind.Hold:
@@ -98,7 +98,7 @@ export class SnapshotReader {
   #addSession(session: Session): void {
     const { sessions } = this.#state;
     if (sessions.get(session.id) !== undefined)
-      throw new BytesError('the snapshot has a session twice');
+      throw new BytesError('the snapshot has a duplicate session');
     sessions.add(session.id, session);
   }
 

@@ -1,11 +1,11 @@
 /** Ends sessions and waits, and force-releases locks. */
 import { LockCode } from '@windlass/lock-wire';
-import { findWaiter, plainResult } from './answers.ts';
 import { grantToWaiters } from './granting.ts';
 import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import type { State } from './state.ts';
+import { findWaiter, plainResult } from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** Ends a session, with all its holds and waits. */
@@ -67,7 +67,7 @@ function revokeHold(state: State, hold: Hold, output: Output): void {
   output.addEvent(LockEventKind.ForceReleased, hold, noMetadata);
 }
 
-/** Names the limit that others use, if a semaphore request had to wait for its end. Otherwise ''. */
+/** If a semaphore request was blocked by a different limit, names that limit. Otherwise ''. */
 function timeoutReason(state: State, { limit, lock }: Waiter): string {
   const { head, limit: held } = ensureDetails(lock);
   // If the holders use the same limit, the first request in the queue can be the reason.

@@ -52,7 +52,7 @@ describe('a leader', () => {
     expect(handedOver?.token).toBeGreaterThan(token);
   });
 
-  it('answers an operation that comes with the hello of its session', () => {
+  it('responds to an operation that comes with the hello of its session', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const stream = cluster.connect(leader);
@@ -97,7 +97,7 @@ describe('a leader', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [successor] = [...cluster.nodes.values()].filter((node) => node !== leader);
-    if (successor === undefined) throw new Error('there are others');
+    if (successor === undefined) throw new Error('the cluster has other nodes');
     // Its own vote isn't durable yet, so it is a candidate but can't be elected.
     successor.holdsWrites = true;
     leader.replica.handOver();
@@ -168,7 +168,7 @@ describe('a leader', () => {
     expect(leader.replica.machine.counts().waiters).toBe(0);
   });
 
-  it('keeps the position of a client that comes back in time with the same sequence', () => {
+  it('keeps the position of a client that reconnects in time with the same sequence', () => {
     const { cluster, leader, waiter } = oneWaits();
     leader.replica.disconnect(waiter.stream);
     cluster.pass(1_000);
@@ -209,7 +209,7 @@ describe('a leader', () => {
     expect(leader.ends).toMatchObject([{ stream: silent.stream, code: LockCode.SessionExpired }]);
   });
 
-  it('continues with the remaining TTL after a change of leaders (invariant 7)', () => {
+  it('continues with the remaining TTL after a failover (invariant 7)', () => {
     const cluster = new TestCluster(three);
     const first = cluster.leader();
     cluster.open(first, 2_000);
@@ -252,23 +252,23 @@ describe('a leader', () => {
   it.each([
     [0, 100],
     [4_096, 20],
-  ])('with %i bytes of metadata, accepts at most %i operations at once', (bytes, atOnce) => {
+  ])('with %i bytes of metadata, accepts at most %i operations at once', (bytes, acceptedMax) => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
     for (const node of cluster.nodes.values()) node.holdsWrites = true;
     const metadata = new Uint8Array(bytes);
-    const operations = Array.from({ length: atOnce + 1 }, (_, at) =>
+    const operations = Array.from({ length: acceptedMax + 1 }, (_, at) =>
       acquire({ sequence: at + 1, key: `k${at}`, mode: LockMode.Exclusive, metadata }),
     );
     leader.replica.frame(client.stream, requestFrame(2, operations));
     cluster.settle();
-    const rejected = { code: LockCode.ResourceExhausted, sequence: atOnce + 1 };
+    const rejected = { code: LockCode.ResourceExhausted, sequence: acceptedMax + 1 };
     expect(results(leader, client.stream)).toMatchObject([rejected]);
     for (const node of cluster.nodes.values()) node.holdsWrites = false;
     cluster.pass(100);
-    expect(results(leader, client.stream)).toHaveLength(atOnce + 1);
-    leader.replica.frame(client.stream, requestFrame(3, operations.slice(atOnce)));
+    expect(results(leader, client.stream)).toHaveLength(acceptedMax + 1);
+    leader.replica.frame(client.stream, requestFrame(3, operations.slice(acceptedMax)));
     cluster.settle();
     expect(results(leader, client.stream).at(-1)).toMatchObject({ code: LockCode.Ok });
   });
@@ -278,13 +278,13 @@ describe('a leader', () => {
     const leader = cluster.leader();
     const client = cluster.open(leader);
     const waiting = cluster.call(leader, { kind: 'get', key: 'k' });
-    expect(waiting.answer()).toMatchObject({ kind: 'lock', lock: null });
+    expect(waiting.response()).toMatchObject({ kind: 'lock', lock: null });
     leader.isCut = true;
     const lost = cluster.call(leader, { kind: 'get', key: 'k' });
     cluster.pass(1_000);
     expect(leader.replica.isServing).toBe(false);
     expect(leader.ends).toMatchObject([{ stream: client.stream, code: LockCode.NotLeader }]);
-    expect(lost.answer()).toMatchObject({ kind: 'refused', code: LockCode.Unavailable });
+    expect(lost.response()).toMatchObject({ kind: 'rejected', code: LockCode.Unavailable });
     expect(cluster.leader()).not.toBe(leader);
   });
 
@@ -300,7 +300,7 @@ describe('a leader', () => {
     expect(codes.filter((code) => code === LockCode.ResourceExhausted)).toHaveLength(1);
   });
 
-  it('serves other clients while it ends many sessions of a crashed client', () => {
+  it('serves other clients while it expires many sessions of a crashed client', () => {
     const cluster = new TestCluster(three, 60_000);
     const leader = cluster.leader();
     const user = cluster.open(leader, 60_000);
@@ -323,7 +323,7 @@ describe('a leader', () => {
     expect(leader.replica.machine.counts()).toMatchObject({ sessions: 1, locks: 1 });
   });
 
-  it("hands over when its disk doesn't respond", () => {
+  it('transfers the leadership when its disk stalls', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -335,7 +335,7 @@ describe('a leader', () => {
     expect(cluster.leader()).not.toBe(leader);
   });
 
-  it('stays the leader if its disk is as slow as the others', () => {
+  it('stays the leader if its disk is as slow as those of its followers', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -346,25 +346,25 @@ describe('a leader', () => {
     expect(leader.replica.isServing).toBe(true);
   });
 
-  it('hands over again if the successor missed the first attempt', () => {
+  it('retries the transfer if the successor missed the first attempt', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
-    const heir = [...cluster.nodes.values()].find((node) => node !== leader);
-    if (heir === undefined) throw new Error('there are others');
+    const successor = [...cluster.nodes.values()].find((node) => node !== leader);
+    if (successor === undefined) throw new Error('the cluster has other nodes');
     leader.holdsWrites = true;
     leader.replica.frame(client.stream, requestFrame(2, [lock(1)]));
     cluster.pass(190);
-    heir.isCut = true;
+    successor.isCut = true;
     cluster.pass(200);
-    heir.isCut = false;
+    successor.isCut = false;
     expect(leader.notices.filter(({ kind }) => kind === 'disk-slow')).toHaveLength(1);
     expect(leader.replica.isServing).toBe(true);
     cluster.pass(600);
     expect(leader.replica.isServing).toBe(false);
   });
 
-  it('does not count a pause of the process as silence of its clients', () => {
+  it('does not count a pause of the process towards TTLs', () => {
     const cluster = new TestCluster([1]);
     const leader = cluster.leader();
     cluster.open(leader, 1_000);
@@ -383,7 +383,7 @@ describe('a node that lags', () => {
     const leader = cluster.leader();
     const { stream } = cluster.open(leader, 60_000);
     const [lagging] = [...cluster.nodes.values()].filter((node) => node !== leader);
-    if (lagging === undefined) throw new Error('there are others');
+    if (lagging === undefined) throw new Error('the cluster has other nodes');
     lagging.isCut = true;
     for (let sequence = 1; sequence <= 20; sequence += 1) {
       leader.replica.frame(stream, requestFrame(sequence + 1, [lock(sequence, 0, `k${sequence}`)]));
@@ -424,18 +424,18 @@ describe('members', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const { id } = leader.replica.raft.status();
-    const { answer } = cluster.call(leader, { kind: 'remove-member', id });
+    const { response } = cluster.call(leader, { kind: 'remove-member', id });
     cluster.pass(50);
     expect(leader.replica.isServing).toBe(false);
     const voters = three.filter((other) => other !== id);
-    expect(answer()).toMatchObject({ kind: 'members', configuration: { voters } });
+    expect(response()).toMatchObject({ kind: 'members', configuration: { voters } });
   });
 
   it('include a change after it is committed', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
-    const { answer } = cluster.call(leader, addNewcomer);
-    expect(answer()).toMatchObject({ kind: 'members', configuration: { learners: [4] } });
+    const { response } = cluster.call(leader, addNewcomer);
+    expect(response()).toMatchObject({ kind: 'members', configuration: { learners: [4] } });
     for (const { replica } of cluster.nodes.values()) {
       cluster.pass(100);
       expect(replica.configuration.learners).toEqual([4]);
@@ -465,7 +465,7 @@ describe('a new version of the lock machine', () => {
   const newcomer = { id: 4, name: 'node-4', address: 'node-4:9090' };
   const add = (machineVersionMax: number) =>
     ({ kind: 'add-member', member: newcomer, machineVersionMax }) as const;
-  const tooOld = { kind: 'program-too-old', machineVersion: 2 };
+  const tooOld = { kind: 'binary-too-old', machineVersion: 2 };
   const isMember = ({ replica }: TestNode) =>
     replica.raft.status().configuration.members.some(({ id }) => id === newcomer.id);
 
@@ -475,10 +475,10 @@ describe('a new version of the lock machine', () => {
     for (const id of three) leader.replica.peerVersion(id, 2);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([2, 2, 2]);
-    expect(cluster.call(leader, add(1)).answer()).toEqual(tooOld);
-    expect(cluster.call(leader, add(0)).answer()).toEqual(tooOld);
+    expect(cluster.call(leader, add(1)).response()).toEqual(tooOld);
+    expect(cluster.call(leader, add(0)).response()).toEqual(tooOld);
     expect(isMember(leader)).toBe(false);
-    expect(cluster.call(leader, add(2)).answer()).toMatchObject({ kind: 'members' });
+    expect(cluster.call(leader, add(2)).response()).toMatchObject({ kind: 'members' });
   });
 
   it('is required of new members as soon as it is proposed', () => {
@@ -493,6 +493,6 @@ describe('a new version of the lock machine', () => {
     for (let tick = 0; tick < 25 && lastIndex() === before; tick += 1) cluster.pass(10);
     expect(lastIndex()).toBe(before + 1);
     expect(leader.replica.machine.counts().version).toBe(1);
-    expect(cluster.call(leader, add(1)).answer()).toEqual(tooOld);
+    expect(cluster.call(leader, add(1)).response()).toEqual(tooOld);
   });
 });

@@ -37,8 +37,8 @@ export function proposeConfiguration(
   if (pending) return fail(ProposalRejection.ConfigurationPending);
   const changed = changeConfiguration(node.configuration, changes);
   if (!changed.ok) return changed;
-  const isAtOnce = node.bugs.skipJoint === true;
-  appendConfiguration(node, isAtOnce ? leaveJoint(changed.value) : changed.value);
+  const skipsJoint = node.bugs.skipJoint === true;
+  appendConfiguration(node, skipsJoint ? leaveJoint(changed.value) : changed.value);
   return ok({ index: node.log.lastIndex, term: node.term });
 }
 
@@ -62,7 +62,7 @@ function appendConfiguration(node: NodeState, configuration: Configuration): voi
   confirmReads(node);
 }
 
-/** A leader that removed itself starts the next election, so the others needn't wait. */
+/** A leader that removed itself starts the next election, so the remaining nodes needn't wait. */
 function handOver(node: NodeState): void {
   const successor = mostAdvancedVoter(node);
   if (successor !== null) node.send(node.draft(MessageKind.TimeoutNow, successor.id));

@@ -88,7 +88,7 @@ export function reportUnreachable(node: NodeState, id: number): void {
   if (peer?.state === 'replicate') peer.becomeProbe(peer.match + 1);
 }
 
-/** The transfer of a snapshot has ended. The member's next response shows its new state. */
+/** The transfer of a snapshot has finished. The member's next response shows its new state. */
 export function reportSnapshot(node: NodeState, id: number, arrived: boolean): void {
   const peer = node.peer(id);
   if (peer?.state !== 'snapshot') return;
@@ -105,10 +105,10 @@ function recordActivity(node: NodeState, peer: Progress, message: Message): void
 
 function handleMatch(node: NodeState, peer: Progress, index: number): void {
   if (index > node.log.lastIndex) return;
-  const rose = peer.matched(index);
+  const hasAdvanced = peer.matched(index);
   switch (peer.state) {
     case 'probe':
-      if (rose || index === peer.match) peer.becomeReplicate();
+      if (hasAdvanced || index === peer.match) peer.becomeReplicate();
       break;
     case 'replicate':
       peer.inflight.freeUpTo(index);
@@ -118,7 +118,7 @@ function handleMatch(node: NodeState, peer: Progress, index: number): void {
       if (node.log.termAt(peer.match) !== unknownTerm) peer.becomeReplicate();
       break;
   }
-  if (!rose) return;
+  if (!hasAdvanced) return;
   advanceCommit(node);
   continueTransfer(node, peer);
 }

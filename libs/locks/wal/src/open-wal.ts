@@ -6,6 +6,7 @@
  * Next: read-log.ts, choose-snapshot.ts, then wal.ts.
  */
 import { randomBytes } from 'node:crypto';
+import { basename } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert, fail, ok, type Result } from '@windlass/base';
 import type { HardState, SnapshotDescription } from '@windlass/raft';
@@ -18,7 +19,14 @@ import {
   WalDamagedError,
   WalDamageKind,
 } from './damage.ts';
-import { syncData, systemFiles, temporarySuffix, type WalFiles, writeAt } from './files.ts';
+import {
+  syncData,
+  systemFiles,
+  temporarySuffix,
+  type WalFile,
+  type WalFiles,
+  writeAt,
+} from './files.ts';
 import { logIdBytes } from './framed-file.ts';
 import { readIdentity } from './identity-file.ts';
 import {
@@ -44,8 +52,8 @@ import { type ReadLog, readLog } from './read-log.ts';
 import { recordSeed } from './record.ts';
 import { SegmentPool } from './segment-pool.ts';
 import { SnapshotStore } from './snapshot-store.ts';
+import { hasCode } from './system-error.ts';
 import type { Identity, OpenedWal, WalOptions } from './types.ts';
-import { withReadErrors } from './unreadable.ts';
 import { type CurrentSegment, WriteAheadLog } from './wal.ts';
 
 type Settings = Required<WalOptions>;
@@ -127,7 +135,7 @@ async function openLocked(
   }
   // Do this before renaming or removing any file because of the log.
   await makeEndDurable(files, folder, log);
-  // Do the same for file names, which may have changed just before the previous process ended.
+  // Do the same for file names, which may have changed just before the previous process exited.
   await files.syncFolder(folder);
   const chosen = await chooseSnapshot({ files: readable, folder, logId }, names, log.replay);
   const description = chosen.snapshot?.description ?? null;
@@ -220,7 +228,7 @@ async function build(
 
 /**
  * Replaces an incomplete record by zeros, and makes the newest complete record durable, because the
- * node relies on it from now on. If the previous process ended during its sync, it may only be in
+ * node relies on it from now on. If the previous process exited during its sync, it may only be in
  * the page cache. If that sync failed, the kernel treats the pages as written, so they must be
  * written again before the sync. (Older records were synced before this one.)
  */
@@ -250,7 +258,7 @@ async function openCurrent(
   return { ...segment, file, offset: log.endOffset };
 }
 
-/** Removes spare segments that are too many, have another size or follow a gap, last one first. */
+/** Removes spare segments that are surplus, have the wrong size or follow a gap, newest first. */
 async function usableSpares(
   folder: string,
   settings: Settings,
@@ -286,4 +294,27 @@ function startState(
   // A node knows the term of its newest entry. If the term is new to it, it hasn't voted in it.
   if (position.term > found.term) return { term: position.term, votedFor: 0, commit };
   return { ...found, commit };
+}
+
+/** Like `files`, but reads that fail with EIO throw WalDamagedError. */
+function withReadErrors(files: WalFiles): WalFiles {
+  return {
+    ...files,
+    open: async (path, mode) => withNamedReads(await files.open(path, mode), basename(path)),
+  };
+}
+
+function withNamedReads(file: WalFile, name: string): WalFile {
+  return {
+    ...file,
+    read: async (into, position) => {
+      try {
+        return await file.read(into, position);
+      } catch (error) {
+        if (!hasCode(error, 'EIO')) throw error;
+        const message = "can't be read (EIO)";
+        throw createDamageError(WalDamageKind.Unreadable, name, position, message);
+      }
+    },
+  };
 }

@@ -118,7 +118,7 @@ export class SnapshotStore {
     await latch.guard(() => files.remove(`${folder}/${received.name}`));
   }
 
-  /** Writes a complete, durable file. Errors of the disk are final, errors of the source aren't. */
+  /** Writes a complete, durable file. Disk errors are permanent, errors of the source aren't. */
   async #write(
     name: string,
     description: SnapshotDescription,
@@ -163,16 +163,13 @@ export class SnapshotStore {
         return;
       }
       this.#saved.push(snapshot);
-      const superfluous = this.#saved.splice(
-        0,
-        Math.max(0, this.#saved.length - snapshotsRetained),
-      );
-      for (const each of superfluous) await files.remove(`${folder}/${each.name}`);
+      const obsolete = this.#saved.splice(0, Math.max(0, this.#saved.length - snapshotsRetained));
+      for (const each of obsolete) await files.remove(`${folder}/${each.name}`);
     });
   }
 }
 
-/** Tells errors of the source from errors of the disk. */
+/** Distinguishes errors of the source from disk errors. */
 class WatchedSource {
   failed = false;
   readonly #chunks: AsyncIterable<Uint8Array>;

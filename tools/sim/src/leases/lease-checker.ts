@@ -1,5 +1,5 @@
 /**
- * Checks the invariants of the lease consumer at every moment. The numbers are those of its design.
+ * Checks the invariants of the lease consumer at every moment. README.md lists them by number.
  * Violations are stored, and thrown by `check()`, because they are noticed inside the code under
  * test.
  */
@@ -25,7 +25,7 @@ export class LeaseChecker {
   readonly #workers = new Set<FleetWorker>();
   readonly #startedMs = new WeakMap<FleetWorker, number>();
   /** `lease owner`: an earlier process with this name gave it away, unaware of the later one. */
-  readonly #givenUnknowing = new Set<string>();
+  readonly #releasedByFormer = new Set<string>();
   #broken: InvariantViolation | null = null;
 
   constructor(fleet: FleetModel) {
@@ -34,7 +34,7 @@ export class LeaseChecker {
     fleet.output.stored = (record, position) => this.#stored(record, position);
   }
 
-  /** @throws InvariantViolation for the first breach */
+  /** @throws InvariantViolation for the first violation */
   check(): void {
     if (this.#broken !== null) throw this.#broken;
   }
@@ -51,7 +51,7 @@ export class LeaseChecker {
 
   /**
    * At most one process at a time may rely on a lease, by its own clock (3). Leases that KCL's
-   * leader has assigned aren't checked: it only looks at owners, and can take a lease from a worker
+   * leader has assigned aren't checked: it only compares owners, and can take a lease from a worker
    * that has just renewed it. Then only the fencing of the output keeps the two workers apart.
    */
   taken(taker: FleetWorker, shardId: string, reason: string): void {
@@ -66,7 +66,7 @@ export class LeaseChecker {
       }
       // The table can't tell two processes with the same name apart. The fencing of the output can.
       if (name === taker.name || this.#fleet.workers.get(name) !== worker) continue;
-      if (this.#givenUnknowing.has(`${shardId} ${name}`)) continue;
+      if (this.#releasedByFormer.has(`${shardId} ${name}`)) continue;
       const holding = consumer.holdings.find(({ held }) => held.leaseKey === shardId);
       if (holding === undefined || holding.handover !== null) continue;
       const { held } = holding;
@@ -77,9 +77,9 @@ export class LeaseChecker {
 
   /** While KCL balances the leases, our workers must not. */
   handedOver(worker: FleetWorker, shardId: string, reason: string, besideKclMs: number): void {
-    const isAlien = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
+    const isKclBalancing = besideKclMs >= noticeMs && this.#fleet.tables.kcl.assigns;
     const startedMs = this.#startedMs.get(worker) ?? this.#fleet.time.nowMs;
-    if (!isAlien || this.#fleet.time.nowMs - startedMs < noticeMs) return;
+    if (!isKclBalancing || this.#fleet.time.nowMs - startedMs < noticeMs) return;
     const isResponse = ['asked', 'leaving', 'unable'].includes(reason);
     this.#mustHold(isResponse, 'no balancing while KCL balances', () => {
       return `${worker.name} hands ${shardId} over: ${reason}`;
@@ -106,7 +106,7 @@ export class LeaseChecker {
     if (owner !== null && owner !== currentOwner(after))
       this.#ownerChanged(leaseKey, owner, writer);
     const counters = `${before.counter} to ${after.counter}`;
-    // KCL's leader asks the owner for a handover without changing the counter.
+    // KCL's leader requests a handover from the owner without changing the counter.
     const isRequested = before.checkpointOwner === null && after.checkpointOwner === before.owner;
     const counts = isRequested && after.checkpointOwner !== null ? 0 : 1;
     this.#mustHold(after.counter === before.counter + counts, '3 counter', () => {
@@ -126,8 +126,8 @@ export class LeaseChecker {
     const isByFormer = writer.startsWith(`${owner} `) && writer !== `${owner} ${later}`;
     const hasRow = Number(this.#fleet.tables.workers.get(owner)?.instanceId) === later;
     const key = `${leaseKey} ${owner}`;
-    if (isByFormer && !hasRow) this.#givenUnknowing.add(key);
-    else this.#givenUnknowing.delete(key);
+    if (isByFormer && !hasRow) this.#releasedByFormer.add(key);
+    else this.#releasedByFormer.delete(key);
   }
 
   /** Only the owner writes checkpoints (2). They never go back, and never pass what is stored. */
@@ -137,7 +137,7 @@ export class LeaseChecker {
     this.#mustHold(isForward, '2 checkpoint never goes back', () => text);
     const isOwner = writer.startsWith(`${currentOwner(before) ?? ''} `);
     this.#mustHold(isOwner, '2 only the owner writes checkpoints', () => text);
-    if (isShardEnd(checkpoint)) this.#ended(leaseKey);
+    if (isShardEnd(checkpoint)) this.#shardFinished(leaseKey);
     else if (!isSentinel(checkpoint.sequenceNumber)) {
       const last = this.#fleet.output.entriesOf(leaseKey).at(-1)?.record;
       const isStored = last !== undefined && compareCheckpoints(checkpoint, last) <= 0;
@@ -145,7 +145,7 @@ export class LeaseChecker {
     }
   }
 
-  #ended(shardId: string): void {
+  #shardFinished(shardId: string): void {
     const { output, stream, tables } = this.#fleet;
     const isOver = this.#isOver(shardId);
     const stored = output.entriesOf(shardId).length;
@@ -155,10 +155,10 @@ export class LeaseChecker {
       () => `${shardId} after ${stored} records`,
     );
     for (const child of stream.childrenOf(shardId)) {
-      const isThere = tables.leases.has(child.shardId) || stream.isGone(child.shardId);
+      const exists = tables.leases.has(child.shardId) || stream.isGone(child.shardId);
       this.#mustHold(
-        isThere,
-        '1 ended shards have leases for children',
+        exists,
+        '1 finished shards have leases for children',
         () => `${child.shardId} of ${shardId}`,
       );
     }

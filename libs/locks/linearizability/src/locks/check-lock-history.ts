@@ -3,8 +3,9 @@
  * are checked for all keys together, because they come from one counter.
  */
 
-import { required } from '@windlass/base';
+import { required, unreachable } from '@windlass/base';
 import { checkLinearizability, defaultCheckLimits } from '../check.ts';
+import { explainViolation } from '../explain.ts';
 import type { CheckLimits, Verdict } from '../types.ts';
 import type { LockState, ModelInput } from './model.ts';
 import { createModel } from './plain-lock.ts';
@@ -58,7 +59,7 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
   const { records } = history;
   const heardAt = lastHeard(records);
   const seen = findObservedSessions(records);
-  const hasSeenStrangers = hasValidatedUnknownToken(records);
+  const hasUnknownTokens = hasValidatedUnknownToken(records);
   const cancelled = new Set(
     records.flatMap(({ input }) =>
       input.kind === 'cancel' ? [`${input.session}:${input.acquireSequence}`] : [],
@@ -83,7 +84,7 @@ export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockO
     }
     const cancellable = cancelled.has(`${input.session}:${input.sequence}`);
     const isHeard = (heardAt.get(input.session) ?? -Infinity) >= record.calledAt;
-    const abandoned = !isHeard && !seen.has(input.session) && !hasSeenStrangers;
+    const abandoned = !isHeard && !seen.has(input.session) && !hasUnknownTokens;
     add(key, { ...record, input: { ...input, key, cancellable, abandoned, previousToken: 0 } });
   }
   addEnds(history, keysBySession, add);
@@ -120,7 +121,7 @@ function findObservedSessions(records: readonly LockRecord[]): ReadonlySet<numbe
   );
 }
 
-/** True if a token was valid that no known grant has. Then it belongs to a lost grant. */
+/** True if a token that isn't in any known grant was validated. It belongs to a lost grant. */
 function hasValidatedUnknownToken(records: readonly LockRecord[]): boolean {
   const granted = new Set(
     records.flatMap(({ output }) => (output?.kind === 'granted' ? [output.token] : [])),
@@ -143,4 +144,24 @@ function lastHeard(records: readonly LockRecord[]): ReadonlyMap<number, number> 
     heardAt.set(input.session, Math.max(heardAt.get(input.session) ?? -Infinity, returnedAt));
   }
   return heardAt;
+}
+
+/** Null if the history is linearizable. The text also lists locks without a verdict. */
+export function explainLockHistory({ keys, tokenProblems }: LockHistoryCheck): string | null {
+  const problems = keys.flatMap(({ key, verdict }) => {
+    switch (verdict.kind) {
+      case 'linearizable':
+        return [];
+      case 'unknown':
+        return [
+          `lock ${key}: no verdict within the limit, after ${verdict.prefixLength} completed operations`,
+        ];
+      case 'violation':
+        return [`lock ${key}: ${explainViolation(verdict.violation)}`];
+      default:
+        return unreachable(verdict);
+    }
+  });
+  const all = [...tokenProblems, ...problems];
+  return all.length === 0 ? null : all.join('\n');
 }

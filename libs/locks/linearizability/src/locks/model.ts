@@ -17,7 +17,7 @@ export type ModelInput =
       /** The history has a cancel of this acquire. */
       readonly cancellable: boolean;
       /**
-       * The client heard nothing of its session after this call, except that it had expired. No
+       * After this call, the client got no response for its session, except its expiry. No
        * other client saw a hold of the session.
        */
       readonly abandoned: boolean;
@@ -47,7 +47,7 @@ export type LockState = {
   readonly lastToken: number;
   /** Acquires that can no longer be granted, as 'session:sequence', sorted. */
   readonly cancelled: readonly string[];
-  /** Sessions that have ended. Not part of the key, because the operation that ended them is. */
+  /** Sessions that have ended. The key omits them: it has the operations that ended them. */
   readonly ended: readonly number[];
 };
 
@@ -190,9 +190,9 @@ function forceRelease(state: LockState, token: number): LockState | null {
 }
 
 function stepValidate(state: LockState, token: number, valid: boolean): LockState | null {
-  const sure = state.holds.find((hold) => hold.token === token);
-  if (!valid) return sure === undefined ? state : null;
-  if (sure !== undefined) return state;
+  const knownHold = state.holds.find((hold) => hold.token === token);
+  if (!valid) return knownHold === undefined ? state : null;
+  if (knownHold !== undefined) return state;
   const hold = state.holds.find((each) => mayHaveToken(each, token));
   return hold === undefined ? null : assignToken(state, hold, token);
 }

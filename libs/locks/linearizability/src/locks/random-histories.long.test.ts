@@ -1,7 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { checkLockHistory } from './check-lock-history.ts';
-import { explainLockHistory } from './explain-lock-history.ts';
+import { checkLockHistory, explainLockHistory } from './check-lock-history.ts';
 import { makeHistory } from './sequential-locks.test-support.ts';
 import type { LockHistory, LockRecord } from './types.ts';
 
@@ -38,11 +37,11 @@ const mutations: Readonly<Record<string, (record: LockRecord) => LockRecord | nu
       : null,
   'a release that is said to have failed': (record) =>
     record.output?.kind === 'released' ? { ...record, output: { kind: 'not-held' } } : null,
-  'a refusal turned into a grant': (record) =>
+  'a rejection turned into a grant': (record) =>
     record.output?.kind === 'held'
       ? { ...record, output: { kind: 'granted', token: 10_000, holdCount: 1 } }
       : null,
-  'a wrong answer about a token': (record) =>
+  'a wrong result of a validation': (record) =>
     record.output?.kind === 'validity'
       ? { ...record, output: { kind: 'validity', valid: !record.output.valid } }
       : null,
