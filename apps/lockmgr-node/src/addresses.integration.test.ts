@@ -37,7 +37,7 @@ async function expectMembersAt(expected: readonly string[]): Promise<void> {
   }, patiently);
 }
 
-it('has no failed operation while its nodes get other ports, one by one', async () => {
+it('fails no operation while the nodes change their ports one by one', async () => {
   const next = await freePorts(3);
   const users = useLocks({ addresses: [...cluster().addresses, ...addresses(next)] });
   cleanUp(users.stop);

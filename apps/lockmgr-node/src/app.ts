@@ -3,9 +3,9 @@
  * nodes over gRPC.
  *
  * To see how a lock is granted, read services/lock-service.ts (serve here, or forward),
- * services/session-stream.ts (a client's frames), replica/replica-runner.ts (log entry, disk, commit,
- * answer), and granting.ts in @windlass/lock-machine (the decision).
- * To see how a node becomes a member, read group/raft-group.ts.
+ * services/session-stream.ts (a client's frames), replica/replica-runner.ts (log entry, disk,
+ * commit, response), and granting.ts in @windlass/lock-machine (the decision). To see how a node
+ * becomes a member, read group/raft-group.ts.
  */
 import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
@@ -44,7 +44,7 @@ import { UnaryLockCalls } from './services/unary-calls.ts';
 /** At most 50 refused operators per second are logged. */
 const rejectionLogIntervalMs = 20;
 
-/** By then, the streams of clients have ended. All other calls are cut off. */
+/** Client streams have closed by then. Remaining calls are cancelled. */
 const closeDeadlineMs = 2_000;
 
 /** Clients can have many streams and calls on one connection. */
@@ -80,14 +80,14 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
     tls: getServerTls(settings),
     limits: { concurrentStreamsMax },
   });
-  // A shutdown runs these from last to first.
+  // Stop hooks run in reverse order.
   for (const group of groups) lifetime.onStop('member', () => group.stop());
   lifetime.onStop('grpc', () => server.close(closeDeadlineMs));
   const nodeId = regional.self.id;
   log.info('grpc_listening', { port: server.port, node: settings.nodeName, nodeId });
   await requireCertificateName(settings);
   await regions?.listen(getServerTls(settings));
-  // A handover comes first, because it needs the connections of the other regions.
+  // The leadership transfer runs first, because it needs the connections from other regions.
   for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.shutDown());
   for (const group of groups)
     lifetime.onStop('hand-over', () => group.runner?.transferLeadership());

@@ -36,11 +36,11 @@ async function emptyLog(dataFolder: string): Promise<Wal> {
 }
 
 describe('a cluster of three', () => {
-  it('takes calls at every node, and keeps locks when its leader is killed', async () => {
+  it('accepts calls on every node, and keeps locks when its leader is killed', async () => {
     const { leader, followers } = await cluster().roles();
     const first = connect(followers[0].address).locks;
     const second = connect(followers[1].address).locks;
-    // Retried while there is no leader. The same sequence always has the same answer.
+    // Retried while there is no leader. The same sequence always gets the same result.
     const open = (node: typeof first) =>
       eventually(() => node.openSession({ ttlMs: 300_000 }, { deadlineMs }), patiently);
     const { sessionId } = await open(first);
@@ -105,7 +105,7 @@ describe('a cluster of three', () => {
 
   it.each([
     ['disk', ''],
-    ['log alone', 'log'],
+    ['log only', 'log'],
   ])('accepts a node that has lost its %s, with a new ID (invariant 10)', async (_, part) => {
     const { leader, followers } = await cluster().roles();
     const [lost] = followers;
@@ -126,10 +126,10 @@ describe('a cluster of three', () => {
 
   it('shuts down without waiting for sessions and watches', async () => {
     // Retried, because the client may be too busy to react in time.
-    await eventually(async () => expect(await stopsAtOnce()).toBe(true), patiently);
+    await eventually(async () => expect(await stopsCleanly()).toBe(true), patiently);
   });
 
-  async function stopsAtOnce(): Promise<boolean> {
+  async function stopsCleanly(): Promise<boolean> {
     const started = await startCluster(1);
     const [node] = started.nodes;
     if (node === undefined) throw new Error('no node');

@@ -19,7 +19,7 @@ describe('a node that other machines can reach', () => {
     ['0.0.0.0', mutualTls],
     ['0.0.0.0', names],
     ['0.0.0.0', { ADMIN_TOKEN: 'a-token-of-operators' }],
-  ])("at %s can't start if everybody could act as a node: %j", (host, env) => {
+  ])("at %s can't start if anyone could act as a node: %j", (host, env) => {
     expect(parseSettings(definition, { ...env, GRPC_HOST: host })).toMatchObject({
       ok: false,
       error: [{ env: 'PEER_TOKEN', message: expect.stringContaining('PEER_CERTIFICATE_NAMES') }],

@@ -16,7 +16,7 @@ import {
 } from './base/settings.ts';
 import { commandUsage } from './commands/command-line.ts';
 
-/** All settings of a node, and the rules between them. Its own ones are in base/settings.ts. */
+/** All settings of a node, and the rules between them. See also base/settings.ts. */
 export const settings = defineSettings(
   'lockmgr-node',
   'One node of the lock manager: locks, semaphores and elections with fencing tokens.',
@@ -83,7 +83,7 @@ function isLoopbackHost(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
 }
 
-/** One token, or two while it is being changed. */
+/** One token, or two during a rotation. */
 const peerTokensMax = 2;
 const tokenLengthMin = 16;
 
@@ -105,7 +105,7 @@ function peerTokenProblems(tokens: readonly string[]) {
   return [{ env, message }];
 }
 
-/** Otherwise, everybody who can connect could act as a node. */
+/** Requires peer authentication. Otherwise, anyone who can connect could act as a node. */
 function guardProblems(
   settings: NodeCertificates & Pick<LockmgrSettings, 'grpcHost' | 'peerToken'>,
 ) {
@@ -115,7 +115,7 @@ function guardProblems(
   return [{ env: 'PEER_TOKEN', message }];
 }
 
-/** Members of several regions are named `<region>/<node>`. */
+/** Members of the global group are named `<region>/<node>`. */
 function regionProblems(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' | 'regionPeers'>) {
   const { nodeName, regionId, regionPeers } = settings;
   const env = 'REGION_PEERS';

@@ -28,16 +28,16 @@ describe('a damaged disk', () => {
   it('stops a node with a helpful error; after its disk is emptied, it rejoins with a new ID', async () => {
     const { client, held } = await clientWithLocks(20);
     const { leader, followers } = await cluster().roles();
-    const [hurt] = followers;
-    const before = await fetchStatus(hurt);
-    await hurt.kill();
-    await damageMiddleOfLog(hurt);
-    await hurt.launch();
-    expect(await hurt.process().exited).toEqual({ code: 1, signal: null });
-    const log = await readFile(hurt.logFile, 'utf8');
+    const [damaged] = followers;
+    const before = await fetchStatus(damaged);
+    await damaged.kill();
+    await damageMiddleOfLog(damaged);
+    await damaged.launch();
+    expect(await damaged.process().exited).toEqual({ code: 1, signal: null });
+    const log = await readFile(damaged.logFile, 'utf8');
     expect(log).toMatch(/segment-\d+, byte \d+: .*damaged.*joins the cluster as a new member/);
-    await rm(hurt.dataFolder, { recursive: true });
-    await hurt.start();
+    await rm(damaged.dataFolder, { recursive: true });
+    await damaged.start();
     await eventually(async () => {
       const { members } = await fetchStatus(leader);
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1]);

@@ -28,7 +28,7 @@ const fullMib = 68;
 const roomyMib = 400;
 
 const fillModule = fileURLToPath(new URL('testing/fill-log.ts', import.meta.url));
-const noRoom = "the log can't be written: ENOSPC";
+const noSpace = "the log can't be written: ENOSPC";
 
 const metadata = new Uint8Array(4_000);
 const usersCount = 200;
@@ -58,11 +58,11 @@ describe('a disk that gets full while a snapshot is written', () => {
     for (const client of clients) cleanups.push(client.close);
 
     const process = full.process();
-    let hasEnded = false;
+    let hasExited = false;
     void process.exited.finally(() => {
-      hasEnded = true;
+      hasExited = true;
     });
-    const held = await takeLocks(clients, () => hasEnded);
+    const held = await takeLocks(clients, () => hasExited);
     expect(await process.exited).toEqual({ code: 1, signal: null });
     const log = await readFile(full.logFile, 'utf8');
     expect(log).toMatch(/"app_part_failed"/);
@@ -76,7 +76,7 @@ describe('a disk that gets full while a snapshot is written', () => {
     // The incomplete image doesn't cause problems, with or without free space.
     await disk.resize(roomyMib);
     await full.start();
-    // The next image may already be in progress. The rest of the old one is gone.
+    // The next image may already be in progress. The incomplete one is deleted.
     await eventually(async () => expect(await unfinished(join(disk.folder, 'log'))).toEqual([]));
     const [other] = cluster.nodes.filter((node) => node !== full);
     // Now the cluster needs this node for a majority.
@@ -86,7 +86,7 @@ describe('a disk that gets full while a snapshot is written', () => {
     // Only every fourth lock. The log has no other entries than these.
     await expectHeld(
       client,
-      held.filter((_lock, place) => place % 4 === 0),
+      held.filter((_lock, index) => index % 4 === 0),
     );
   });
 });
@@ -124,7 +124,7 @@ describe('a disk without enough space for a snapshot from the leader', () => {
     const add = () => operators.addMember({ name, address }, { deadlineMs: 5_000 });
     await eventually(add, patiently);
     expect(await process().exited).toEqual({ code: 1, signal: null });
-    expect(await readFile(logFile, 'utf8')).toContain(noRoom);
+    expect(await readFile(logFile, 'utf8')).toContain(noSpace);
   });
 
   /** Larger than the space that the small disk has next to its segment. */
@@ -146,11 +146,11 @@ describe('the log on a disk that gets full', () => {
   it('keeps acknowledged data, opens without free space, and continues with more space', async () => {
     const disk = await smallDisk();
     const filled = await disk.run(fillModule, ['append']);
-    expect(filled).toMatchObject({ opened: 0, problem: expect.stringContaining(noRoom) });
+    expect(filled).toMatchObject({ opened: 0, problem: expect.stringContaining(noSpace) });
     const { last } = filled;
     expect(last).toBeGreaterThan(100);
     const again = await disk.run(fillModule, ['append']);
-    expect(again).toMatchObject({ opened: last, last, problem: expect.stringContaining(noRoom) });
+    expect(again).toMatchObject({ opened: last, last, problem: expect.stringContaining(noSpace) });
     await disk.resize(8);
     const roomy = await disk.run(fillModule, ['append']);
     expect(roomy.opened).toBe(last);
@@ -163,7 +163,7 @@ describe('the log on a disk that gets full', () => {
     expect(saved).toMatchObject({ opened: 0, snapshot: 0, problem: '' });
     const failed = await disk.run(fillModule, ['image', '1', '50']);
     expect(failed).toMatchObject({ opened: 0, snapshot: 2, last: 3 });
-    expect(failed.problem).toContain(noRoom);
+    expect(failed.problem).toContain(noSpace);
     const again = await disk.run(fillModule, ['image', '1', '1']);
     expect(again).toMatchObject({ opened: 1, snapshot: 2, unfinished: [], problem: '' });
   });
@@ -199,12 +199,12 @@ async function takeLocks(clients: readonly LockClient[], isDone: () => boolean):
 async function expectHeld(client: LockClient, held: readonly Lock[]): Promise<void> {
   const waiting = [...held];
   const lost: string[] = [];
-  const look = async () => {
+  const check = async () => {
     for (let lock = waiting.pop(); lock !== undefined; lock = waiting.pop()) {
       const { valid } = await client.validate(lock.key, lock.token);
       if (!valid) lost.push(lock.key);
     }
   };
-  await Promise.all(Array.from({ length: usersCount }, look));
+  await Promise.all(Array.from({ length: usersCount }, check));
   expect(lost).toEqual([]);
 }

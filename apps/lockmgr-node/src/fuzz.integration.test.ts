@@ -1,6 +1,6 @@
 /**
- * Sends malformed and absurd messages to each method of a real node, from a seed. To run more seeds
- * within a time limit:
+ * Sends malformed and extreme messages to each method of a real node, from a seed. To run more
+ * seeds within a time limit:
  * `LOCKMGR_FUZZ_SEEDS=200 LOCKMGR_FUZZ_SECONDS=600 vitest run --project integration apps/lockmgr-node/src/fuzz`
  */
 import { execFileSync } from 'node:child_process';
@@ -52,7 +52,7 @@ const huge = noise(
 const { cleanUp, connect, cluster } = testCluster();
 
 /** Without UNKNOWN, which would be an unexpected error. */
-const proper: ReadonlySet<status> = new Set([
+const expectedCodes: ReadonlySet<status> = new Set([
   status.OK,
   status.CANCELLED,
   status.INVALID_ARGUMENT,
@@ -67,8 +67,8 @@ const proper: ReadonlySet<status> = new Set([
   status.UNAVAILABLE,
 ]);
 
-describe('a node that gets malformed and absurd messages', () => {
-  it('answers each with a proper status, keeps running, and keeps its locks', {
+describe('a node that gets malformed and extreme messages', () => {
+  it('returns an expected status for each, keeps running, and keeps its locks', {
     timeout,
   }, async () => {
     const leader = await cluster().leader();
@@ -82,9 +82,9 @@ describe('a node that gets malformed and absurd messages', () => {
       patiently,
     );
     // Without the IDs of the cluster and the member. A caller who sends Raft messages with these
-    // IDs, and isn't blocked by PEER_TOKEN or certificates, acts as a member that lies. Raft
+    // IDs, and isn't blocked by PEER_TOKEN or certificates, acts as a Byzantine member. Raft
     // doesn't protect against that.
-    const known: KnownValues = { sessionId: [sessionId], key: ['absurd'] };
+    const known: KnownValues = { sessionId: [sessionId], key: ['fuzz'] };
     const channel = new Client(leader.address, credentials.createInsecure(), {
       ...channelOptions(),
       'grpc.max_send_message_length': -1,
@@ -95,8 +95,8 @@ describe('a node that gets malformed and absurd messages', () => {
     let seeds = 0;
     for (; seeds < seedsCount && performance.now() < untilMs; seeds += 1) {
       const statuses = await fuzz(channel, known, seededRandom(seeds), seeds === 0);
-      const improper = statuses.filter(({ code }) => !proper.has(code));
-      expect({ seeds, improper }).toEqual({ seeds, improper: [] });
+      const unexpected = statuses.filter(({ code }) => !expectedCodes.has(code));
+      expect({ seeds, unexpected }).toEqual({ seeds, unexpected: [] });
       expect(statuses.length).toBeGreaterThanOrEqual(methods.length * kinds.length);
       const pair = await holder.acquire(`pair ${seeds}`);
       expect(await pair.release()).toEqual({ lost: false });

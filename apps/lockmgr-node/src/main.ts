@@ -1,4 +1,4 @@
-/** Entry point of the process: runs a node, or a command of an operator. */
+/** Entry point of the process: runs a node, or an operator command. */
 import { type InferSettings, loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';

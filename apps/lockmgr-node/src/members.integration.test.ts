@@ -20,7 +20,7 @@ async function atLeader() {
 describe('a running cluster', () => {
   it('grows by a node, and shrinks again', async () => {
     const { name, address } = await cluster().launchExtra();
-    // It passes calls on to the leader before it is a member.
+    // It forwards calls to the leader before it is a member.
     await eventually(async () => {
       const { locks, operators } = connect(address);
       await locks.get({ key: 'a' }, { deadlineMs });
@@ -34,7 +34,7 @@ describe('a running cluster', () => {
       const { members } = await atLeader();
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1, 1]);
     }, patiently);
-    // The call can be repeated.
+    // The call can be retried.
     await eventually(add, patiently);
     // The new node learns this a moment later.
     await eventually(async () => {
@@ -74,16 +74,16 @@ describe('a running cluster', () => {
   });
 });
 
-it('a leader that shuts down hands over to a node that answers', async () => {
+it('a leader that shuts down transfers the leadership to a responsive node', async () => {
   // Retried, because the other node may be too busy to take over within a second.
-  await eventually(async () => expect(await handsOverToLiving()).toBe(true), patiently);
+  await eventually(async () => expect(await transfersToHealthyNode()).toBe(true), patiently);
 });
 
-/** Stops the leader while its first follower is frozen. False if nobody took over in time. */
-async function handsOverToLiving(): Promise<boolean> {
+/** Stops the leader while its first follower is frozen. False if no node took over in time. */
+async function transfersToHealthyNode(): Promise<boolean> {
   const leader = await cluster().leader();
   const { members } = await connect(leader.address).operators.status({}, { deadlineMs });
-  // Sorted by ID. If two nodes are equally up to date, the leader asks the first one.
+  // Sorted by ID. If two nodes are equally up to date, the leader picks the first one.
   const first = required(
     members.find(({ address }) => address !== leader.address),
     'a follower',
@@ -103,11 +103,11 @@ async function handsOverToLiving(): Promise<boolean> {
 
 // Must be the last test, because the node that it adds stays, and is the leader.
 it('a member that was offline catches up, even if the leader joined in the meantime', async () => {
-  const away = required(
+  const offline = required(
     cluster().nodes.find((node) => node.name !== 'lockmgr-0'),
     'a node',
   );
-  await away.stop();
+  await offline.stop();
   const joined = await cluster().launchExtra();
   const { address, name } = joined;
   await eventually(async () => {
@@ -119,9 +119,9 @@ it('a member that was offline catches up, even if the leader joined in the meant
     else await operators.transferLeadership({ id: member.id }, { deadlineMs });
     expect(await joined.leads()).toBe(true);
   }, patiently);
-  await away.launch();
+  await offline.launch();
   await eventually(async () => {
-    const { members } = await connect(away.address).operators.status({}, { deadlineMs });
+    const { members } = await connect(offline.address).operators.status({}, { deadlineMs });
     expect(members.map((member) => member.name)).toContain(name);
   }, patiently);
 });

@@ -21,16 +21,16 @@ type Cut = (cuts: OneWayNetwork, leader: LockmgrNode, follower: LockmgrNode) => 
 
 const blockInbound: Cut = (cuts, leader, follower) => cuts.cut(follower, leader);
 const blockOutbound: Cut = (cuts, leader, follower) => cuts.cut(leader, follower);
-const cutOff: Cut = (cuts, leader, follower) => {
+const isolate: Cut = (cuts, leader, follower) => {
   blockInbound(cuts, leader, follower);
   blockOutbound(cuts, leader, follower);
 };
 
 describe('a leader that', () => {
   it.each([
-    ['hears nobody', blockInbound],
-    ['is heard by nobody', blockOutbound],
-    ['is cut off', cutOff],
+    ['cannot receive', blockInbound],
+    ['cannot send', blockOutbound],
+    ['is isolated', isolate],
   ])('%s is replaced, grants nothing more, and is a follower afterwards', async (_name, cut) => {
     const cuts = await network;
     cleanUp(cuts.heal);
@@ -46,9 +46,9 @@ describe('a leader that', () => {
     const during = await other.acquire('during');
     expect(during.token).toBeGreaterThan(before.token);
     expect(await client.validate('before', before.token)).toMatchObject({ valid: true });
-    // It gives no answer, or the right one. Its own outdated state would say that the lock is free.
-    const told = await tokensAt(leader, 'during');
-    expect([null, [BigInt(during.token)]]).toContainEqual(told);
+    // It must time out or return the current holder. Its stale state shows the lock as free.
+    const tokens = await tokensAt(leader, 'during');
+    expect([null, [BigInt(during.token)]]).toContainEqual(tokens);
     const successor = await newLeader(followers);
     // By then, it has noticed that it is no longer the leader.
     await eventually(async () => expect(await leader.leads()).toBe(false), patiently);
@@ -64,11 +64,11 @@ describe('a leader that', () => {
     expect(await during.release()).toEqual({ lost: false });
   });
 
-  it("doesn't hear one follower stays the leader", async () => {
+  it("receives nothing from one follower stays the leader", async () => {
     const cuts = await network;
     cleanUp(cuts.heal);
-    // Retried, because a busy machine can cause an election. If a follower started an election
-    // whenever it isn't heard, there would be no second without one.
+    // Retried, because a busy machine can cause an election. If the follower disrupted the leader,
+    // there would be an election every second.
     await eventually(async () => {
       cuts.heal();
       const { leader, followers } = await cluster().roles();
@@ -108,7 +108,7 @@ describe('the history of clients', () => {
   });
 });
 
-/** Tokens of a lock's holders according to this node; null if it doesn't answer. */
+/** Tokens of a lock's holders according to this node; null if the call fails. */
 async function tokensAt({ address }: LockmgrNode, key: string): Promise<readonly bigint[] | null> {
   try {
     const { lock } = await connect(address).locks.get({ key }, { deadlineMs: 500 });

@@ -140,7 +140,7 @@ describe('a cluster with PEER_TOKEN', () => {
       const acquire = { key };
       await locks.acquire({ sessionId, acquire }, { deadlineMs });
       const request = { key, reason: 'test' };
-      // Everybody behind a proxy on this machine has the same address.
+      // Every client behind a proxy on this machine has the same address.
       await expect(locks.forceRelease(request, { deadlineMs })).rejects.toMatchObject({
         code: status.PERMISSION_DENIED,
       });
@@ -193,7 +193,7 @@ describe('clients of this cluster', () => {
     const holder = clientWith('', cluster().addresses[0] ?? '');
     await holder.acquire('held', { waitMs: patiently.deadlineMs });
     for (const address of cluster().addresses) {
-      expect(await idsSeen(clientWith('of-somebody', address))).toEqual([0, 0, 0, 0]);
+      expect(await idsSeen(clientWith('wrong-token', address))).toEqual([0, 0, 0, 0]);
       const shown = await idsSeen(clientWith(peerToken, address));
       expect(new Set(shown).size).toBe(1);
       expect(shown).not.toContain(0);
@@ -202,8 +202,8 @@ describe('clients of this cluster', () => {
 
   it("can't use up all sessions, whichever nodes they call", async () => {
     const clients = cluster().addresses.map((address) => connect(address).locks);
-    const pretended = { 'windlass-client': '10.0.0.9' };
-    const open = (index: number, metadata = pretended) => {
+    const spoofed = { 'windlass-client': '10.0.0.9' };
+    const open = (index: number, metadata = spoofed) => {
       const locks = clients[index % clients.length];
       return locks?.openSession({ ttlMs: 60_000 }, { deadlineMs, metadata });
     };
@@ -220,10 +220,10 @@ describe('clients of this cluster', () => {
     await expect(library.acquire('a', { waitMs: 1_000 })).rejects.toMatchObject({
       message: expect.stringContaining('LOCK_SESSIONS_MAX'),
     });
-    // Nodes say for which client they call, and for which one they forward a stream.
-    await open(0, { ...pretended, ...proof() });
+    // An authenticated node may name the client of a forwarded call or stream.
+    await open(0, { ...spoofed, ...proof() });
     const { followers } = await cluster().roles();
-    const forwarded = { ...pretended, 'windlass-redirect': 'no' };
+    const forwarded = { ...spoofed, 'windlass-redirect': 'no' };
     const streamed = (metadata: Record<string, string>) => greet(followers[0].address, metadata);
     expect(await streamed(forwarded)).toBe(status.RESOURCE_EXHAUSTED);
     expect(await streamed({ ...forwarded, ...proof() })).toBe(status.OK);

@@ -1,4 +1,4 @@
-/** Programs that are too old for their cluster: they are rejected, or exit, and say why. */
+/** Nodes that are too old for their cluster are rejected or exit, and log why. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { credentials, status } from '@grpc/grpc-js';
@@ -62,7 +62,7 @@ async function memberCount(): Promise<number> {
   return members.length;
 }
 
-/** Runs a node next to a peer, until the node exits by itself. */
+/** Runs a node next to a peer, until the node exits. */
 async function runBeside(peer: string): Promise<{ readonly code: unknown; readonly log: string }> {
   const [grpcPort = 0, httpPort = 0] = await freePorts(2);
   const { exitCode, stdout } = await runCommand([], {
@@ -76,13 +76,13 @@ async function runBeside(peer: string): Promise<{ readonly code: unknown; readon
   return { code: exitCode, log: stdout };
 }
 
-describe('a node whose program is too old', () => {
+describe('a node whose version is too old', () => {
   it("isn't added, and the error has the versions", async () => {
     const { close, operators } = connect();
     const name = 'lockmgr-old';
     const peer = await startFakePeer({ name, memberId: 77n, machineVersionMax: 0 });
     const { address } = peer;
-    // Retried, because this process can be too busy to answer as the peer.
+    // Retried, because this process can be too busy to respond as the peer.
     await eventually(async () => {
       const rejected = operators.addMember({ name, address }, { deadlineMs });
       await expect(rejected).rejects.toMatchObject({
@@ -113,11 +113,11 @@ describe('a node whose program is too old', () => {
   });
 
   it('logs why it was rejected, and exits', async () => {
-    const asked: number[] = [];
+    const requested: number[] = [];
     const leader = await startFakePeer(
       { name: 'lockmgr-0', memberId: 1n, clusterId: 5n, machineVersionMax: 9 },
       ({ machineVersionMax }) => {
-        asked.push(machineVersionMax);
+        requested.push(machineVersionMax);
         throw versionTooOldError('lockmgr-1', machineVersionMax, 9);
       },
     );
@@ -125,7 +125,7 @@ describe('a node whose program is too old', () => {
     await leader.close();
     expect(code).toBe(1);
     // The node doesn't retry, because the answer can't change.
-    expect(asked).toEqual([newest]);
+    expect(requested).toEqual([newest]);
     expect(log).toMatch(
       new RegExp(
         `ProgramRefused.*has rejected this node\\. .*lockmgr-1 only supports versions .* up to ${newest}, but this cluster runs version 9\\. Install a newer version`,
@@ -149,7 +149,7 @@ describe('a node whose program is too old', () => {
   });
 });
 
-/** Writes to the log what the leader of a newer program would have written. */
+/** Writes to the log what a leader with a newer version would have written. */
 async function logSwitchTo(version: number, logFolder: string): Promise<void> {
   const opened = await openWal(logFolder);
   if (!opened.ok) throw opened.error;

@@ -1,6 +1,6 @@
 /**
- * Operators add a region, remove one, and start again after the majority is lost. Uses real
- * processes, one for each region.
+ * Operators add a region, remove one, and recover from a loss of quorum. Uses real processes, one
+ * for each region.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -92,7 +92,7 @@ async function lose(region: Region): Promise<void> {
   await eventually(async () => expect((await east.status()).leaderId).toBe(0n), patiently);
 }
 
-async function installAnew(region: Region): Promise<void> {
+async function reinstall(region: Region): Promise<void> {
   await getNode(region).stop();
   rmSync(getNode(region).dataFolder, { recursive: true });
   await getNode(region).start();
@@ -113,10 +113,10 @@ it(
     await Promise.all(listed.map((region) => start(region, portOf)));
     const held = await eventually(() => clientIn('east').acquire('kept'), patiently);
     const fetchRegions = async (region: Region) => (await operatorIn(region).status()).regions;
-    const told = (ids: readonly Region[], mayBeLost: boolean) =>
+    const expectedRegions = (ids: readonly Region[], mayBeLost: boolean) =>
       ids.toSorted().map((id) => expect.objectContaining({ id, mayBeLost }));
     await eventually(
-      async () => expect(await fetchRegions('west')).toEqual(told(['east', 'west'], false)),
+      async () => expect(await fetchRegions('west')).toEqual(expectedRegions(['east', 'west'], false)),
       patiently,
     );
 
@@ -131,7 +131,7 @@ it(
     }, patiently);
     for (const region of names) {
       await eventually(
-        async () => expect(await fetchRegions(region)).toEqual(told(names, true)),
+        async () => expect(await fetchRegions(region)).toEqual(expectedRegions(names, true)),
         patiently,
       );
     }
@@ -152,18 +152,18 @@ it(
     expect(early).toMatchObject({ exitCode: 3, said: expect.stringContaining('has a leader') });
     await lose('south');
     listed = ['east', 'west'];
-    await installAnew('west');
+    await reinstall('west');
     expect(await command('east', ['reset-regions'])).toMatchObject({ exitCode: 0 });
     await restart(['east']);
-    const anew = await eventually(() => clientIn('west').acquire('kept'), patiently);
-    expect(anew.token).toBeGreaterThan(held.token);
+    const afterReset = await eventually(() => clientIn('west').acquire('kept'), patiently);
+    expect(afterReset.token).toBeGreaterThan(held.token);
 
     // The same from a backup.
     await lose('west');
     const restored = await command('east', ['restore', '--scope=global', '--file', backup]);
     expect(restored).toMatchObject({ exitCode: 0, said: expect.stringContaining('1 locks') });
     await restart(['east']);
-    await installAnew('west');
+    await reinstall('west');
     await eventually(() => operatorIn('east').add('west/lockmgr-0'), patiently);
     const { lock } = await eventually(() => clientIn('west').get('kept'), patiently);
     expect(lock.holders).toMatchObject([{ token: held.token }]);

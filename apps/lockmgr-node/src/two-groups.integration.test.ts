@@ -1,5 +1,5 @@
 /**
- * The network between four regions splits, and operators recover both halves by force. Uses real
+ * A network partition splits four regions, and operators force a recovery on both sides. Uses real
  * processes, one for each region.
  */
 import { join } from 'node:path';
@@ -109,8 +109,8 @@ async function reset(regions: readonly Region[]): Promise<void> {
     regions.map(async (region) => {
       const { address, dataFolder } = getNode(region);
       const env = { REGION_ID: region, DATA_FOLDER: dataFolder, ADVERTISED_ADDRESS: address };
-      const ended = await runCommand(['reset-regions'], { ...common, ...env });
-      expect(ended).toMatchObject({ exitCode: 0 });
+      const result = await runCommand(['reset-regions'], { ...common, ...env });
+      expect(result).toMatchObject({ exitCode: 0 });
     }),
   );
 }
@@ -130,7 +130,7 @@ async function fetchRejection(region: Region): Promise<string> {
 }
 
 it(
-  'both halves stop when they meet, until one of them is deleted',
+  'suspends both halves when the partition heals, until one of them is deleted',
   async () => {
     await startAll();
     const first = await eventually(() => clientIn('east').acquire('before'), patiently);

@@ -1,4 +1,4 @@
-/** Stops a rolling update at its first pod if the others would reject this node's certificate. */
+/** Stops a rolling update at its first pod if its peers would reject this node's certificate. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { checkServerIdentity } from 'node:tls';

@@ -1,4 +1,4 @@
-/** What the parts of the app get from its start. */
+/** The dependencies that main.ts creates at startup. */
 import type { Health, Scope } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type LockmgrSettings } from './settings.ts';

@@ -2,7 +2,7 @@
 import { open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Makes sure that the content of a file, or the names in a folder, survive a power failure. */
+/** Flushes a file's content, or a folder's entries, to disk. */
 export async function fsyncPath(path: string): Promise<void> {
   const opened = await open(path, 'r');
   try {
@@ -12,7 +12,7 @@ export async function fsyncPath(path: string): Promise<void> {
   }
 }
 
-/** Writes a small file. After a crash, it has the old content or the new one. */
+/** Writes a small file atomically: after a crash, it has either the old or the new content. */
 export async function replaceFile(folder: string, name: string, content: string): Promise<void> {
   const unfinished = join(folder, `${name}.new`);
   const file = await open(unfinished, 'w');
@@ -27,8 +27,8 @@ export async function replaceFile(folder: string, name: string, content: string)
 }
 
 /**
- * Deletes what killed commands have left in a folder: everything whose name starts with the prefix.
- * A command that is still running can't succeed any more, but it may still add files.
+ * Deletes the leftovers of killed commands: all entries whose name starts with the prefix. A
+ * command that is still running will fail, but may add files during the deletion.
  */
 export async function removeUnfinished(folder: string, prefix: string): Promise<void> {
   for (const name of await readdir(folder)) {

@@ -1,4 +1,4 @@
-/** IDs of nodes, clusters and sessions, which can't be guessed. */
+/** Unguessable IDs for nodes, clusters and sessions. */
 import { randomBytes } from 'node:crypto';
 import { LockScope } from '@windlass/lock-wire';
 
@@ -9,7 +9,7 @@ export function randomId(): number {
   return high * 2 ** 32 + bytes.readUInt32LE(4) || 1;
 }
 
-/** Even for REGIONAL sessions, and odd for GLOBAL ones. So a call with the wrong scope is noticed. */
+/** Even for REGIONAL sessions and odd for GLOBAL ones, to detect calls with the wrong scope. */
 export function newSessionId(scope: LockScope): number {
   const id = randomId();
   return id - (id % 2) + (scope === LockScope.Global ? 1 : 0) || 2;

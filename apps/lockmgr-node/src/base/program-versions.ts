@@ -1,6 +1,6 @@
 /**
- * The versions of the lock machine that this program supports, and the errors for programs that are
- * too old. The version of a cluster never decreases, so an old program must be replaced.
+ * The lock machine versions that this build supports, and the errors for nodes that are too old. A
+ * cluster's version never decreases, so such a node must be upgraded.
  */
 import { WindlassError } from '@windlass/errors';
 import { versionTable } from '@windlass/lock-machine';

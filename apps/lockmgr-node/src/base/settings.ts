@@ -1,6 +1,6 @@
 /**
- * The lock manager's own settings, and values that follow from them. config.ts adds those that all
- * apps have, and the rules that involve several settings.
+ * The lock manager's settings, and values derived from them. config.ts adds the common settings,
+ * and the rules that involve several settings.
  */
 import { type SettingValues, setting } from '@windlass/config';
 import type { ClientTlsFiles } from '@windlass/grpc';
@@ -261,15 +261,15 @@ export function getAdvertisedAddress(settings: LockmgrSettings): string {
 }
 
 /**
- * TLS files for the commands of operators; null without TLS. Their machine may not have a node's
- * certificate, so a CA file alone is enough to turn TLS on.
+ * TLS files for operator commands; null without TLS. An operator's machine may not have a node
+ * certificate, so a CA file alone enables TLS.
  */
 export function getOperatorTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile } = settings;
   return getClientTls(settings) ?? (tlsCaFile === null ? null : { caFile: tlsCaFile });
 }
 
-/** TLS files for this node's calls to the others; null without TLS. */
+/** TLS files for this node's calls to its peers; null without TLS. */
 export function getClientTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile, tlsCertFile, tlsKeyFile } = settings;
   if (tlsCertFile === null || tlsKeyFile === null) return null;
@@ -292,12 +292,12 @@ export function parsePeerTokens({
 
 export type NodeCertificates = Pick<LockmgrSettings, 'peerNames' | 'tlsClientCertificates'>;
 
-/** True if nodes can prove by their certificates that they are nodes. */
+/** True if nodes authenticate each other with certificates. */
 export function hasNodeCertificates(settings: NodeCertificates): boolean {
   return settings.tlsClientCertificates && settings.peerNames.length > 0;
 }
 
-/** What must be set to use GLOBAL locks, or null if everything is set. */
+/** The missing setting that disables GLOBAL locks, or null if they are enabled. */
 export function findMissingRegionSetting(
   settings: NodeCertificates & Pick<LockmgrSettings, 'regionPeers' | 'regionToken'>,
 ): string | null {

@@ -14,10 +14,10 @@ import { becomeMember } from './bootstrap.ts';
 
 const address = '127.0.0.1:1';
 
-const away = fail(new GrpcError(status.UNAVAILABLE, 'away'));
-const silent = {
-  form: () => Promise.resolve(away),
-  join: () => Promise.resolve(away),
+const unavailable = fail(new GrpcError(status.UNAVAILABLE, 'unavailable'));
+const unreachable = {
+  form: () => Promise.resolve(unavailable),
+  join: () => Promise.resolve(unavailable),
   close: () => undefined,
 };
 const common = {
@@ -33,8 +33,8 @@ const common = {
   onLeader: () => undefined,
 };
 
-it('creates the cluster with a node that has another ID since the first attempt', async () => {
-  const given = new AbortController();
+it('creates the cluster when the ID of a peer changes after the first attempt', async () => {
+  const stopping = new AbortController();
   let otherId = 2n;
   let rounds = 0;
   const formed: FormRequest[] = [];
@@ -43,23 +43,23 @@ it('creates the cluster with a node that has another ID since the first attempt'
     calls: {
       probe: () => {
         rounds += 1;
-        if (rounds === 5) given.abort();
-        const said = { name: 'lockmgr-1', memberId: otherId, machineVersionMax: 1 };
-        return Promise.resolve(ok(create(ProbeResponseSchema, said)));
+        if (rounds === 5) stopping.abort();
+        const response = { name: 'lockmgr-1', memberId: otherId, machineVersionMax: 1 };
+        return Promise.resolve(ok(create(ProbeResponseSchema, response)));
       },
       form: (_address, { configuration }) => {
         if (rounds === 1) {
           // It crashes, and restarts with an empty disk.
           otherId = 3n;
-          return Promise.resolve(away);
+          return Promise.resolve(unavailable);
         }
         const accepted = configuration?.voters.includes(otherId) === true;
         return Promise.resolve(ok(create(FormResponseSchema, { accepted })));
       },
-      join: () => Promise.resolve(away),
+      join: () => Promise.resolve(unavailable),
       close: () => undefined,
     },
-    signal: given.signal,
+    signal: stopping.signal,
     form: (request) => {
       formed.push(request);
       return Promise.resolve(true);
@@ -68,22 +68,22 @@ it('creates the cluster with a node that has another ID since the first attempt'
   expect(formed.map(({ configuration }) => configuration?.voters)).toEqual([[1n, 3n]]);
 });
 
-it('starts with the first state if the others accepted its cluster, but answered too late', async () => {
+it('installs the initial state if the peers accepted its proposal, but responded too late', async () => {
   const formed: FormRequest[] = [];
   const listed = { name: 'lockmgr-1', memberId: 2n, clusterId: 9n, listsAsker: true };
-  const said = [{ name: 'lockmgr-1', memberId: 2n }, listed];
+  const responses = [{ name: 'lockmgr-1', memberId: 2n }, listed];
   await becomeMember({
     ...common,
     calls: {
-      ...silent,
-      probe: () => Promise.resolve(ok(create(ProbeResponseSchema, said.shift()))),
+      ...unreachable,
+      probe: () => Promise.resolve(ok(create(ProbeResponseSchema, responses.shift()))),
     },
     signal: new AbortController().signal,
     form: (request) => {
       formed.push(request);
       return Promise.resolve(true);
     },
-    startEmpty: () => Promise.reject(new Error('it would begin with nothing')),
+    startEmpty: () => Promise.reject(new Error('must not start empty')),
   });
   expect(formed).toMatchObject([{ clusterId: 9n, configuration: { voters: [1n, 2n] } }]);
 });
@@ -100,12 +100,12 @@ it('uses the advertised address of a node, if there is one', async () => {
         { name: 'lockmgr-2', address },
       ]),
     calls: {
-      ...silent,
+      ...unreachable,
       probe: () => {
         id += 1n;
         const name = `lockmgr-${id - 1n}`;
-        const said = { name, memberId: id, advertisedAddress: advertised.shift() ?? '' };
-        return Promise.resolve(ok(create(ProbeResponseSchema, said)));
+        const response = { name, memberId: id, advertisedAddress: advertised.shift() ?? '' };
+        return Promise.resolve(ok(create(ProbeResponseSchema, response)));
       },
       form: () => Promise.resolve(ok(create(FormResponseSchema, { accepted: true }))),
     },
@@ -128,7 +128,7 @@ it("doesn't create a cluster in which one node counts as two", async () => {
     // The second address is wrong, and leads to the first node.
     others: () => Promise.resolve(names.map((name) => ({ name, address }))),
     calls: {
-      ...silent,
+      ...unreachable,
       form: () => Promise.resolve(ok(create(FormResponseSchema, { accepted: true }))),
       probe: () => {
         probes += 1;
@@ -147,15 +147,15 @@ it("doesn't create a cluster in which one node counts as two", async () => {
 it('joins again if one of its earlier requests has replaced it', async () => {
   const isListed = [false, true, false, true];
   let joins = 0;
-  let parts = 0;
+  let starts = 0;
   await becomeMember({
     ...common,
     calls: {
-      ...silent,
+      ...unreachable,
       probe: () => {
         const listsAsker = isListed.shift() ?? true;
-        const said = { name: 'lockmgr-1', memberId: 2n, clusterId: 9n, listsAsker };
-        return Promise.resolve(ok(create(ProbeResponseSchema, said)));
+        const response = { name: 'lockmgr-1', memberId: 2n, clusterId: 9n, listsAsker };
+        return Promise.resolve(ok(create(ProbeResponseSchema, response)));
       },
       join: () => {
         joins += 1;
@@ -164,10 +164,10 @@ it('joins again if one of its earlier requests has replaced it', async () => {
     },
     signal: new AbortController().signal,
     form: () => Promise.reject(new Error('there is a cluster')),
-    isMember: () => parts > 0,
+    isMember: () => starts > 0,
     hasState: () => isListed.length === 0,
     startEmpty: () => {
-      parts += 1;
+      starts += 1;
       return Promise.resolve();
     },
   });
@@ -181,10 +181,10 @@ it('stops waiting for a leader when the node shuts down', async () => {
     ...common,
     calls: {
       probe: () => Promise.resolve(ok(create(ProbeResponseSchema, member))),
-      form: () => Promise.resolve(away),
+      form: () => Promise.resolve(unavailable),
       join: (_address, _request, _deadlineMs, signal) =>
         new Promise((resolve) => {
-          signal.addEventListener('abort', () => resolve(away));
+          signal.addEventListener('abort', () => resolve(unavailable));
           stopping.abort();
         }),
       close: () => undefined,

@@ -1,6 +1,6 @@
 /**
- * Makes a node with an empty disk a member. It asks the configured nodes about their state until it
- * can create a cluster with them, or finds one to take part in or to join. See decide.ts.
+ * Bootstraps a node with an empty disk. It probes the configured peers until it can form a cluster
+ * with them, or finds one to join. See decide.ts.
  */
 
 import { create } from '@bufbuild/protobuf';
@@ -27,14 +27,14 @@ const roundMs = 200;
 /** A running node answers at once. */
 const probeDeadlineMs = 1_000;
 
-/** The node writes its first state to the disk, with several syncs, before it answers. */
+/** The peer writes its initial state to disk, with several syncs, before it responds. */
 const formDeadlineMs = 10_000;
 
 /** A quorum must write the new learner to the log. */
 const joinDeadlineMs = 5_000;
 
 /**
- * Only returned if this program is too old. Retries can't help: the cluster's version never
+ * Only returned if this node's version is too old. Retries can't help: the cluster's version never
  * decreases.
  */
 const versionTooOldStatus: number = status.FAILED_PRECONDITION;
@@ -44,9 +44,9 @@ const logEveryRounds = 25;
 
 type BootstrapDeps = {
   readonly self: PeerAddress & { readonly id: number };
-  /** Newest version of the lock machine that this program supports. */
+  /** Newest version of the lock machine that this build supports. */
   readonly machineVersionMax: number;
-  /** All other nodes that will take part. An address is '' while it is unknown. */
+  /** All other initial members. An address is '' while it is unknown. */
   readonly others: () => Promise<readonly PeerAddress[]>;
   readonly calls: PeerCalls;
   readonly log: Log;
@@ -55,20 +55,20 @@ type BootstrapDeps = {
   readonly newClusterId: () => number;
   /** True once this node is part of a cluster, even if another node has added it. */
   readonly isMember: () => boolean;
-  /** True once this node has the cluster's state: the first one, or one from a leader. */
+  /** True once this node has the cluster's state: the initial state, or a leader's snapshot. */
   readonly hasState: () => boolean;
   /** Makes this node a member of a new cluster. Returns false if it is already a member. */
   readonly form: (request: FormRequest) => Promise<boolean>;
   /** Makes this node a member of an existing cluster, which sends it all data. */
   readonly startEmpty: (clusterId: number) => Promise<void>;
-  /** Called in each round, with the leader's address according to the others, or ''. */
+  /** Called in each round, with the leader's address according to the peers, or ''. */
   readonly onLeader: (address: string) => void;
 };
 
 /**
  * Resolves when this node has the state of its cluster, or the signal aborts. Until then, it may
- * have to join again: a request that it sent before it lost its disk can arrive late, and replace
- * the new ID with the lost one.
+ * have to rejoin: a Join request from before the disk was lost can arrive late, and replace the new
+ * ID with the old one.
  *
  * @throws VersionRejectedError if the cluster runs a version that this program doesn't support
  */
@@ -84,7 +84,7 @@ export async function becomeMember(deps: BootstrapDeps): Promise<void> {
     );
     const step = nextBootstrapStep(deps.self.name, probed);
     if (shouldLog) logStep(log, step);
-    // A member waits for the others of its cluster. Otherwise, it would create a second cluster.
+    // A member must not form a second cluster. It waits for its peers instead.
     if (step.kind === 'form' && !isMember()) {
       // A retry must be for the same cluster, unless a node has lost its disk and has a new ID.
       if (proposal === null || !includesVoters(proposal, step.others)) {
@@ -92,8 +92,8 @@ export async function becomeMember(deps: BootstrapDeps): Promise<void> {
       }
       if (await formWith(deps, others, proposal)) return;
     } else if (step.kind === 'start-empty') {
-      // The cluster that it proposed itself, but the answers came too late. With the first state,
-      // this node can become the leader, too.
+      // The peers accepted this node's proposal, but their responses timed out. Install the initial
+      // state, so that this node can become the leader too.
       if (proposal !== null && Number(proposal.clusterId) === step.clusterId) {
         await deps.form(proposal);
         return;
@@ -117,7 +117,7 @@ async function probeAll(
       if (address === '') return { name, address, response: null };
       const probed = await calls.probe(address, request, probeDeadlineMs);
       if (!probed.ok) return { name, address, response: null };
-      // After a mistake in the settings or in DNS, one node would count as two.
+      // With a wrong address in the settings or in DNS, one node would count as two.
       const { name: actualName } = probed.value;
       if (actualName !== name) {
         if (shouldLog)
@@ -162,7 +162,7 @@ function includesVoters(
   return others.every(({ id }) => configuration?.voters.includes(BigInt(id)) === true);
 }
 
-/** Asks the others first. This node only becomes a member after all of them. */
+/** Sends the proposal to the peers first. This node joins only after all of them accept it. */
 async function formWith(
   deps: BootstrapDeps,
   others: readonly PeerAddress[],
@@ -221,7 +221,6 @@ function logStep(log: Log, step: BootstrapStep): void {
   }
 }
 
-/** Reads the configuration of a FormRequest. */
 export function toConfiguration(request: FormRequest): Configuration {
   const { configuration } = request;
   return {

@@ -1,6 +1,6 @@
 /**
  * Stores the ID of a node that isn't a member yet. If the node crashes while its cluster is being
- * created, it must restart with the ID that the others know. With an empty disk, it gets a new ID.
+ * created, it must restart with the ID that its peers know. With an empty disk, it gets a new ID.
  */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';

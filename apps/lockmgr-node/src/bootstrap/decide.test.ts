@@ -54,7 +54,7 @@ describe('an empty node', () => {
     });
   });
 
-  it('takes part in a cluster that was created with it', () => {
+  it('starts in a cluster that was created with it', () => {
     const others = [node('b', {}), node('c', { clusterId: 5, listsUs: true })];
     expect(nextBootstrapStep('a', others)).toEqual({ kind: 'start-empty', clusterId: 5 });
   });

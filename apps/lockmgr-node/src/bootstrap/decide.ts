@@ -1,20 +1,20 @@
 /**
- * Decides what a node with an empty disk does next, from the answers of the others.
+ * Decides what a node with an empty disk does next, from the responses to its probes.
  *
- * A cluster is created only if all configured nodes are empty. Then the node with the first name
- * creates it. A node that finds a cluster joins it instead, as a learner with a new ID. It may have
- * voted with an old ID that it has lost.
+ * A cluster is created only if all configured nodes are empty. The node whose name sorts first
+ * creates it. A node that finds a cluster joins it instead, as a learner with a new ID, because it
+ * may have voted under its old ID before it lost its disk.
  */
 
-/** A configured node, and its answer; null if it didn't answer. */
+/** A configured node and its probe response; null if it was unreachable. */
 export type ProbedNode = {
   readonly name: string;
   readonly address: string;
   readonly response: {
-    /** 0: empty. */
+    /** 0 if the node has no cluster. */
     readonly clusterId: number;
     readonly memberId: number;
-    /** '' if it knows none. */
+    /** '' if the node knows no leader. */
     readonly leaderAddress: string;
     /** True if its cluster has this node's ID as a member. */
     readonly listsUs: boolean;
@@ -35,7 +35,7 @@ export type BootstrapStep =
   | { readonly kind: 'join'; readonly clusterId: number; readonly address: string }
   /**
    * The cluster was created with this node, but the node wasn't notified. Its ID has never voted.
-   * So it can take part as if it had been offline since the beginning.
+   * So it can start as if it had been offline since the beginning.
    */
   | { readonly kind: 'start-empty'; readonly clusterId: number };
 

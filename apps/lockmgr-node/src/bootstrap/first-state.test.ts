@@ -10,7 +10,7 @@ async function encodeFirstState(floor: number): Promise<string> {
   return Buffer.concat(pieces).toString('hex');
 }
 
-describe('the first state', () => {
+describe('the initial state', () => {
   it('is the same on every node, byte by byte', async () => {
     expect(await encodeFirstState(4_096)).toBe(await encodeFirstState(4_096));
     expect(await encodeFirstState(4_096)).not.toBe(await encodeFirstState(4_097));

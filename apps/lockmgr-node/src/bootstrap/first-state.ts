@@ -1,6 +1,6 @@
 /**
- * The first state of all nodes in a new cluster: a snapshot with the members and the first token.
- * It is identical on all nodes, byte by byte.
+ * The initial state of a new cluster: a snapshot with the members and the first token. It is
+ * byte-for-byte identical on all nodes.
  */
 import { LockMachine } from '@windlass/lock-machine';
 import type { Configuration, HardState, SnapshotDescription } from '@windlass/raft';
@@ -8,7 +8,7 @@ import type { Configuration, HardState, SnapshotDescription } from '@windlass/ra
 /** The first token depends on the time, so a new cluster never reuses tokens of an earlier one. */
 const tokenEpochMs = Date.UTC(2025, 0, 1);
 
-/** To reach the tokens of its successor, a cluster would need this many grants per millisecond. */
+/** A cluster would need this many grants per millisecond to reach the tokens of a later one. */
 const tokensPerMs = 4_096;
 
 /**
@@ -45,7 +45,7 @@ export function createFirstState(configuration: Configuration, tokenFloor: numbe
   };
 }
 
-/** The image of a machine, in pieces. */
+/** Streams a snapshot of the machine in chunks. */
 export async function* streamSnapshot(machine: LockMachine): AsyncGenerator<Uint8Array> {
   const image = machine.snapshot();
   try {

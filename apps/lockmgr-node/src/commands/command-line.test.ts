@@ -9,7 +9,7 @@ describe('the command line', () => {
     expect(parseCommandLine(argv)).toEqual({ kind: 'run' }),
   );
 
-  it('takes a backup, with a token or without', () => {
+  it('parses backup, with or without a token', () => {
     const plain = {
       kind: 'backup',
       file: 'b',
@@ -24,7 +24,7 @@ describe('the command line', () => {
     expect(parseCommandLine([...backup, '--scope=global'])).toEqual(global);
   });
 
-  it('restores one, or starts the locks of all regions anew', () => {
+  it('parses restore and reset-regions', () => {
     const restore = { kind: 'restore', file: 'b', scope: LockScope.Regional };
     expect(parseCommandLine(['restore', '--file=b'])).toEqual(restore);
     expect(parseCommandLine(['reset-regions'])).toEqual({ kind: 'reset-regions' });

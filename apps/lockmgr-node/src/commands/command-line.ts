@@ -1,4 +1,4 @@
-/** Reads the command line: run a node, or run a command of an operator. */
+/** Parses the command line: run a node, or an operator command. */
 import { parseArgs } from 'node:util';
 import { LockScope } from '@windlass/lock-wire';
 
@@ -10,14 +10,14 @@ export const commandUsage: readonly string[] = [
 ];
 
 export type CommandLine =
-  /** Also with unknown arguments, which the settings reject. */
+  /** Unknown arguments end up here too. The settings parser rejects them. */
   | { readonly kind: 'run' }
   | {
       readonly kind: 'backup';
       readonly file: string;
       readonly address: string;
       readonly scope: LockScope;
-      /** Null: the token of the settings, if there is one. */
+      /** If null, the token from the settings is used, if there is one. */
       readonly tokenFile: string | null;
     }
   | { readonly kind: 'restore'; readonly file: string; readonly scope: LockScope }
@@ -66,7 +66,6 @@ function parseResetRegions(args: string[]): CommandLine {
 
 const text = { type: 'string' } as const;
 
-/** Throws if the scope isn't known. */
 function parseScope(scope = 'regional'): LockScope {
   if (scope === 'regional') return LockScope.Regional;
   if (scope === 'global') return LockScope.Global;

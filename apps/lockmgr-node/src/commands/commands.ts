@@ -1,4 +1,4 @@
-/** Runs the commands of operators, with their output and exit codes. */
+/** Runs operator commands, prints their output, and returns their exit codes. */
 
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
@@ -114,7 +114,7 @@ Then start ${nodeName}, start the others with empty data folders, and add each o
   return 0;
 }
 
-/** @param file a backup of GLOBAL locks; null: start without any */
+/** @param file a backup of GLOBAL locks, or null to start empty */
 async function replace(file: string | null, settings: LockmgrSettings): Promise<number> {
   try {
     const replaced = await replaceRegions(settings, file, print);

@@ -1,7 +1,4 @@
-/**
- * Fetches a backup from any node of a running cluster, and checks it at the same time. So only
- * complete backups are kept.
- */
+/** Downloads a backup from any node, and verifies it on the fly. Incomplete backups are deleted. */
 import { randomUUID } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
@@ -45,7 +42,7 @@ type Fetched = SnapshotSummary & { readonly bytes: number };
 
 type Append = (chunk: Uint8Array) => Promise<void>;
 
-/** Rejects with a GrpcError, or what is wrong with the backup. Deletes incomplete files. */
+/** Rejects with a GrpcError, or a LockFailure if the backup is invalid. */
 export async function fetchBackup(options: FetchOptions): Promise<Fetched> {
   if (options.file === '-') return write(options, print);
   return writeAtomically(options.file, (append) => write(options, append));

@@ -16,7 +16,9 @@ export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<Loc
   );
 }
 
-/** Counts the content of a backup. Needs little memory, to run next to a node. Throws the same. */
+/**
+ * Like readBackup(), but only counts the content. Needs little memory, so it can run in the pod.
+ */
 export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotSummary> {
   const inspection = new SnapshotInspection();
   await readSnapshotChunks(chunks, (chunk) => inspection.push(chunk));
@@ -25,7 +27,7 @@ export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<
   throw new LockFailure(LockCode.Invalid, `the backup is damaged: ${summary.error}`);
 }
 
-/** Checks the mark, and passes on what follows it. */
+/** Checks the file header, and passes the rest to `push`. */
 async function readSnapshotChunks(
   chunks: AsyncIterable<Uint8Array>,
   push: (chunk: Uint8Array) => void,

@@ -1,7 +1,7 @@
 /**
- * Commands for a group over all regions that has lost its majority: start anew without any locks,
- * or from a backup. Both wait until clients have given up the locks of the old group. The node uses
- * the new state from its next start. See docs/regions.md.
+ * Recovery commands for a global group that has lost its quorum: start empty, or from a backup.
+ * Both wait until the old group's locks have expired. The node loads the new state at its next
+ * start. See docs/regions.md.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, systemClock } from '@windlass/base';
@@ -17,12 +17,12 @@ import { toGlobalGroupSettings } from '../regions/regions.ts';
 import { type Restored, restoreBackup } from './restore.ts';
 
 const pollIntervalMs = 10_000;
-/** The node runs next to this command. */
+/** The node runs on the same machine as this command. */
 const statusDeadlineMs = 5_000;
 
 type Replaced = Result<Restored | null, string>;
 
-/** @param file a backup; null: the node starts without locks */
+/** @param file a backup, or null to start empty */
 export async function replaceRegions(
   settings: LockmgrSettings,
   file: string | null,
@@ -90,10 +90,10 @@ export async function waitForClients(deps: WaitDeps): Promise<string | null> {
   let known: bigint | null = null;
   for (;;) {
     const { commitIndex, leaderAddress, leaderId, name } = await status();
-    // Without other regions, the region's own group answers. Its members have other names.
+    // If there is no global group, the regional group responds. Its member names have no slash.
     if (!name.includes('/')) return 'REGION_PEERS or REGION_TOKEN is not set on this node';
     if (leaderId !== 0n) return `the group has a leader, ${leaderAddress}, and works`;
-    // Each new leader commits an entry. So there was one since the last look, and it renewed locks.
+    // A new leader always commits an entry. If the index changed, a leader may have renewed locks.
     if (known !== null && commitIndex !== known) untilMs = nowMs() + ttlMaxMs;
     known = commitIndex;
     const leftMs = untilMs - nowMs();

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** A silent session that holds a lock, and another session that waits for the lock. */
+/** An idle session that holds a lock, and another session that waits for the lock. */
 function oldMachine(token: number): LockMachine {
   const machine = new LockMachine();
   const open = { kind: 'open-session', ttlMs: 30_000, clientName: 'old' } as const;
@@ -91,7 +91,7 @@ it('creates a cluster of one voter with new IDs, and keeps sessions, locks and q
   ]);
 });
 
-it('restarts the TTLs: no session is silent according to the log', async () => {
+it('resets the TTL of every session', async () => {
   await restoreBackup(createDeps(await writeBackup(oldMachine(50))));
   const { replica } = await started();
   expect([...replica.machine.sessions()].map(({ remainingMs }) => remainingMs)).toEqual([
@@ -101,8 +101,8 @@ it('restarts the TTLs: no session is silent according to the log', async () => {
 });
 
 it.each([
-  ['by the time, where that is more', 50, computeTokenFloor(nowMs)],
-  ['by the backup, where its tokens are ahead of the time', 2 ** 52, 2 ** 52 + 1],
+  ['to the time-based floor if that is higher', 50, computeTokenFloor(nowMs)],
+  ['above those of the backup if they are higher', 2 ** 52, 2 ** 52 + 1],
 ])('raises the tokens %s', async (_, token, floor) => {
   const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(token))));
   expect(restored).toMatchObject({ value: { tokenBefore: token + 1, tokenAfter: floor } });
@@ -127,7 +127,7 @@ it("rejects a folder that isn't empty, and doesn't change it", async () => {
   expect(await readdir(deps.dataFolder)).toEqual(['candidate-id']);
 });
 
-it("takes a new volume, and one where a restore was broken off; not a cluster's twice", async () => {
+it("accepts a new volume with an interrupted restore, but doesn't restore twice", async () => {
   const deps = createDeps(await writeBackup(oldMachine(50)), [1, 2, 3, 4]);
   await mkdir(join(deps.dataFolder, 'lost+found'), { recursive: true });
   await mkdir(join(deps.dataFolder, 'log.restoring'));
@@ -154,23 +154,23 @@ it('creates one complete log, even if two restores use the same folder', async (
 });
 
 it.each([
-  ['of something else', (bytes: Buffer) => bytes.subarray(1), "isn't a backup"],
-  ['cut off', (bytes: Buffer) => bytes.subarray(0, -9), "the backup can't be restored"],
+  ['not a backup', (bytes: Buffer) => bytes.subarray(1), "isn't a backup"],
+  ['truncated', (bytes: Buffer) => bytes.subarray(0, -9), "the backup can't be restored"],
   [
     'altered',
     (bytes: Buffer) => Buffer.concat([bytes.subarray(0, -20), bytes.subarray(-20).reverse()]),
     "the backup can't be restored",
   ],
-])('rejects a file that is %s, and creates nothing', async (_, spoil, message) => {
+])('rejects a file that is %s, and creates nothing', async (_, corrupt, message) => {
   const file = await writeBackup(oldMachine(50));
   const { readFile } = await import('node:fs/promises');
-  await writeFile(file, spoil(await readFile(file)));
+  await writeFile(file, corrupt(await readFile(file)));
   const rejected = await restoreBackup(createDeps(file));
   expect(rejected).toMatchObject({ ok: false, error: expect.stringContaining(message) });
   expect(await readdir(folder.path)).toEqual(['backup']);
 });
 
-it('keeps the answers of the old cluster', async () => {
+it('keeps the stored results of the old cluster', async () => {
   const machine = oldMachine(50);
   await restoreBackup(createDeps(await writeBackup(machine)));
   const { replica } = await started();

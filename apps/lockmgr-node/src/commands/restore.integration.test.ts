@@ -153,7 +153,7 @@ it('notifies clients that their locks are lost if a wiped cluster is created aga
   const lock = await client.acquire('a');
   const oldId = await clusterIdAt(addresses[0] ?? '');
   await first.stop();
-  await cluster('formed-anew', ports);
+  await cluster('recreated', ports);
   await eventually(() => expect(lock.signal.aborted).toBe(true), patiently);
   expect(lock.signal.reason).toMatchObject({ code: 'SessionExpired' });
   await using again = await client.acquire('a');
@@ -171,7 +171,7 @@ async function clusterIdAt(address: string): Promise<bigint> {
 }
 
 it('makes backups over TLS with only a CA file, and over an HTTP proxy', async () => {
-  const [port = 0, nobodysPort] = await freePorts(2);
+  const [port = 0, closedPort] = await freePorts(2);
   const authority = await testAuthority('first');
   const { certificate, key } = await authority.issue('lockmgr', ['127.0.0.1']);
   const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
@@ -189,9 +189,9 @@ it('makes backups over TLS with only a CA file, and over an HTTP proxy', async (
   cleanups.push(network.close);
   const proxied = { ...env, ...network.getEnv('lockmgr-0') };
   expect(await runCommand(args, proxied)).toMatchObject({ exitCode: 0 });
-  const nobody = { grpc_proxy: `http://127.0.0.1:${nobodysPort}` };
-  expect(await runCommand(args, { ...proxied, ...nobody })).toMatchObject({ exitCode: 4 });
-  expect(await runCommand(args, { ...env, ...nobody })).toMatchObject({ exitCode: 0 });
+  const deadProxy = { grpc_proxy: `http://127.0.0.1:${closedPort}` };
+  expect(await runCommand(args, { ...proxied, ...deadProxy })).toMatchObject({ exitCode: 4 });
+  expect(await runCommand(args, { ...env, ...deadProxy })).toMatchObject({ exitCode: 0 });
 });
 
 it('starts with one node, and grows to three that survive the loss of the first', async () => {

@@ -1,9 +1,9 @@
 /**
  * Creates a new cluster of one node from a backup. It has the sessions, locks and queues of the
- * backup. Everything else is new: its identity, so that it ignores nodes of the old cluster, and
- * its tokens and log indexes, which are higher than any that the old cluster can have used.
+ * backup. It gets a new ID, so it ignores nodes of the old cluster. Its tokens and log indexes are
+ * higher than any that the old cluster can have used.
  *
- * docs/runbooks/lock-members.md has the steps for operators, before and after.
+ * docs/runbooks/lock-members.md has the full procedure.
  */
 import { createReadStream } from 'node:fs';
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
@@ -16,10 +16,10 @@ import { fsyncPath, removeUnfinished } from '../base/files.ts';
 import { computeFirstIndex, computeTokenFloor, streamSnapshot } from '../bootstrap/first-state.ts';
 import { readBackup } from './read-backup.ts';
 
-/** Names that may be in an empty data folder. ext4 creates this one in every volume. */
+/** Entries that don't count as data. ext4 creates this one in every volume. */
 const foreignNames: ReadonlySet<string> = new Set(['lost+found']);
 
-/** Names of logs that aren't complete yet. A complete log gets its final name. */
+/** Prefix of a log that is still being written. It is renamed when it is complete. */
 const unfinishedPrefix = 'log.restoring';
 
 /** The first term, because the cluster is new. */
@@ -30,7 +30,7 @@ export type RestoreDeps = {
   readonly file: string;
   readonly dataFolder: string;
   readonly nodeName: string;
-  /** The address at which the others will reach this node. */
+  /** The address at which peers will reach this node. */
   readonly address: string;
   readonly regionId: string;
   readonly nowMs: number;
@@ -50,7 +50,7 @@ export type Restored = {
   readonly tokenAfter: number;
 };
 
-/** Fails if the folder or the backup can't be used. Then nothing is changed. */
+/** Fails if the folder or the backup can't be used. In that case, nothing is changed. */
 export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored, string>> {
   const { address, dataFolder, file, newId, nodeName, regionId } = deps;
   const found = await listFolder(dataFolder);

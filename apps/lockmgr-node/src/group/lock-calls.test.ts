@@ -6,16 +6,16 @@ import { LockCalls } from './lock-calls.ts';
 
 it('also notifies calls that arrive after the start of the shutdown', () => {
   const calls = new LockCalls(groupWithoutReplica);
-  const told: LockCode[] = [];
-  calls.onInterrupt(({ code }) => told.push(code));
-  calls.onInterrupt(({ code }) => told.push(code))();
+  const notified: LockCode[] = [];
+  calls.onInterrupt(({ code }) => notified.push(code));
+  calls.onInterrupt(({ code }) => notified.push(code))();
   calls.shutDown();
-  expect(told).toEqual([LockCode.Unavailable]);
-  calls.onInterrupt(({ code }) => told.push(code));
-  expect(told).toEqual([LockCode.Unavailable, LockCode.Unavailable]);
+  expect(notified).toEqual([LockCode.Unavailable]);
+  calls.onInterrupt(({ code }) => notified.push(code));
+  expect(notified).toEqual([LockCode.Unavailable, LockCode.Unavailable]);
 });
 
-it('looks for a leader once for all calls that wait for one', async () => {
+it('polls for a leader once for all calls that wait for one', async () => {
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });

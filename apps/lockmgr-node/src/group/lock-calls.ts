@@ -1,6 +1,6 @@
 /**
- * Passes unary calls from gRPC to the ReplicaRunner. Each one waits for its answer until its
- * deadline, and leaves the queue when its caller is gone. Calls that must be forwarded wait here
+ * Passes unary calls from gRPC to the ReplicaRunner. A call waits for its response until its
+ * deadline, and is cancelled if the client disconnects. Calls that must be forwarded wait here
  * until the leader is known.
  */
 import { pause } from '@windlass/base';
@@ -9,15 +9,15 @@ import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 
-/** What a call knows about its caller. */
+/** The cancellation state of a call. */
 export type CallContext = {
-  /** Aborts when the caller is gone, and at its deadline. */
+  /** Aborts when the client cancels the call, or its deadline passes. */
   readonly signal: AbortSignal;
-  /** Calls `listener` at the same time, or possibly after the answer. */
+  /** Calls `listener` on cancellation. It may also be called after the response. */
   onCancelled(listener: () => void): void;
 };
 
-/** For calls that must be carried out, even if nobody waits for the answer. */
+/** For calls that must complete even if the client stops waiting. */
 export const uncancellable: CallContext = {
   signal: new AbortController().signal,
   onCancelled: () => undefined,
@@ -56,7 +56,7 @@ export class LockCalls {
     return this.#group.requireRunner();
   }
 
-  /** Asks this node. It refuses if it isn't the leader. */
+  /** Submits a request to the local replica. Rejects with NOT_LEADER on a follower. */
   submit(request: CallRequest, context: CallContext): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#isShuttingDown) throw shutdownError();
@@ -80,8 +80,8 @@ export class LockCalls {
   }
 
   /**
-   * Calls `listener` when this node shuts down or is suspended, unless the returned function was
-   * called before. After a shutdown has begun, it is called at once, so late calls end, too.
+   * Calls `listener` when this node shuts down or is suspended, or immediately if it is already
+   * shutting down. Returns a function that removes the listener.
    */
   onInterrupt(listener: (failure: LockFailure) => void): () => void {
     if (this.#isShuttingDown) {
@@ -93,15 +93,15 @@ export class LockCalls {
   }
 
   /**
-   * Begins the shutdown. Waiting callers are notified at once, and retry on another node. If only
-   * their connection broke, the error wouldn't tell them what to do.
+   * Fails all waiting calls with UNAVAILABLE, so that clients retry on another node. A closed
+   * connection alone wouldn't give them a usable error.
    */
   shutDown(): void {
     this.#isShuttingDown = true;
     this.interrupt(shutdownError());
   }
 
-  /** Ends all waiting calls and open streams. */
+  /** Fails all waiting calls and open streams. */
   interrupt(failure: LockFailure): void {
     for (const listener of this.#waiting) listener(failure);
   }
@@ -133,7 +133,7 @@ export class LockCalls {
     return address === '' || address === this.#group.self.address ? null : address;
   }
 
-  /** Thousands of calls can wait. If each one looked for itself, they would delay the election. */
+  /** Polls once for all waiting calls. Thousands of separate timers would delay the election. */
   async #searchLeader(): Promise<void> {
     const untilMs = performance.now() + searchMs;
     try {
@@ -149,7 +149,9 @@ export class LockCalls {
     }
   }
 
-  /** Waits for the next leader while this node hands over. Throws UNAVAILABLE if there is none. */
+  /**
+   * Waits for the next leader during a leadership transfer. Throws UNAVAILABLE if there is none.
+   */
   async waitForNextLeader({ signal }: CallContext): Promise<number> {
     const untilMs = performance.now() + leaderWaitMs;
     const { replica } = this.runner();
@@ -165,7 +167,7 @@ export class LockCalls {
   }
 }
 
-/** The failure for an answer that isn't the one that the caller has asked for. */
+/** Converts a rejection, or a response of the wrong kind, to an error. */
 export function toLockFailure(response: CallResponse): LockFailure {
   if (response.kind === 'refused') {
     return new LockFailure(response.code, response.message, response.leaderAddress);

@@ -24,7 +24,7 @@ export function reportWrites(metrics: Metrics, scope: LockScope) {
 
 /**
  * Unlike `is_leader`, this needs no sum over all regions. It also exists on a node that isn't a
- * member yet, so that a cluster that never forms has an alert.
+ * member yet, so an alert can fire if a cluster never forms.
  */
 export function reportLeader(
   metrics: Metrics,

@@ -1,6 +1,6 @@
 /**
- * Handles a member that restarts with a new address. The log has the old one, where the others
- * can't reach it. So it sends them the new address, and the next leader writes it to the log.
+ * Handles a member that restarts with a new address. Its peers only have the old one from the log.
+ * So it announces the new address to them, and the leader writes it to the log.
  */
 import { create } from '@bufbuild/protobuf';
 import type { LockReplica } from '@windlass/lock-replica';
@@ -14,16 +14,18 @@ const roundMs = 1_000;
 
 const probeDeadlineMs = 1_000;
 
-/** In the node's identity: the address in the log follows the settings. */
+/** Stored instead of an address once the configured address has changed. */
 const followed = '';
 
 /**
- * What a node's identity stores about its address: the one in the settings when it became a member.
- * The log can have another address on purpose, such as that of a proxy, or the one given by the
- * operator who added the node. So this difference doesn't matter. But once the settings have
- * changed, the log always follows them.
+ * Returns the address to store in the node's identity, which is used to detect a change of the
+ * configured address.
  *
- * @param noted undefined in the identity of an older program
+ * The log may have a different address on purpose, such as a proxy's, or one that an operator
+ * passed to AddMember. That address is kept until the configured one changes. From then on, the log
+ * follows the settings.
+ *
+ * @param noted the stored value; undefined if an older version wrote the identity
  */
 export function addressNote(noted: string | undefined, address: string): string {
   return noted === undefined || noted === address ? address : followed;
@@ -36,15 +38,17 @@ export function isFollowed(note: string): boolean {
 type AnnouncementDeps = {
   readonly self: Member;
   readonly replica: LockReplica;
-  /** Addresses of the nodes in the settings, because all nodes may have moved at once. */
+  /** Addresses of the nodes in the settings, because all nodes may have moved at the same time. */
   readonly configured: readonly PeerAddress[];
   readonly calls: PeerCalls;
 };
 
 /**
- * Returns a function that stops it. It continues after the log has the address, for nodes that were
- * offline. They receive messages from their leader, but can answer only if they know its new
- * address. And without their answers, they don't get the rest of the log.
+ * Announces the address periodically, and returns a function that stops it.
+ *
+ * It continues after the address is committed, for peers that were offline. They can only respond
+ * to a leader whose new address they know, and until they respond, they don't get the rest of the
+ * log.
  */
 export function announceAddress(deps: AnnouncementDeps): () => void {
   const { calls, configured, replica, self } = deps;

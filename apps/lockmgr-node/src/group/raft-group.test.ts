@@ -54,7 +54,7 @@ describe('a restarted node that has not loaded its data yet', () => {
     return group;
   }
 
-  it('tells other nodes that it belongs to a cluster', async () => {
+  it('reports to other nodes that it belongs to a cluster', async () => {
     const group = await restarted();
     const { log, metrics, scope } = group.deps;
     const services = [raftService({ group, log, fail: scope.fail, describeRegion: null })];
@@ -72,7 +72,7 @@ describe('a restarted node that has not loaded its data yet', () => {
     expect(probed).toMatchObject({ ok: true, value: { clusterId: 7n } });
   });
 
-  it('refuses to create another cluster', async () => {
+  it('rejects a proposal for another cluster', async () => {
     const group = await restarted();
     expect(await group.form(newCluster(8n, group))).toBe(false);
   });

@@ -1,13 +1,13 @@
 /**
- * This node's part in one Raft group: its log, its identity, its connections to the other nodes
- * and, once it is a member, its replica. Each node has a group for its region. With several
- * regions, it has another one for all of them (regions/).
+ * This node's membership in one Raft group: its log, its identity, its connections to the other
+ * nodes and, once it is a member, its replica. Every node is in its regional group. With several
+ * regions, it is also in the global group (regions/).
  *
  * open() reads the log. Then start() makes the node a member, in one of three ways:
  *
  * - #resume(): the log has data, so the node continues in its cluster.
  * - form(): all nodes are empty, and create a new cluster together.
- * - #startEmpty(): the node is empty, but the others have a cluster, which sends it all data.
+ * - #startEmpty(): the node is empty, but its peers have a cluster, which sends it all data.
  *
  * Each of them ends in #run(), which starts the replica.
  *
@@ -95,8 +95,9 @@ export class RaftGroup {
   }
 
   /**
-   * Null while this node is empty. After a restart, it is known before the data is loaded. Otherwise,
-   * nodes that have lost their disks would take this one for empty, too, and create a second cluster.
+   * Null while this node is empty. After a restart, it is known before the data is loaded.
+   * Otherwise, nodes that have lost their disks would assume that this one is empty too, and create
+   * a second cluster.
    */
   get clusterId(): number | null {
     return this.#runner?.clusterId ?? this.#storedIdentity()?.clusterId ?? null;
@@ -121,7 +122,7 @@ export class RaftGroup {
     return this.#suspension !== null;
   }
 
-  /** While this node isn't a member: the address of the others' leader. Otherwise ''. */
+  /** While this node isn't a member: the leader's address according to its peers. Otherwise ''. */
   get foundLeader(): string {
     return this.#runner === null ? this.#foundLeader : '';
   }
@@ -205,7 +206,7 @@ export class RaftGroup {
     });
   }
 
-  /** Call this when no clients are served any more. */
+  /** Call this after the gRPC server has stopped. */
   async stop(): Promise<void> {
     await this.#transition;
     for (const stopTimer of this.#stopTimers) stopTimer();
@@ -266,7 +267,8 @@ export class RaftGroup {
 
   /**
    * Null if the log was empty at the start. That includes a node that crashed while it became a
-   * member: it has promised nothing, and could wait forever for a cluster that was never created.
+   * member: it hasn't voted or acknowledged anything, and could wait forever for a cluster that was
+   * never created.
    */
   #storedIdentity(): Identity | null {
     const { entries, hardState, snapshot } = this.#disk.start;

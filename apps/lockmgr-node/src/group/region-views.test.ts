@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { computeRegionViews } from './region-views.ts';
 
-/** One node per name. Those with a question mark don't answer. */
+/** One node per name. Those with a question mark are unreachable. */
 function computeViews(...names: readonly string[]) {
   const members = names.map((name, index) => ({
     id: index + 1,

@@ -1,14 +1,14 @@
 /**
- * The regions of the group, and which of them could fail right now. Pure. Only the leader knows
- * which nodes answer.
+ * Computes which regions are available, and which could fail without a loss of quorum. Only the
+ * leader knows which nodes are active.
  */
 import { getMemberRegion, isQuorum, type NodeId, type RaftStatus } from '@windlass/raft';
 
 type RegionView = {
   readonly id: string;
-  /** True if a majority of its nodes answers the leader. */
+  /** True if a majority of its nodes responds to the leader. */
   readonly available: boolean;
-  /** True if the others would continue without it. */
+  /** True if the other regions have a quorum without it. */
   readonly mayBeLost: boolean;
 };
 

@@ -30,7 +30,7 @@ const replaceAfterMsDefault = 10_000;
 
 const unavailable: number = status.UNAVAILABLE;
 
-/** How the message of such an error begins, here and in grpc-js. */
+/** The message prefix that grpc-js uses too. Other nodes match on it, so it must not change. */
 export const notConnected = 'No connection established';
 
 /** True if a call ended because this node, or the one that forwarded the call, has no connection. */
@@ -62,7 +62,7 @@ export class LeaderConnections {
     this.#options = { ...options, 'grpc.use_local_subchannel_pool': 1 };
   }
 
-  /** Makes a call on a connection that has room for it. */
+  /** Makes a call on a connection that is below its limit. */
   async use<Value>(address: string, call: (client: Client) => Promise<Value>): Promise<Value> {
     const connection = this.#pickConnection(address);
     connection.calls += 1;
@@ -79,7 +79,7 @@ export class LeaderConnections {
     this.#connections.clear();
   }
 
-  /** Lets new calls use another connection if this one is slow, and replaces it in the end. */
+  /** Marks the connection as slow if it isn't ready in time, and eventually replaces it. */
   async #watch(address: string, connection: Connection): Promise<void> {
     const isReady = (deadlineMs?: number) =>
       waitForConnection(connection.client, address, deadlineMs).then(
@@ -107,14 +107,16 @@ export class LeaderConnections {
     connection.client.close();
   }
 
-  /** Returns the first connection with room. The others become idle, and grpc-js closes them. */
+  /**
+   * Returns the first connection below its limit. The others become idle, and grpc-js closes them.
+   */
   #pickConnection(address: string): Connection {
     const connections = this.#connections.get(address) ?? [];
     const known = connections.find(({ calls, isSlow }) => !isSlow && calls < callsPerConnectionMax);
     if (known !== undefined) return known;
     const openedMs = performance.now();
-    // Behind the address of a region can be a node that can't reach the leader. Another connection
-    // may lead to another node. If the leader is down, it doesn't help, so this isn't done at once.
+    // A region's load balancer may have picked a node that can't reach the leader. A new connection
+    // may get another node. That doesn't help if the leader is down, so reconnects are throttled.
     const leave = () => {
       if (performance.now() - openedMs >= connectDeadlineMs) this.#replace(address, connection);
     };

@@ -1,5 +1,5 @@
 /**
- * How a node connects to the other nodes of its group, and how they prove who they are. This exists
+ * How a node connects to the other nodes of its group, and how they authenticate. This exists
  * before the node is a member, because it has to find its cluster first.
  *
  * Read next: transport.ts (Raft messages), peer-calls.ts (unary calls), peer-guard.ts (identity).
@@ -18,8 +18,8 @@ import type { CallHeaders, FindRoute } from './routes.ts';
 const reconnectMs = 20;
 
 /**
- * After an outage, a connection with unsent data stays silent for as long as the outage took (TCP
- * backoff). So it is closed early. Even a busy machine answers within 2 s.
+ * After an outage, TCP backoff stalls a connection for as long as the outage lasted. A short
+ * keepalive closes it early. Even a busy machine responds within 2 s.
  */
 const limits = { ...defaultGrpcLimits, keepaliveIntervalMs: 1_000, keepaliveTimeoutMs: 2_000 };
 
@@ -34,7 +34,7 @@ export type PeerNetwork = {
   readonly close: () => void;
 };
 
-/** @param routes gets the headers with which this node proves its identity */
+/** @param routes receives the headers that authenticate this node */
 export function openPeerNetwork(
   { log, metrics, settings }: LockmgrDeps,
   routes: (headers: CallHeaders) => FindRoute,

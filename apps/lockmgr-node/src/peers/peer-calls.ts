@@ -20,8 +20,8 @@ import type { FindRoute } from './routes.ts';
 const probeDeadlineMs = 2_000;
 
 /**
- * Behind the address of a region can be a node that can't reach the others. So its connection is
- * replaced, but not more often than this, in case the called node is down.
+ * A region's load balancer may have picked a node that can't reach its peers, so the connection is
+ * replaced. This is the minimum interval, in case the target node itself is down.
  */
 const reconnectMs = 2_000;
 
@@ -51,7 +51,9 @@ export type PeerCalls = {
 };
 
 export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute): PeerCalls {
-  /** By target. With several clients for a region, the next one would get the same connection. */
+  /**
+   * One client per target. Clients of one target share a connection, so it couldn't be replaced.
+   */
   const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
 
   function getClient(address: string) {
@@ -118,7 +120,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
   };
 }
 
-/** True if the node with this ID answers at the address. Others will then use this address. */
+/** True if the node with this ID responds at the address. */
 export async function isReachableAt(
   calls: PeerCalls,
   address: string,

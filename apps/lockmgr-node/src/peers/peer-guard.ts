@@ -1,7 +1,7 @@
 /**
  * Checks that a caller is a node of this cluster, or of another region. It must have a token, or a
  * certificate with a name from PEER_CERTIFICATE_NAMES, or both if both are set. If neither is set,
- * only this machine can reach the port (config.ts), and all its programs can act as a node.
+ * only this machine can reach the port (config.ts), and any local process can act as a node.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
@@ -31,17 +31,17 @@ type PeerGuardDeps = {
 };
 
 export type PeerGuard = {
-  /** True if callers can prove that they are nodes. */
+  /** True if peer authentication is configured. */
   readonly isGuarded: boolean;
   /** Metadata that this node sends with each call to another node. Don't keep a copy. */
   readonly headers: CallHeaders;
-  /** True if the caller has proved that it is a node. */
+  /** True if the caller is authenticated as a node. */
   readonly isNode: (metadata: Metadata, peer: PeerIdentity) => boolean;
   /** Throws UNAUTHENTICATED for a wrong token, PERMISSION_DENIED for a wrong certificate. */
   readonly require: (metadata: Metadata, peer: PeerIdentity) => void;
 };
 
-/** A rejected node tries again 5 to 50 times per second, so not every rejection is logged. */
+/** A rejected node retries 5 to 50 times per second, so not every rejection is logged. */
 const rejectionLogIntervalMs = 10_000;
 
 export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGuardDeps): PeerGuard {
@@ -98,7 +98,7 @@ export function getCertificateNames({ certificate }: PeerIdentity): readonly str
   return certificate === null ? [] : [certificate.commonName, ...certificate.names];
 }
 
-/** Takes the same time for all tokens, whether right or wrong. */
+/** Compares in constant time. */
 function matchesAnyToken(hashes: readonly Buffer[], given: string | null): boolean {
   const hash = hashToken(given ?? '');
   let found = false;

@@ -11,11 +11,11 @@ import { openPeerLink, type PeerLink } from './peer-link.ts';
 
 /** A peer that accepts connections, but never answers. */
 async function startUnresponsivePeer() {
-  const silent = createServer().listen(0, '127.0.0.1');
-  await once(silent, 'listening');
-  const address = silent.address();
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const address = server.address();
   const port = typeof address === 'object' ? required(address, 'an address').port : 0;
-  return { link: linkTo(`127.0.0.1:${port}`), port, silent };
+  return { link: linkTo(`127.0.0.1:${port}`), port, server };
 }
 
 function linkTo(address: string): PeerLink {
@@ -33,38 +33,38 @@ function linkTo(address: string): PeerLink {
   });
 }
 
-it('accepts all data that can be in flight at once, and drops more than that', async () => {
-  const { link, silent } = await startUnresponsivePeer();
+it('accepts all data that can be in flight, and drops more than that', async () => {
+  const { link, server } = await startUnresponsivePeer();
   const frame = new Uint8Array(1024 * 1024);
   const taken = Array.from({ length: 100 }, () => link.send(frame)).indexOf(false);
   expect(taken * frame.length).toBeGreaterThan(inflightBytesMax);
   expect(taken).toBeLessThan(70);
   link.close();
-  silent.close();
+  server.close();
 });
 
 it("tries another connection if one isn't established, because the network may work again", async () => {
-  const { link, silent } = await startUnresponsivePeer();
-  const [first] = await once(silent, 'connection');
-  const [second] = await once(silent, 'connection');
+  const { link, server } = await startUnresponsivePeer();
+  const [first] = await once(server, 'connection');
+  const [second] = await once(server, 'connection');
   expect(second).not.toBe(first);
   link.close();
-  silent.close();
+  server.close();
 });
 
 it('follows a name with a new address, like that of a replaced pod', async () => {
-  const { link: first, port, silent } = await startUnresponsivePeer();
+  const { link: first, port, server } = await startUnresponsivePeer();
   first.close();
   const name = movingName('replaced.test', '127.0.0.2');
   const link = linkTo(`replaced.test:${port}`);
   // Nothing listens there, so each attempt is refused.
   await sleep(1_000);
   name.moveTo('127.0.0.1');
-  const connected = once(silent, 'connection', { signal: AbortSignal.timeout(10_000) });
+  const connected = once(server, 'connection', { signal: AbortSignal.timeout(10_000) });
   await expect(connected).resolves.toHaveLength(1);
   link.close();
   name.forget();
-  silent.close();
+  server.close();
 });
 
 it("doesn't try to connect after it was closed", async () => {
@@ -72,7 +72,7 @@ it("doesn't try to connect after it was closed", async () => {
   const link = linkTo(`127.0.0.1:${port}`);
   await sleep(300);
   link.close();
-  // grpc-js ends its last attempt by itself.
+  // Let grpc-js finish its last attempt.
   await sleep(500);
   const later = createServer().listen(port, '127.0.0.1');
   const connected = once(later, 'connection', { signal: AbortSignal.timeout(1_500) });

@@ -24,7 +24,7 @@ import type { Route } from './routes.ts';
 /** Short, because a peer that comes back must be connected within an election timeout. */
 const reconnectBackoff = { initialMs: 20, maxMs: 200 };
 
-/** A stream that lasted this long has worked, so its end is logged. */
+/** A stream that lasted this long was healthy, so its failure is logged. */
 const steadyMs = 1_000;
 
 /**
@@ -38,8 +38,8 @@ export const bufferedBytesMax = 2 * inflightBytesMax;
  * After this time without a connection, the name is resolved again, and a new connection is opened.
  * After an outage, TCP would wait as long as the outage took. And a replaced pod has a new address.
  *
- * Behind the address of a region can be a node that can't reach the peer. Then a new connection may
- * lead to another node. If the peer is down, it doesn't help, so each one is used for this time.
+ * It is also the minimum interval between reconnects to a region whose load balancer has picked a
+ * node that can't reach the peer.
  */
 const connectDeadlineMs = 2_000;
 const checkIntervalMs = 500;

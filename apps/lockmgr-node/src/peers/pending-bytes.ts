@@ -3,7 +3,7 @@
  * messages of any size, because it is an object stream.
  */
 
-/** Sizes of sent messages are deleted when there are this many, and as many as waiting ones. */
+/** Sent entries are removed in batches: at least this many, and at least half of the array. */
 const leftMin = 32;
 
 export class PendingBytes {
@@ -22,11 +22,11 @@ export class PendingBytes {
     this.#total += bytes;
   }
 
-  /** The oldest message was sent. One function for all of them. */
+  /** Marks the oldest message as sent. All writes share this callback. */
   readonly sent = (): void => {
     this.#total -= this.#sizes[this.#left] ?? 0;
     this.#left += 1;
-    // Not one by one, because each deletion moves the sizes of all waiting messages, up to 100,000.
+    // Removing entries one by one would shift up to 100,000 others each time.
     if (this.#left < leftMin || 2 * this.#left < this.#sizes.length) return;
     this.#sizes.splice(0, this.#left);
     this.#left = 0;

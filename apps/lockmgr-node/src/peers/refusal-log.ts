@@ -1,10 +1,7 @@
-/** Keeps callers who are refused again and again from flooding the log. */
+/** Rate-limits the logging of rejected callers. */
 import type { Log } from '@windlass/telemetry';
 
-/**
- * Logs refused callers, at most one per interval. Each line has the number of refusals since the
- * last one.
- */
+/** Logs at most one line per interval, with the number of rejections since the last one. */
 export function createRejectionLog(
   log: Log,
   message: 'operator_refused' | 'peer_refused',

@@ -1,6 +1,6 @@
 /**
- * How to reach a member at the address that the log has for it. Within a region, the address is
- * host:port. In the group over all regions, it is a name, which each node looks up in its settings
+ * Resolves a member's address from the log to a route. Within a region, the address is host:port.
+ * In the group over all regions, it is a name, which each node looks up in its settings
  * (regions/region-routes.ts).
  */
 import type { Metadata } from '@grpc/grpc-js';

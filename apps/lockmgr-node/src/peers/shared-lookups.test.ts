@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { shareLookups } from './shared-lookups.ts';
 
-it('runs one lookup at a time for each name, and keeps no result', async () => {
+it('runs one lookup at a time for each name, and caches nothing', async () => {
   const lookup = vi.fn<(host: string) => Promise<never>>((host) => Promise.reject(new Error(host)));
   const shared = shareLookups(lookup);
   await Promise.allSettled(['a', 'a', 'b'].map((host) => shared(host, { all: true })));

@@ -2,8 +2,8 @@
  * Bounds the queue of DNS lookups to one for each name.
  *
  * A connection that isn't ready in time is replaced, and the new one looks its name up again. But
- * Node runs only two lookups at a time, and can't cancel any. If the name server was slow, the queue
- * grew faster than it was served. Then every result came too late, and no node connected again.
+ * Node runs only two lookups at a time, and can't cancel any. With a slow name server, the queue
+ * would keep growing, every result would arrive too late, and no node could reconnect.
  */
 import dns, { type LookupAddress } from 'node:dns';
 

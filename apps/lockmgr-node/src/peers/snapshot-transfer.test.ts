@@ -1,4 +1,4 @@
-/** Concurrent snapshots, and peers that are gone. */
+/** Concurrent snapshots, and unreachable peers. */
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
@@ -65,7 +65,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
 
 const busy = { code: LockCode.Unavailable };
 
-it("isn't replaced by another one before it is installed", async () => {
+it("doesn't replace a received snapshot before it is installed", async () => {
   const { runner, replica, wal } = await joined();
   const receive = (pieces: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, pieces, { log, fail: () => undefined });
@@ -79,7 +79,7 @@ it("isn't replaced by another one before it is installed", async () => {
   await receive(snapshotAt(60, 3));
 });
 
-it('is rejected while another one is received', async () => {
+it('rejects a snapshot while it receives another one', async () => {
   const { runner } = await joined();
   const receive = (pieces: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, pieces, { log, fail: () => undefined });
@@ -89,29 +89,29 @@ it('is rejected while another one is received', async () => {
   expect(second).toMatchObject({ status: 'rejected', reason: busy });
 });
 
-it('is replaced by another one if its leader goes silent', async () => {
+it('accepts a new snapshot after the previous sender times out', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   cleanups.push(() => void vi.useRealTimers());
   const { runner, wal } = await joined();
   const receive = (pieces: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, pieces, { log, fail: () => undefined });
-  const isSilent = Promise.withResolvers<void>();
+  const stalled = Promise.withResolvers<void>();
   async function* frozen(): AsyncGenerator<Buffer> {
     for await (const piece of snapshotAt(50, 2)) {
       yield piece;
-      isSilent.resolve();
+      stalled.resolve();
       await new Promise(() => undefined);
     }
   }
   const stopped = Promise.allSettled([receive(frozen())]);
-  await isSilent.promise;
+  await stalled.promise;
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await stopped).toMatchObject([{ status: 'rejected', reason: busy }]);
   await receive(snapshotAt(60, 3));
   expect(wal.stats().snapshotIndex).toBe(0);
 });
 
-it('only fails itself if the peer is gone before the first piece is read', async () => {
+it('fails without an unhandled rejection if the peer is down before the first chunk is read', async () => {
   const unhandled: unknown[] = [];
   const note = (reason: unknown) => void unhandled.push(reason);
   process.on('unhandledRejection', note);
@@ -127,10 +127,10 @@ it('only fails itself if the peer is gone before the first piece is read', async
     close: () => undefined,
   };
   // Long after the connection was refused.
-  const gone = Promise.withResolvers<void>();
-  client.waitForReady(Date.now() + 200, () => gone.resolve());
+  const timedOut = Promise.withResolvers<void>();
+  client.waitForReady(Date.now() + 200, () => timedOut.resolve());
   async function* slowly(): AsyncGenerator<Uint8Array> {
-    await gone.promise;
+    await timedOut.promise;
     yield new Uint8Array(10);
   }
   const configuration = { voters: [1], outgoing: [], learners: [], members: [] };

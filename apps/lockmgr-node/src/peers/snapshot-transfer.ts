@@ -24,12 +24,12 @@ import { LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { PeerLink } from './peer-link.ts';
 
-/** After this time, the peer is considered gone. A state of 1 GiB takes seconds. */
+/** After this time, the transfer fails. A state of 1 GiB takes seconds. */
 const transferDeadlineMs = 300_000;
 
 /**
- * After this time without a piece, a frozen leader no longer blocks the snapshot of the next one.
- * Disks read pieces of 1 MiB at once.
+ * Timeout between two chunks, so that a frozen leader can't block the next leader's snapshot.
+ * Reading a chunk of 1 MiB from disk takes far less.
  */
 const chunkDeadlineMs = 10_000;
 
@@ -44,7 +44,7 @@ export async function sendSnapshot(
   log: Log,
 ): Promise<boolean> {
   const { promise, reject, resolve } = Promise.withResolvers<void>();
-  // The peer can refuse while the first piece is being read. Nothing waits for its answer yet.
+  // The peer can reject the call while the first chunk is read, before the promise is awaited.
   promise.catch(() => undefined);
   const stream = link.client.makeClientStreamRequest<Uint8Array, Buffer>(
     installPath,
@@ -72,7 +72,7 @@ export async function sendSnapshot(
   }
 }
 
-/** Receives a snapshot. Answers when it is stored and Raft was notified. */
+/** Receives a snapshot. Resolves when it is stored and Raft was notified. */
 export async function receiveSnapshot(
   runner: ReplicaRunner | null,
   stream: AsyncIterable<Buffer>,
@@ -88,13 +88,13 @@ export async function receiveSnapshot(
     return toBinary(InstallSnapshotResponseSchema, create(InstallSnapshotResponseSchema));
   } catch (error) {
     log.warn('snapshot_refused', { error });
-    // This program is too old for the cluster. The snapshot would be sent again and again.
+    // This build is too old for the cluster. Exit, or the leader would resend the snapshot forever.
     if (error instanceof UnknownVersionError) fail(error);
     throw error;
   }
 }
 
-/** Replicas that are receiving a snapshot. The disk can take one at a time. */
+/** Replicas that are receiving a snapshot. The WAL accepts one at a time. */
 const receiving = new WeakSet<ReplicaRunner>();
 
 /** An old and a new leader can send their snapshots at the same time. */

@@ -2,8 +2,8 @@
  * Carries Raft messages between the replicas of a group. The messages of a turn become one frame
  * for each peer. Snapshots have separate streams (snapshot-transfer.ts).
  *
- * Each node opens a stream to each other node (peer-link.ts), and sends on it. It answers on the
- * other node's stream, and also sends there if its own stream has no connection. That node may have
+ * Each node opens a stream to each other node (peer-link.ts), and sends on it. Responses go back on
+ * the peer's stream. A node also uses that stream if its own has no connection: the peer may have
  * another address than in the log or the DNS, or it may be a new member that isn't in this node's
  * log yet.
  */
@@ -108,7 +108,7 @@ export class RaftTransport {
     }
   }
 
-  /** Adds another node's stream, on which it can be answered. The returned function removes it. */
+  /** Registers a peer's stream for responses. The returned function removes it. */
   addInbound(id: NodeId, send: PeerLink['send']): () => void {
     this.#inbound.set(id, send);
     return () => {
@@ -147,7 +147,8 @@ export class RaftTransport {
 /**
  * Passes a frame of messages from a peer to the replica.
  *
- * @param runner null if this node doesn't take part now; the peer will send the messages again
+ * @param runner null if this node isn't a member yet, or is suspended; the peer will send the
+ *   messages again
  * @returns ID of the sender; 0 if there are no messages, or they were dropped
  * @throws LockFailure if the frame is invalid, or from another cluster
  */
@@ -168,7 +169,7 @@ export function receiveFrame(runner: ReplicaRunner | null, frame: Uint8Array): N
   return messages[0]?.from ?? 0;
 }
 
-/** As few frames as fit, in order. Most turns need one. */
+/** Keeps the order. Most turns need only one frame. */
 function splitIntoFrames(messages: readonly Message[]): readonly (readonly Message[])[] {
   const frames: Message[][] = [];
   let bytes = frameBytesMax;

@@ -47,7 +47,7 @@ function createRegion(...globalNames: readonly string[]) {
   };
 }
 
-it('reports a change that is half done, and finishes it when the call is repeated', async () => {
+it('reports a partial change, and completes it on a retry', async () => {
   const { add, global, members, remove } = createRegion('east/a', 'west/a');
   global.hasLeader = false;
   await expect(add()).rejects.toThrow(

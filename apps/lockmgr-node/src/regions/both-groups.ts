@@ -1,7 +1,7 @@
 /**
- * Adds a node to both of its groups with one call, and removes it from both. The node that the
- * operator has called asks one leader after the other. If the second step fails, the node has half
- * joined, and the same call finishes the change.
+ * Adds a node to the regional and the global group with one call, or removes it from both. The node
+ * that receives the call contacts the two leaders in turn. If the second step fails, the node is in
+ * only one group, and a retry completes the change.
  */
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';

@@ -1,6 +1,6 @@
 /**
- * What a node remembers about the groups over all regions, also after an operator has replaced its
- * group by force. other-groups.ts uses it.
+ * The global groups that a node has belonged to. This history survives a forced recovery, and
+ * other-groups.ts uses it to detect a split brain.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { parsePeers } from '../base/settings.ts';
 export type GroupHistory = {
   /** IDs of this node's groups, in order. The last one is its group now; 0 if it has none. */
   readonly groups: readonly number[];
-  /** All regions that were ever in REGION_PEERS, with their newest addresses, as there. */
+  /** All regions that were ever in REGION_PEERS, as id=host:port with their latest addresses. */
   readonly peers: readonly string[];
   /** Regions in another group that may grant the same locks. */
   readonly rivals: readonly string[];

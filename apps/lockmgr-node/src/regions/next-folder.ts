@@ -1,7 +1,6 @@
 /**
- * Replaces this node's part of the group over all regions. The node is running, because it also
- * serves its region's own locks. So a command prepares a new folder, and the node uses it from its
- * next start.
+ * Replaces this node's state in the global group. The node keeps running, because it also serves
+ * REGIONAL locks. So a command prepares a new folder, which the node loads at its next start.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
@@ -15,7 +14,7 @@ export function regionsFolder(dataFolder: string): string {
 
 const nextName = 'regions.next';
 
-/** Names of folders that aren't complete yet. */
+/** Prefix of folders that aren't complete yet. */
 const unfinishedPrefix = `${nextName}-`;
 
 function nextFolder(dataFolder: string): string {

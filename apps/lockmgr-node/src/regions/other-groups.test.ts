@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { isConflicting } from './other-groups.ts';
 
-/** Groups: 1 was split, 2 and 3 are its halves after a recovery by force. */
+/** Groups: 1 was split, 2 and 3 are its halves after a forced recovery. */
 const cases = [
   ['the other half', [1, 2], { groups: [1, 3] }, true],
   [
-    'the other half, which has lost its memory, but has this region in its settings',
+    'the other half, which has lost its history, but has this region in its settings',
     [1, 2],
     { groups: [3], peers: ['east'] },
     true,
@@ -18,7 +18,7 @@ const cases = [
   ['a group of other regions', [1, 2], { groups: [4] }, false],
 ] as const;
 
-it.each(cases)('%s', (_name, groups, other, expected) => {
+it.each(cases)('decides on a conflict with %s', (_name, groups, other, expected) => {
   const own = { id: 'east', peers: [], groups };
   expect(isConflicting(own, { id: 'west', peers: [], ...other })).toBe(expected);
 });

@@ -1,12 +1,12 @@
 /**
- * Notices another group over the same regions. Operators can recover both halves of a split network
- * by force (commands/replace-regions.ts). Then both groups grant the same locks, and neither has
- * the other half in its log.
+ * Detects a split brain: a second global group over the same regions. During a network partition,
+ * operators can force a recovery on both sides (commands/replace-regions.ts). Both groups then
+ * grant the same locks, and neither has the other side in its log.
  *
- * So each node asks all regions that it has ever known for their groups. If one of them is in
- * another group, the node takes no part in its own until the other one is gone, also after a
- * restart. So both groups lose their majority, and an operator decides which one to keep
- * (docs/runbooks/two-groups.md). If one group has replaced the other, only the replaced one stops.
+ * So each node probes all regions that it has ever known. If one is in a conflicting group, the
+ * node suspends itself until that group is deleted, even across restarts. Both groups lose their
+ * quorum, and an operator decides which one to keep (docs/runbooks/two-groups.md). If one group has
+ * replaced the other, only the replaced one stops.
  */
 
 import { create } from '@bufbuild/protobuf';
@@ -20,7 +20,7 @@ import type { RaftGroup } from '../group/raft-group.ts';
 import { type GroupHistory, withGroup, writeHistory } from './group-history.ts';
 import { memberName } from './region-routes.ts';
 
-/** When the network is back, both groups can grant the same lock for this time. */
+/** After the partition heals, both groups can still grant the same lock for this long. */
 const roundMs = 2_000;
 
 /** Enough for distant regions. A running node answers at once. */
@@ -51,7 +51,7 @@ type OtherGroupsDeps = {
 type OtherGroups = {
   /** This node's groups, as in GroupHistory. */
   readonly groups: () => readonly number[];
-  /** Asks the other regions until the signal aborts. Rejects if the disk fails. */
+  /** Probes the other regions until the signal aborts. Rejects if the disk fails. */
   readonly watch: (signal: AbortSignal) => Promise<void>;
 };
 
@@ -61,7 +61,7 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   let { history } = deps;
   group.suspend(toSuspensionError(history.rivals));
 
-  /** Any node of the other region can answer. Without an answer, nothing has changed. */
+  /** Probes any node of the region. If it is unreachable, the previous result stands. */
   async function checkConflict(id: string, own: RegionGroups): Promise<boolean> {
     const request = create(ProbeRequestSchema);
     const probed = await peerCalls.probe(memberName(id, ''), request, probeDeadlineMs);
@@ -72,7 +72,7 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   }
 
   async function findConflicts(groups: readonly number[]): Promise<readonly string[]> {
-    // Without a recovery by force, all regions of the group are in the settings.
+    // Without a forced recovery, all regions of the group are in the settings.
     const earlier = groups.length > 1 ? parsePeers(history.peers).map(({ name }) => name) : [];
     const known = [...new Set([...region.peers, ...history.rivals, ...earlier])].toSorted();
     const own = { ...region, groups };

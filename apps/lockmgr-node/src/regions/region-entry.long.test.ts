@@ -1,6 +1,6 @@
 /**
- * A region has one address, and any of its nodes can be behind it. One of them is cut off from the
- * others. All connections lead to this node at first.
+ * A region has one address, and any of its nodes can be behind it. One of them is partitioned from
+ * the others. All connections lead to this node at first.
  */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
@@ -51,12 +51,12 @@ beforeAll(async () => {
     ],
   });
   // Nothing arrives, as on a network that drops all packets.
-  const silent = createServer().listen(0, '127.0.0.1');
-  await once(silent, 'listening');
-  entries.cutOff = await startEntry(getPort(silent));
+  const blackHole = createServer().listen(0, '127.0.0.1');
+  await once(blackHole, 'listening');
+  entries.cutOff = await startEntry(getPort(blackHole));
   entries.connected = await startEntry(node.port);
   return async () => {
-    silent.close();
+    blackHole.close();
     await node.close(0);
   };
 });
@@ -131,7 +131,7 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
   return { findRoute, connections: () => sockets.length };
 }
 
-it('Raft messages find another way', { timeout: timeoutMs }, async () => {
+it('Raft messages fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
   const answered = Promise.withResolvers<void>();
   const link = openPeerLink({
@@ -152,7 +152,7 @@ it('Raft messages find another way', { timeout: timeoutMs }, async () => {
   expect(connections()).toBe(2);
 });
 
-it('forwarded calls of clients find another way', { timeout: timeoutMs }, async () => {
+it('forwarded calls of clients fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
   const { headers, target } = findRoute(member);
   const forwarded = new LeaderConnections(insecure, {});
@@ -179,7 +179,7 @@ it('forwarded calls of clients find another way', { timeout: timeoutMs }, async 
   expect(connections()).toBe(2);
 });
 
-it('calls between nodes find another way', { timeout: timeoutMs }, async () => {
+it('calls between nodes fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
   const calls = createPeerCalls({ credentials: insecure, metrics }, findRoute);
   onTestFinished(calls.close);

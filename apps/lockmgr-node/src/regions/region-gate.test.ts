@@ -13,15 +13,15 @@ const log = createLog({ app: 'test', level: 'error', format: 'json' });
 const common = { address: '127.0.0.1', port: 0, log, metrics: createMetrics('test'), tls: null };
 const token = 'a-token-of-the-regions';
 
-it('only lets regions in, whose calls are marked as forwarded', async () => {
-  const heard: Metadata[] = [];
+it('accepts only authenticated regions, and marks their calls as forwarded', async () => {
+  const received: Metadata[] = [];
   const reject = () => Promise.reject(new Error('not called'));
   const node = await startGrpcServer({
     ...common,
     services: [
       serve(ClusterService, {
         status: (_, { metadata }) => {
-          heard.push(metadata);
+          received.push(metadata);
           return create(StatusResponseSchema);
         },
         addMember: reject,
@@ -74,11 +74,11 @@ it('only lets regions in, whose calls are marked as forwarded', async () => {
     code: status.UNAUTHENTICATED,
     message: expect.stringContaining('REGION_TOKEN'),
   });
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   const metadata = { ...operator, authorization: `Bearer ${token}` };
   await client.calls.status({}, { deadlineMs, metadata });
-  // Otherwise, the node would take every call of a region for one of its own operators.
-  expect(heard[0]?.getMap()).toMatchObject({
+  // Otherwise, the node would treat every call from a region as an operator's.
+  expect(received[0]?.getMap()).toMatchObject({
     [forwardedKey]: '1',
     [operatorTokenKey]: 'Bearer of-an-operator',
     authorization: 'Bearer of-this-node',

@@ -1,8 +1,9 @@
 /**
- * The port for other regions. They know only one address of this region. So any node can get a
- * call, and forwards it to the node that the call names. All calls are for the group over all
- * regions: the region's own locks can't be reached from here. A region can call for its operators,
- * because its nodes could change the group's log anyway.
+ * The gateway for other regions, on its own port. They know only one address of this region, so any
+ * node can receive a call, and forwards it to the node named in the metadata.
+ *
+ * All calls go to the global group; REGIONAL locks can't be reached from here. A region may vouch
+ * for its operators, because its nodes could change the group's log anyway.
  */
 import type { DescService } from '@bufbuild/protobuf';
 import { type Metadata, status } from '@grpc/grpc-js';
@@ -50,14 +51,14 @@ function forwardedService(service: DescService, deps: RegionGatewayDeps): Served
     try {
       guard.require(stream.metadata, getPeerIdentity(stream));
       const named = String(stream.metadata.get(memberKey)[0] ?? '');
-      // Without a name, any node can answer: this one.
+      // A call that names no node is served by this one.
       const address = nodes.get(named === '' ? settings.nodeName : named);
       if (address === undefined) {
         throw new GrpcError(status.UNAVAILABLE, `region ${settings.regionId} has no node ${named}`);
       }
       const metadata = buildForwardedMetadata(stream.metadata, headers);
       const forwarded = connections.use(address, async (client) => {
-        // The caller learns it soon, and tries another node of this region.
+        // Fails fast, so that the caller can try another node of this region.
         await waitForConnection(client, address);
         await relay(stream, client, path, metadata);
       });

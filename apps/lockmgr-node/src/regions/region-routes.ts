@@ -38,7 +38,7 @@ export function regionRoutes(settings: RegionSettings, headers: CallHeaders): Fi
     const [region = '', node = ''] = address.split('/');
     return {
       target: (region === regionId ? nodes.get(node) : regions.get(region)) ?? nowhere,
-      // Links keep their route, and the tokens can be rotated.
+      // A getter, because links keep their route while tokens are rotated.
       get headers() {
         if (region === regionId) return { ...headers, [groupKey]: regionsGroup };
         const { regionToken } = settings;

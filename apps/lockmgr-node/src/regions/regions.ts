@@ -1,9 +1,10 @@
 /**
- * GLOBAL locks: a second Raft group of this node, whose members are the nodes of all regions. It
- * has a separate log, and timeouts for long distances. It doesn't affect the region's own locks.
+ * The global group: a second Raft group for GLOBAL locks, whose members are the nodes of all
+ * regions. It has a separate log, and timeouts for long distances. It doesn't affect REGIONAL
+ * locks.
  *
- * Read next: region-routes.ts (addresses of the members), roster.ts (who takes part), region-gate.ts
- * (the port for other regions).
+ * Read next: region-routes.ts (addresses of the members), roster.ts (initial members),
+ * region-gate.ts (the port for other regions).
  */
 
 import { create } from '@bufbuild/protobuf';
@@ -32,30 +33,30 @@ const electionTimeoutMs = 1_000;
 const heartbeatIntervalMs = 250;
 /** A session must survive an election, and a few lost messages. */
 const ttlMinMs = 10_000;
-/** Most of the memory is for the region's own locks. */
+/** Most of the memory is for REGIONAL locks. */
 const locksMax = 100_000;
 
-/** Forwarded streams never end by themselves. Their nodes reconnect to another node at once. */
+/** Forwarded streams stay open until they are closed. Their callers reconnect immediately. */
 const closeDeadlineMs = 50;
 
 export type Regions = {
   readonly group: RaftGroup;
   /** The other nodes of all regions, for RaftGroup.start(). */
   readonly others: () => Promise<readonly PeerAddress[]>;
-  /** What this node reports about its region to the others. */
+  /** What this node reports about its region to other regions. */
   readonly description: () => RegionDescription;
   /** Opens the port for other regions. */
   readonly listen: (tls: ServerTlsFiles | null) => Promise<void>;
 };
 
-/** Call this only if the regions can prove their identity (findMissingRegionSetting in config.ts). */
+/** Call this only if findMissingRegionSetting() returns null. */
 export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   const { log, metrics, scope } = deps;
   const settings = toGlobalGroupSettings(deps.settings);
   const { dataFolder } = deps.settings;
   const history = await openHistory(dataFolder, settings.regionPeers, log);
   const name = memberName(settings.regionId, settings.nodeName);
-  // It can still ask regions that are no longer in the settings.
+  // Includes regions that were removed from the settings, so that they can still be probed.
   const groupSettings = overrideSettings(settings, { regionPeers: history.peers });
   const group = await RaftGroup.open(
     { ...deps, settings: groupSettings, log: log.child({ group: 'regions' }) },

@@ -14,13 +14,13 @@ const rejected = new GrpcError(status.UNAVAILABLE, 'connect ECONNREFUSED');
 const east = { id: 'east', nodes: ['lockmgr-0'] };
 
 it.each<[string, Described, string]>([
-  ['is closed to regions', { ok: false, error: rejected }, 'with REGION_PEERS and REGION_TOKEN?'],
+  ['is unreachable', { ok: false, error: rejected }, 'with REGION_PEERS and REGION_TOKEN?'],
   [
-    'lists others',
+    'lists other regions',
     { ok: true, value: create(ProbeResponseSchema, { region: { ...east, peers: ['south'] } }) },
     'it lists the regions east, south, but this region lists east, west',
   ],
-])('says why a region does not take part: it %s', async (_, response, problem) => {
+])('logs why a region is not ready: it %s', async (_, response, problem) => {
   const env = { REGION_ID: 'west', REGION_PEERS: 'east=127.0.0.1:9091' };
   const settings = parseSettings(definition, env);
   if (!settings.ok) throw new Error('the settings are valid');

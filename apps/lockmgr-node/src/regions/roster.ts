@@ -20,14 +20,14 @@ type RosterDeps = {
   readonly log: Log;
 };
 
-/** What this node reports about its region to the others. */
+/** What this node reports about its region to other regions. */
 export function describeRegion(settings: RegionSettings) {
   const nodes = [...getRegionNodes(settings).keys()];
   const peers = parsePeers(settings.regionPeers).map(({ name }) => name);
   return { id: settings.regionId, nodes, peers };
 }
 
-/** Finds all other members. A region that doesn't answer is one member without an address. */
+/** Finds all other members. An unreachable region appears as one member without an address. */
 export function createRoster({ calls, log, settings }: RosterDeps) {
   const own = describeRegion(settings);
   const known = new Map<string, readonly string[]>();
@@ -67,7 +67,7 @@ export function createRoster({ calls, log, settings }: RosterDeps) {
 
 const unavailable: number = status.UNAVAILABLE;
 
-/** Without REGION_PEERS, the port for other regions is closed. So the region can't say it itself. */
+/** A region without REGION_PEERS keeps its gateway closed, so it can't report the cause itself. */
 function describeProbeError({ code, message }: GrpcError): string {
   if (code !== unavailable) return message;
   return `can't be reached. Do its nodes run, with REGION_PEERS and REGION_TOKEN? ${message}`;

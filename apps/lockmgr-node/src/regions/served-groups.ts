@@ -51,7 +51,7 @@ function routeSession(regional: Handler, global: Handler) {
       const decoded = decodeSessionRequest(first);
       const scope = decoded.ok ? decoded.value.hello?.scope : undefined;
       stream.unshift(first);
-      // First, because the handler may pause the stream until it knows the leader.
+      // Resume before the handler runs, because it may pause the stream until it knows the leader.
       stream.resume();
       (scope === LockScope.Global ? global : regional)(stream, callback);
     });

@@ -1,6 +1,6 @@
 /**
- * Creates images of the state, one at a time, because the machine can preserve the old state only
- * for one of them. Snapshots of the node and backups of operators wait for each other here.
+ * Runs one snapshot at a time, because the lock machine can preserve its old state for only one.
+ * The node's own snapshots and operators' backups queue here.
  */
 import type { LockReplica } from '@windlass/lock-replica';
 
@@ -19,7 +19,7 @@ export class SnapshotQueue {
     this.#replica = replica;
   }
 
-  /** For the node's own snapshot: waits its turn, starts an image, and closes it after the work. */
+  /** Waits for its turn, opens a snapshot, and closes it after `work`. */
   runForNode<Value>(work: (taken: OpenSnapshot) => Promise<Value>): Promise<Value> {
     const overdue = setTimeout(() => this.#preemption.abort(), ownWaitMsMax);
     return this.#enqueue((taken) => {
@@ -29,7 +29,7 @@ export class SnapshotQueue {
     });
   }
 
-  /** The same for a backup, which must end when the signal aborts. */
+  /** Like runForNode(), but `work` must stop when the signal aborts. */
   runForBackup<Value>(
     work: (taken: OpenSnapshot, preempted: AbortSignal) => Promise<Value>,
   ): Promise<Value> {

@@ -16,7 +16,7 @@ export const tickMs = 10;
  */
 const appendBytesMax = 1024 * 1024;
 
-/** Unanswered messages and bytes for one follower: a few milliseconds of a full stream. */
+/** Unacknowledged messages and bytes for one follower: a few milliseconds of a full stream. */
 const inflightMessagesMax = 256;
 export const inflightBytesMax = 32 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ export function replicaSettings(
     raft: {
       id: nodeId,
       electionTicks: Math.max(Math.round(electionTimeoutMs / tickMs), 2),
-      // Rounded down: an election waits for two of them.
+      // Rounded down, so that two heartbeats fit into an election timeout.
       heartbeatTicks: Math.max(Math.floor(heartbeatIntervalMs / tickMs), 1),
       appendBytesMax,
       inflightMessagesMax,

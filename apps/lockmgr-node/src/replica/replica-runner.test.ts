@@ -4,7 +4,7 @@ import { newMember } from '../testing/new-member.ts';
 
 const nothing = { messages: [], persist: null, frames: [], ends: [], answers: [], events: [] };
 
-it.each([0, 3])('takes another turn when the replica wants it, after %i ms', async (nextTurnMs) => {
+it.each([0, 3])('runs another turn when the replica requests it, after %i ms', async (nextTurnMs) => {
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
   const { replica, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });

@@ -35,7 +35,7 @@ import { logNotice } from './notices.ts';
 import { tickMs } from './open-replica.ts';
 import { createSnapshots, type Snapshots } from './snapshots.ts';
 
-/** A handover takes a few heartbeats. There is no use in waiting much longer. */
+/** A leadership transfer takes a few heartbeats. */
 const transferDeadlineMs = 1_000;
 
 /** Receives the replica's output for one Session stream. */
@@ -49,7 +49,7 @@ type RunnerDeps = {
   readonly nodeId: number;
   readonly replica: LockReplica;
   readonly wal: Wal;
-  /** The log after the newest snapshot, as found at the start. */
+  /** The log after the newest snapshot, as loaded at startup. */
   readonly startEntries: readonly Entry[];
   readonly log: Log;
   /** Called when the process can't continue. */
@@ -80,7 +80,7 @@ export class ReplicaRunner {
   #hadInput = false;
   #writing: Promise<void> = Promise.resolve();
   #ticker: NodeJS.Timeout | undefined;
-  /** For a turn that the replica has asked for. */
+  /** Timer for a turn that the replica has requested. */
   #alarm: NodeJS.Timeout | undefined;
 
   constructor({ clusterId, fail, log, nodeId, replica, startEntries, wal }: RunnerDeps) {
@@ -131,7 +131,7 @@ export class ReplicaRunner {
     this.wake();
   }
 
-  /** Starts a call, which is answered in a later turn. Returns a function that cancels it. */
+  /** Starts a call, which completes in a later turn. Returns a function that cancels it. */
   call(request: CallRequest, onResponse: (response: CallResponse) => void): () => void {
     const id = ++this.#lastId;
     this.#calls.set(id, onResponse);
@@ -144,7 +144,7 @@ export class ReplicaRunner {
     };
   }
 
-  /** Asks for a turn. It starts when the event loop has read all input, so input is batched. */
+  /** Schedules a turn. It starts when the event loop has read all input, so input is batched. */
   wake(): void {
     this.#hadInput = true;
     this.#schedule();
@@ -172,7 +172,7 @@ export class ReplicaRunner {
   };
 
   /**
-   * The replica asks for one write at a time, and collects new data meanwhile. A failed write is
+   * The replica requests one write at a time, and collects new data meanwhile. A failed write is
    * never retried, because the content of the disk is then unknown. The process exits instead.
    */
   async #write(batch: PersistBatch): Promise<void> {
@@ -210,7 +210,7 @@ export class ReplicaRunner {
     return () => this.#eventListeners.delete(listener);
   }
 
-  /** The same for changes of the replica itself, such as a new leader. */
+  /** Like onEvents(), for changes of the replica itself, such as a new leader. */
   onNotice(listener: (notice: ReplicaNotice) => void): () => void {
     this.#noticeListeners.add(listener);
     return () => this.#noticeListeners.delete(listener);
@@ -222,14 +222,14 @@ export class ReplicaRunner {
     if (!replica.isServing || !replica.handOver()) return;
     const untilMs = performance.now() + transferDeadlineMs;
     while (replica.isServing && performance.now() < untilMs) {
-      // Tries again: the first node may be down, which is only noticed after an election timeout.
+      // Retry: the first target may be down, which is only detected after an election timeout.
       replica.handOver();
       this.wake();
       await sleep(tickMs);
     }
   }
 
-  /** Ends the loop. Resolves when nothing is being written any more. */
+  /** Stops the loop. Resolves when all writes have finished. */
   async stop(): Promise<void> {
     await this.#snapshots.stop();
     clearInterval(this.#ticker);
@@ -238,7 +238,7 @@ export class ReplicaRunner {
     await this.#writing;
   }
 
-  /** An alarm that is already set is earlier. The replica then asks for another one. */
+  /** Keeps an existing timer, which fires earlier. The replica then requests another turn. */
   #wakeAfter(durationMs: number): void {
     this.#alarm ??= setTimeout(() => {
       this.#alarm = undefined;

@@ -24,10 +24,10 @@ function fromLeader(fields: Pick<Message, 'kind'> & Partial<Message>): Message {
   return { from: leaderId, to: nodeId, term: 1, ...unused, ...flags, ...fields };
 }
 
-/** Entries that are already committed, because the disks of the others were faster. */
+/** Entries that are already committed, because the other nodes' disks were faster. */
 function entriesFrom(first: number, last: number, data = new Uint8Array()): Message {
-  const entries = Array.from({ length: last - first + 1 }, (_, place) => {
-    return { index: first + place, term: 1, kind: EntryKind.Empty, data };
+  const entries = Array.from({ length: last - first + 1 }, (_, offset) => {
+    return { index: first + offset, term: 1, kind: EntryKind.Empty, data };
   });
   const before = { index: first - 1, logTerm: first === 1 ? 0 : 1 };
   return fromLeader({ kind: MessageKind.Append, ...before, commit: last, entries });
@@ -60,7 +60,7 @@ async function openMember(folder: string, startEntries: readonly Entry[] = []) {
   return { compacted, replica, saved, snapshots };
 }
 
-it("are taken even if this node's disk always lags behind the applied state", async () => {
+it("takes snapshots even if this node's disk always lags behind the applied state", async () => {
   const folder = temporaryFolder();
   const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, 1));
@@ -79,7 +79,7 @@ it("are taken even if this node's disk always lags behind the applied state", as
   expect(saved.length).toBeGreaterThan(0);
 });
 
-it('include the log from before a restart, and wait until it is applied', async () => {
+it('counts the log from before a restart, and waits until it is applied', async () => {
   const folder = temporaryFolder();
   const second = { index: 2, term: 1, kind: EntryKind.Empty, data: new Uint8Array() };
   const found = [...enough.entries, second];
@@ -96,7 +96,7 @@ it('include the log from before a restart, and wait until it is applied', async 
   folder.remove();
 });
 
-it('keep the log that the previous one needs as a replacement', async () => {
+it('keeps the log after the previous snapshot, as a fallback', async () => {
   const folder = temporaryFolder();
   const { compacted, replica, saved, snapshots } = await openMember(folder.path);
   for (const index of [1, 2, 3]) {
@@ -113,7 +113,7 @@ it('keep the log that the previous one needs as a replacement', async () => {
   expect(compacted).toEqual([0, 1, 2]);
 });
 
-it("don't delay the shutdown of a node", async () => {
+it("doesn't delay the shutdown of a node", async () => {
   const folder = temporaryFolder();
   const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, 1));
@@ -128,7 +128,7 @@ it("don't delay the shutdown of a node", async () => {
 it.each([
   { entries: 6_000, entryBytes: 10, kept: 5_000 },
   { entries: 100, entryBytes: 512 * 1024, kept: 63 },
-])('leave $kept of $entries entries with $entryBytes bytes in memory', async (each) => {
+])('leaves $kept of $entries entries with $entryBytes bytes in memory', async (each) => {
   const folder = temporaryFolder();
   const { replica, saved, snapshots } = await openMember(folder.path);
   replica.receive(entriesFrom(1, each.entries, new Uint8Array(each.entryBytes)));
@@ -141,7 +141,7 @@ it.each([
   expect(replica.raft.status().firstIndex).toBe(each.entries - each.kept + 1);
 });
 
-it("aren't taken of a state that the leader has just sent", async () => {
+it("doesn't take a snapshot of a state that the leader has just sent", async () => {
   const folder = temporaryFolder();
   const { replica, wal } = await newMember(folder.path, { clusterId, nodeId });
   try {

@@ -1,6 +1,6 @@
 /**
- * Keeps the log short. When there is enough log, an image of the state is written while the node
- * continues. Then the log before the previous image is deleted.
+ * Log compaction. When the log has grown enough, a snapshot is written in the background. Then the
+ * log before the previous snapshot is deleted.
  */
 import type { LockReplica } from '@windlass/lock-replica';
 import {
@@ -13,8 +13,8 @@ import type { Log } from '@windlass/telemetry';
 import type { SnapshotQueue } from './images.ts';
 
 /**
- * Minimum log since the last snapshot before the next one. It increases with the state, so that
- * images are never more work than the log.
+ * Minimum log growth between two snapshots. The threshold grows with the state, so snapshots never
+ * cost more than the log itself.
  */
 const logBytesMin = 32 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ type SnapshotStore = {
 export type Snapshots = {
   /** Call this with each durable batch. */
   readonly onDurable: (batch: Pick<PersistBatch, 'entries'>) => void;
-  /** Resolves when no image is being written any more. */
+  /** Resolves when the snapshot in progress has stopped. */
   readonly stop: () => Promise<void>;
 };
 
@@ -53,7 +53,7 @@ type SnapshotDeps = {
   readonly store: SnapshotStore;
   readonly log: Log;
   readonly fail: (error: unknown) => void;
-  /** The log after the newest snapshot, as found at the start of the node. It isn't applied yet. */
+  /** The log after the newest snapshot, as loaded at startup. It isn't applied yet. */
   readonly startEntries: readonly Entry[];
 };
 

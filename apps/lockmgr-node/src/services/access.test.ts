@@ -38,7 +38,7 @@ function bearer(token: string): Metadata {
 }
 
 describe('an operator', () => {
-  it('is any loopback caller, if nothing is set that proves an identity', () => {
+  it('is any loopback caller, if no authentication is configured', () => {
     const rules = createRules(none, unguarded);
     expect(rules.requireOperator(new Metadata(), local)).toContain('127.0.0.1');
     const sidecar = { ...local, address: '127.0.0.6:5000' };
@@ -77,7 +77,7 @@ describe('an operator whose call was forwarded by a node', () => {
     return metadata;
   };
 
-  it('has the name that the node sends, with any letters', () => {
+  it('has the name that the node sends, in any alphabet', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, nodesOnly);
     expect(rules.findOperator(claim('Jörg'), remote)).toBe('Jörg');
   });
@@ -89,7 +89,7 @@ describe('an operator whose call was forwarded by a node', () => {
     expect(() => rules.findOperator(forged, named('app'))).toThrow('no node');
   });
 
-  it("is ignored if nodes can't prove that they are nodes", () => {
+  it("is ignored without peer authentication", () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
     expect(rules.findOperator(claim('ops'), remote)).toBeNull();
     expect(rules.findOperator(claim('root'), named('ops'))).toBe('ops');

@@ -1,11 +1,12 @@
 /**
  * Decides who is an operator: a caller with the admin token, with a certificate that has a
- * configured name, or with the identity of a node (peers/peer-guard.ts). If nodes have none, only
- * this machine can reach the port. Then its programs are operators, unless there is a rule.
+ * configured name, or with the identity of a node (peers/peer-guard.ts). Without peer
+ * authentication, only this machine can reach the port. Local callers are then operators, unless an
+ * admin token or name is configured.
  *
- * If another node has forwarded an operator's call, it names the operator. This is accepted only if
- * the node proves its own identity. Regions can do the same, but only for GLOBAL locks: their nodes
- * lead these locks, too (regions/region-gate.ts).
+ * A node that forwards an operator's call adds the operator's name, which is trusted only from an
+ * authenticated node. Other regions can do the same, but only for GLOBAL locks
+ * (regions/region-gate.ts).
  */
 
 import { timingSafeEqual } from 'node:crypto';
@@ -22,14 +23,14 @@ export type AccessRules = {
    * PERMISSION_DENIED if the caller pretends to be a node.
    */
   readonly findOperator: (metadata: Metadata, peer: PeerIdentity) => string | null;
-  /** The same, but throws PERMISSION_DENIED for other callers. */
+  /** Like findOperator(), but throws PERMISSION_DENIED for other callers. */
   readonly requireOperator: (metadata: Metadata, peer: PeerIdentity) => string;
 };
 
 /** Marks a forwarded call, so that it isn't forwarded again. */
 export const forwardedKey = 'windlass-forwarded';
 
-/** The operator of a forwarded call, in UTF-8: names in certificates can have any letters. */
+/** The operator of a forwarded call, in UTF-8: names in certificates may not be ASCII. */
 export const operatorKey = 'windlass-operator-bin';
 
 /** The operator's own `authorization`, because the forwarding node puts its own token there. */

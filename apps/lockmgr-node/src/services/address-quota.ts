@@ -1,8 +1,8 @@
-/** Limits what the clients at one address can use, so that one client can't use up everything. */
+/** Limits the sessions or watches per client address, so that one client can't exhaust them. */
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 
-/** Each address can have this part of LOCK_SESSIONS_MAX. */
+/** Each address can have this share of LOCK_SESSIONS_MAX. */
 const addressShare = 0.1;
 
 export class AddressQuota {
@@ -16,9 +16,9 @@ export class AddressQuota {
   }
 
   /**
-   * Returns a function that gives the place back. Throws RESOURCE_EXHAUSTED if there is none.
+   * Takes a slot, and returns a function that releases it. Throws RESOURCE_EXHAUSTED at the limit.
    *
-   * @param address null if the client is already gone, which throws, too
+   * @param address null if the client has disconnected, which throws CANCELLED
    */
   take(address: string | null): () => void {
     if (address === null) throw new LockFailure(LockCode.Cancelled, 'the caller is gone');
@@ -28,7 +28,7 @@ export class AddressQuota {
     throw new LockFailure(LockCode.ResourceExhausted, message);
   }
 
-  /** The same for something that already exists, so it has no limit. */
+  /** Like take(), but ignores the limit. For sessions that already exist. */
   add(address: string): () => void {
     this.#counts.set(address, (this.#counts.get(address) ?? 0) + 1);
     let isTaken = true;

@@ -1,6 +1,6 @@
 /**
- * Backups: an image of the state at one index, streamed by any node. A new cluster can start from
- * it. A file has a mark, then the image. The image shows by itself whether it is complete.
+ * Backups: a snapshot at one log index, streamed by any node. A new cluster can start from it. The
+ * file is a header followed by the snapshot, whose format detects truncation.
  */
 import type { Writable } from 'node:stream';
 import type { ServerWritableStream } from '@grpc/grpc-js';
@@ -26,7 +26,7 @@ const unreadMsMax = 30_000;
 /** The backup has all locks, so any key will do. */
 const anyKey = '-';
 
-/** Streams the state at a time after the call. */
+/** Streams a snapshot that includes everything committed before the call. */
 export async function sendBackup<Response>(
   { calls, catchUp }: { readonly calls: LockCalls; readonly catchUp: CatchUp },
   stream: ServerWritableStream<unknown, Response>,
@@ -38,7 +38,7 @@ export async function sendBackup<Response>(
   stream.end();
 }
 
-/** Writes the mark and the image. Rejects if the reader is too slow. */
+/** Writes the header and the image. Rejects if the reader is too slow. */
 export function sendSnapshotChunks(
   snapshotQueue: SnapshotQueue,
   stream: Writable,
@@ -61,7 +61,7 @@ export function sendSnapshotChunks(
   });
 }
 
-/** Splits large pieces. A session is always one piece, whatever its size. */
+/** Splits oversized chunks. The machine emits each session as one chunk, whatever its size. */
 export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
   for (let piece = next(chunkBytes); piece !== null; piece = next(chunkBytes)) {
     for (let at = 0; at < piece.length; at += chunkBytesMax) {

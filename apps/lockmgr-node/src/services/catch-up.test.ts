@@ -13,9 +13,9 @@ it("waits until the node has applied the leader's log", async () => {
   onTestFinished(folder.remove);
   const { group, replica, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   onTestFinished(() => wal.close());
-  const asked: GetRequest[] = [];
+  const requests: GetRequest[] = [];
   const atLeader = (request: GetRequest) => {
-    asked.push(request);
+    requests.push(request);
     return Promise.resolve(create(GetResponseSchema, { index: 50n }));
   };
   const catchUp = createCatchUp(new LockCalls(group), atLeader, LockScope.Global);
@@ -34,5 +34,5 @@ it("waits until the node has applied the leader's log", async () => {
   expect(isDone).toBe(false);
   replica.machine.apply({ index: 50, term: 1 }, []);
   await caughtUp;
-  expect(asked).toMatchObject([{ key: 'boss', scope: LockScope.Global }]);
+  expect(requests).toMatchObject([{ key: 'boss', scope: LockScope.Global }]);
 });

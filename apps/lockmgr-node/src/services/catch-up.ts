@@ -1,5 +1,5 @@
 /**
- * Lets any node answer with a current state: waits until this node has applied everything that was
+ * Lets any node serve an up-to-date read: waits until this node has applied everything that was
  * committed before the call.
  */
 
@@ -14,10 +14,12 @@ import type { UnaryHandler } from './forwarding.ts';
 /** Less than a heartbeat. */
 const pollMs = 20;
 
-/** Resolves early if the caller is gone. Rejects if there is no leader, or the key is invalid. */
+/**
+ * Resolves early if the call is cancelled. Rejects if there is no leader, or the key is invalid.
+ */
 export type CatchUp = (key: string, context: UnaryContext) => Promise<void>;
 
-/** @param get asks the leader, whose answer contains its log index */
+/** @param get reads from the leader, whose answer contains its log index */
 export function createCatchUp(
   calls: LockCalls,
   get: UnaryHandler<typeof LockService.method.get>,

@@ -13,7 +13,7 @@ it.each([
   expect(toClientNetwork(address)).toBe(network);
 });
 
-it('only nodes can say for which client they call', () => {
+it('trusts a forwarded client address only from nodes', () => {
   const metadata = new Metadata();
   metadata.set(clientKey, '10.0.0.1');
   const peer = { address: '10.0.0.9:5000', certificate: null };

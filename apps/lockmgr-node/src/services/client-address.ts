@@ -9,7 +9,7 @@ export const clientKey = 'windlass-client';
 
 /**
  * Returns the address of the caller. If another node forwards the call, that of its client. Null if
- * the caller is already gone.
+ * the caller has disconnected.
  */
 export type ClientAddressResolver = (metadata: Metadata, peer: PeerIdentity) => string | null;
 

@@ -12,7 +12,7 @@ import { createAccessRules } from './access.ts';
 import { createMemberCalls } from './cluster-service.ts';
 import type { Forwarding } from './forwarding.ts';
 
-it('asks the leader before it says that there is no such member', async () => {
+it('leaves it to the leader to report an unknown member', async () => {
   const folder = temporaryFolder();
   const { group, runner, replica, wal } = await newMember(folder.path, {
     clusterId: 5,
@@ -20,15 +20,15 @@ it('asks the leader before it says that there is no such member', async () => {
   });
   const unary: Forwarding['unary'] = (_method, handle) => handle;
   const peers = { isGuarded: false, isNode: () => false, require: () => undefined };
-  const away = () => Promise.reject(new Error('no peers in this test'));
+  const noPeers = () => Promise.reject(new Error('no peers in this test'));
   const { removeMember } = createMemberCalls({
     access: createAccessRules({ adminToken: null, adminNames: [] }, peers, () => undefined),
     calls: new LockCalls(group),
-    catchUp: away,
+    catchUp: noPeers,
     checks: { requireScope: () => undefined },
     forwarding: { unary },
     group,
-    peerCalls: { probe: away, form: away, join: away, close: () => undefined },
+    peerCalls: { probe: noPeers, form: noPeers, join: noPeers, close: () => undefined },
     peers: [],
     log: createLog({ app: 'test', level: 'error', format: 'json' }),
     region: 'us-east',

@@ -146,7 +146,7 @@ function requireOperator(
   return access.requireOperator(context.metadata, context.peer());
 }
 
-/** Only the leader knows which nodes and regions answer. */
+/** Only the leader knows which nodes and regions are active. */
 async function statusWithLeader(
   deps: ClusterServiceDeps,
   { withLeader }: StatusRequest,
@@ -182,7 +182,7 @@ function buildStatus({ buildVersion, group, region }: ClusterServiceDeps): Statu
     clusterId: BigInt(runner.clusterId),
     role: isLearner ? 'learner' : status.role,
     term: BigInt(status.term),
-    // The only member of a suspended group stays its own leader, but serves nobody.
+    // The only member of a suspended group stays its own leader, but serves no requests.
     leaderId: isSuspended ? 0n : BigInt(status.leader),
     leaderAddress: isSuspended ? '' : replica.leaderAddress,
     commitIndex: BigInt(status.commit),
@@ -253,7 +253,7 @@ async function addMember(
   const probed = await peerCalls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
   if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
   const member = { id: Number(probed.value.memberId), name, address };
-  // The call can be repeated, for example to add the node to the other group.
+  // The call can be retried, for example to add the node to the other group.
   const isMember = before.members.some(({ id }) => id === member.id);
   if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
     const message = `address: ${probed.value.name} answers there; it must be ${name}, and must not be in a cluster yet`;

@@ -7,7 +7,7 @@ import { LockEventKind } from '@windlass/lock-machine';
 import type { IndexedEvents } from '@windlass/lock-replica';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 
-/** Number of stored entries: a few seconds of a busy cluster, hours of a quiet one. */
+/** Number of stored entries: a few seconds of a busy cluster, hours of an idle one. */
 const entriesMax = 10_000;
 
 /** Memory limit for their events. An entry can have 10,000 events, each with 4 KiB of metadata. */

@@ -50,17 +50,17 @@ function forwardingTo(leaderAddress: string) {
   return { ...forwarding, close: () => connections.close() };
 }
 
-/** A server that answers `form`, and answers `probe` with the given function. */
+/** A fake leader that accepts `form`, and handles `probe` with the given function. */
 function startLeader(probe: (context: UnaryContext) => Promise<never>) {
-  const unheard = () => Promise.reject(new Error('not called'));
+  const unused = () => Promise.reject(new Error('not called'));
   return startGrpcServer({
     address: '127.0.0.1',
     port: 0,
     services: [
       serve(RaftService, {
-        exchange: unheard,
-        installSnapshot: unheard,
-        join: unheard,
+        exchange: unused,
+        installSnapshot: unused,
+        join: unused,
         probe: (_, context) => probe(context),
         form: () => ({ accepted: true }),
       }),
@@ -72,7 +72,7 @@ function startLeader(probe: (context: UnaryContext) => Promise<never>) {
   });
 }
 
-const doesNotLead = () =>
+const notLeader = () =>
   Promise.reject(new LockFailure(LockCode.NotLeader, "this node isn't the leader"));
 
 function createContext(signal: AbortSignal): UnaryContext {
@@ -85,25 +85,25 @@ function createContext(signal: AbortSignal): UnaryContext {
   };
 }
 
-it("doesn't forward a call whose client is gone (invariant 9)", async () => {
+it("doesn't forward a call whose client is abort (invariant 9)", async () => {
   const forwarding = forwardingTo('127.0.0.1:1');
-  const acquire = forwarding.unary(LockService.method.acquire, doesNotLead);
+  const acquire = forwarding.unary(LockService.method.acquire, notLeader);
   const answered = acquire(create(AcquireRequestSchema), createContext(AbortSignal.abort()));
-  await expect(answered).rejects.toMatchObject({ message: 'the caller is gone' });
+  await expect(answered).rejects.toMatchObject({ message: 'the caller is abort' });
   forwarding.close();
 });
 
 it('returns a LockError with UNAVAILABLE if the leader shuts down before it answers', async () => {
-  const { promise: asked, resolve: onRequest } = Promise.withResolvers<void>();
+  const { promise: received, resolve: onRequest } = Promise.withResolvers<void>();
   const leader = await startLeader(() => {
     onRequest();
     return new Promise<never>(() => undefined);
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
-  const probe = forwarding.unary(RaftService.method.probe, doesNotLead);
+  const probe = forwarding.unary(RaftService.method.probe, notLeader);
   const answered = probe(create(ProbeRequestSchema), createContext(new AbortController().signal));
   const failure = answered.catch((error: unknown) => error);
-  await asked;
+  await received;
   await leader.close(0);
   const error = fromGrpcStatus(statusOf(await failure));
   expect(error).toMatchObject({ code: status.UNAVAILABLE });
@@ -111,25 +111,25 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it answ
   forwarding.close();
 });
 
-it('has room for another call, however many are waiting, and has no deadline of its own', async () => {
+it('forwards another call while 1,000 are waiting, and adds no deadline', async () => {
   const remainingMs: (number | null)[] = [];
   const leader = await startLeader((context) => {
     remainingMs.push(context.remainingMs());
     return new Promise<never>(() => undefined);
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
-  const gone = new AbortController();
-  const wait = forwarding.unary(RaftService.method.probe, doesNotLead);
+  const abort = new AbortController();
+  const wait = forwarding.unary(RaftService.method.probe, notLeader);
   const waiting = Array.from({ length: 1_000 }, () =>
-    wait(create(ProbeRequestSchema), createContext(gone.signal)),
+    wait(create(ProbeRequestSchema), createContext(abort.signal)),
   );
-  const ended = Promise.allSettled(waiting);
+  const settled = Promise.allSettled(waiting);
   await eventually(() => expect(remainingMs).toHaveLength(1_000));
   expect(new Set(remainingMs)).toEqual(new Set([null]));
-  const other = forwarding.unary(RaftService.method.form, doesNotLead);
+  const other = forwarding.unary(RaftService.method.form, notLeader);
   await other(create(FormRequestSchema), createContext(AbortSignal.timeout(10_000)));
-  gone.abort();
-  await ended;
+  abort.abort();
+  await settled;
   forwarding.close();
   await leader.close(1_000);
 });

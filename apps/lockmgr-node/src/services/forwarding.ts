@@ -1,8 +1,8 @@
 /**
  * Forwards unary calls to the leader, once, so that simple clients work behind a load balancer.
  *
- * With an operator's call, the node sends the operator's name. The leader accepts it if the node
- * proves its own identity. If nodes have none, the leader checks the operator's own token.
+ * With an operator's call, the node sends the operator's name. The leader trusts it if the node is
+ * authenticated. Without peer authentication, the leader checks the operator's own token.
  */
 
 import { type DescMethodUnary, fromBinary, type MessageShape, toBinary } from '@bufbuild/protobuf';
@@ -47,7 +47,7 @@ type ForwardingOptions = {
   readonly findRoute: FindRoute;
 };
 
-/** `operators`: the answer depends on whether the caller is one, so the leader must know it. */
+/** `operators`: the response depends on whether the caller is an operator. */
 type Callers = 'anybody' | 'operators';
 
 export type UnaryHandler<Method extends DescMethodUnary> = (
@@ -68,8 +68,8 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
   const { calls, connections } = options;
 
   /**
-   * Forwards a call. A crashed leader stays known for one more election timeout. Then the call
-   * wasn't sent, and is retried.
+   * Forwards a call. Followers still name a crashed leader for one election timeout. The call is
+   * then never sent, so it is safe to retry.
    */
   async function forwardToLeader<Method extends DescMethodUnary>(
     method: Method,
@@ -125,7 +125,7 @@ function wasNeverSent(error: unknown): boolean {
   return error.message.startsWith(notConnected);
 }
 
-/** True if the error isn't from a leader, whose errors have details. */
+/** True for transport errors. Errors from the leader itself have details. */
 function isConnectionLost(error: unknown, { signal }: UnaryContext): error is GrpcError {
   if (!(error instanceof GrpcError) || error.details.length > 0 || signal.aborted) return false;
   return connectionLostStatuses.has(error.code) || error.message.startsWith(streamResetMessage);
@@ -144,7 +144,7 @@ function forwardedMetadata(
   leaderAddress: string,
 ): Metadata {
   const client = getClientAddress(context.metadata, context.peer());
-  // Otherwise, an acquire would wait at the leader although its client is gone.
+  // Otherwise, an acquire would wait at the leader after its client has disconnected.
   if (client === null || context.signal.aborted) {
     throw new LockFailure(LockCode.Cancelled, 'the caller is gone');
   }

@@ -76,8 +76,8 @@ it('fills a page with the locks that have a queue, however many others there are
 it('reads the pages of many callers one after the other', async () => {
   const { list, machine } = await leaderWithLocks();
   const scans = vi.spyOn(machine, 'scan');
-  const gone = { ...context, signal: AbortSignal.abort(new Error('gone')) };
-  const pages = [list(request, context), list(request, gone), list(request, context)];
+  const cancelled = { ...context, signal: AbortSignal.abort(new Error('cancelled')) };
+  const pages = [list(request, context), list(request, cancelled), list(request, context)];
   const settled = Promise.allSettled(pages);
   await nextTurn();
   expect(scans).toHaveBeenCalledTimes(1);

@@ -40,7 +40,7 @@ function connect(address: string) {
 }
 
 /** Retries with the same sequence while there is no leader, as simple clients do. */
-function steadily<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+function withRetries<Answer>(call: () => Promise<Answer>): Promise<Answer> {
   return eventually(call, patiently);
 }
 
@@ -48,78 +48,78 @@ describe('a call that waits at a node that shuts down', () => {
   it('gets an error, and keeps its queue position for a retry at another node', async () => {
     const leader = await cluster.leader();
     const followers = cluster.nodes.filter((node) => node !== leader);
-    const [ending, staying] = followers.map(({ address }) => connect(address));
-    const atEnding = required(ending, 'a follower');
-    const atStaying = required(staying, 'another one');
+    const [first, remaining] = followers.map(({ address }) => connect(address));
+    const atStopping = required(first, 'a follower');
+    const atRunning = required(remaining, 'another one');
     const open = async () => {
-      const { sessionId } = await steadily(() => atStaying.openSession({ ttlMs }, soon));
+      const { sessionId } = await withRetries(() => atRunning.openSession({ ttlMs }, soon));
       return sessionId;
     };
     const [holder, waiter, later] = [await open(), await open(), await open()];
     const key = 'ends';
     const acquire = { key, waitMs };
     const taken = { sessionId: holder, sequence: 1n, acquire };
-    const { grant } = await steadily(() => atStaying.acquire(taken, soon));
+    const { grant } = await withRetries(() => atRunning.acquire(taken, soon));
 
     const request = { sessionId: waiter, sequence: 1n, acquire };
-    const told = atEnding.acquire(request, waiting).catch((error: unknown) => error);
+    const failure = atStopping.acquire(request, waiting).catch((error: unknown) => error);
     const queue = async () => {
-      const { lock } = await atStaying.get({ key }, soon);
+      const { lock } = await atRunning.get({ key }, soon);
       return lock?.waiters.map(({ sessionId }) => sessionId) ?? [];
     };
     await eventually(async () => expect(await queue()).toEqual([waiter]), patiently);
-    const behind = steadily(() => atStaying.acquire({ ...request, sessionId: later }, waiting));
+    const behind = withRetries(() => atRunning.acquire({ ...request, sessionId: later }, waiting));
     await eventually(async () => expect(await queue()).toEqual([waiter, later]), patiently);
     const stopped = required(followers[0], 'a follower');
     const stopping = stopped.stop();
 
-    const error = await told;
+    const error = await failure;
     // Immediately, because its queue position is kept for less time than a shutdown can take.
-    const repeated = steadily(() => atStaying.acquire(request, waiting));
+    const repeated = withRetries(() => atRunning.acquire(request, waiting));
     expect(error).toBeInstanceOf(GrpcError);
     const detail = error instanceof GrpcError ? error.detail(LockErrorSchema) : null;
     expect(detail?.code).toBe(LockCode.UNAVAILABLE);
     await stopping;
 
     const release = { key, token: required(grant, 'the grant').token };
-    await steadily(() => atStaying.release({ sessionId: holder, sequence: 2n, release }, soon));
+    await withRetries(() => atRunning.release({ sessionId: holder, sequence: 2n, release }, soon));
     const second = required((await repeated).grant, 'the grant after it');
-    expect(await steadily(queue)).toEqual([later]);
+    expect(await withRetries(queue)).toEqual([later]);
     const next = { key, token: second.token };
-    await steadily(() =>
-      atStaying.release({ sessionId: waiter, sequence: 2n, release: next }, soon),
+    await withRetries(() =>
+      atRunning.release({ sessionId: waiter, sequence: 2n, release: next }, soon),
     );
     expect((await behind).grant?.token).toBeGreaterThan(second.token);
     await stopped.start();
   });
 });
 
-describe('a lock that is granted after its caller has gone', () => {
-  it('is released if the caller does not come back', async () => {
+describe('a lock that is granted after its call was cancelled', () => {
+  it('is released if the caller does not retry', async () => {
     const leader = await cluster.leader();
     const follower = cluster.nodes.find((node) => node !== leader);
     const node = connect(required(follower, 'a follower').address);
-    const open = () => steadily(() => node.openSession({ ttlMs }, soon));
+    const open = () => withRetries(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId: holder }, { sessionId }] = [await open(), await open()];
     const holders = async (key: string) => {
-      const { lock } = await steadily(() => node.get({ key }, soon));
+      const { lock } = await withRetries(() => node.get({ key }, soon));
       return lock?.holders.map((each) => each.sessionId) ?? [];
     };
     /** The caller waits for a moment. Then the lock is released. */
     const leave = async (key: string, sequence: bigint) => {
       const acquire = { key, waitMs };
-      const { grant } = await steadily(() =>
+      const { grant } = await withRetries(() =>
         node.acquire({ sessionId: holder, sequence, acquire }, soon),
       );
       const call = { sessionId, sequence, acquire };
       await expect(node.acquire(call, { deadlineMs: 300 })).rejects.toBeInstanceOf(GrpcError);
       const release = { key, token: required(grant, 'the grant').token };
-      await steadily(() => node.release({ sessionId: holder, sequence: 0n, release }, soon));
+      await withRetries(() => node.release({ sessionId: holder, sequence: 0n, release }, soon));
       expect(await holders(key)).toEqual([sessionId]);
       return call;
     };
     const retried = await leave('retried', 1n);
-    await steadily(() => node.acquire(retried, soon));
+    await withRetries(() => node.acquire(retried, soon));
     await leave('forgotten', 2n);
     await eventually(async () => expect(await holders('forgotten')).toEqual([]), patiently);
     expect(await holders('retried')).toEqual([sessionId]);
@@ -127,13 +127,13 @@ describe('a lock that is granted after its caller has gone', () => {
 });
 
 describe('a node that shuts down', () => {
-  it('closes the streams of its peers, so that no call is cut off', async () => {
-    // Retried, because the machine can be too busy. If nothing ended the streams, each attempt
+  it('closes the streams of its peers, so that no call is cancelled', async () => {
+    // Retried, because the machine can be too busy. If nothing closed the streams, each attempt
     // would take too long.
     await eventually(
       async () => {
         const leader = await cluster.leader();
-        const { exitCode, log } = await ended(leader);
+        const { exitCode, log } = await stopNode(leader);
         await leader.start();
         expect(exitCode).toBe(0);
         expect(log).toContain('"app_stopped"');
@@ -144,7 +144,7 @@ describe('a node that shuts down', () => {
   });
 
   /** Stops a node. Returns its exit code, and what it has logged meanwhile. */
-  async function ended(node: Awaited<ReturnType<LockmgrCluster['leader']>>) {
+  async function stopNode(node: Awaited<ReturnType<LockmgrCluster['leader']>>) {
     const before = readFileSync(node.logFile).length;
     const { code } = await node.stop();
     const log = readFileSync(node.logFile).subarray(before).toString();
@@ -155,19 +155,19 @@ describe('a node that shuts down', () => {
 describe('an election with unary calls', () => {
   it('can be won again by its leader with another value, and is resigned in one call', async () => {
     const node = connect((await cluster.leader()).address);
-    const open = () => steadily(() => node.openSession({ ttlMs }, soon));
+    const open = () => withRetries(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId }, { sessionId: other }] = [await open(), await open()];
     const election = 'plain';
     const campaign = (sequence: bigint, value: string) =>
-      steadily(() =>
+      withRetries(() =>
         node.campaign({ sessionId, sequence, election, value: Buffer.from(value) }, soon),
       );
     const { term } = await campaign(1n, 'starting');
     expect(await campaign(2n, 'ready')).toMatchObject({ term });
-    const { lock } = await steadily(() => node.get({ key: election }, soon));
+    const { lock } = await withRetries(() => node.get({ key: election }, soon));
     expect(Buffer.from(lock?.holders[0]?.metadata ?? []).toString()).toBe('ready');
-    await steadily(() => node.resign({ sessionId, sequence: 3n, election, term }, soon));
-    const next = await steadily(() =>
+    await withRetries(() => node.resign({ sessionId, sequence: 3n, election, term }, soon));
+    const next = await withRetries(() =>
       node.campaign({ sessionId: other, sequence: 1n, election }, soon),
     );
     expect(next.term).toBeGreaterThan(term);

@@ -28,7 +28,7 @@ it('a grant has the mode in which the lock is held, which can be stronger than r
   expect(take('b', LockMode.Shared)).toEqual({ held: LockMode.Shared, holdCount: 1 });
 });
 
-it('the IDs of the holder and of those who wait are only shown on request', () => {
+it('shows the session IDs of holders and waiters only on request', () => {
   const machine = new LockMachine();
   const commands = [1, 2].flatMap((sessionId) => {
     const operation = acquire({ sequence: 1, key: 'a', waitMs: waitForever });

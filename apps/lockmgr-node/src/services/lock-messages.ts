@@ -25,7 +25,7 @@ import { LockFailure } from '../base/lock-failure.ts';
 import { toLockFailure } from '../group/lock-calls.ts';
 import type { TokenAges } from './token-ages.ts';
 
-/** Rejects numbers from 2^53. */
+/** Rejects numbers of 2^53 or more. */
 export function toSafeInteger(field: string, value: bigint): number {
   if (value <= BigInt(Number.MAX_SAFE_INTEGER)) return Number(value);
   throw new LockFailure(LockCode.Invalid, `${field}: must be below 2^53`);
@@ -105,7 +105,7 @@ export function unwrapResult(response: CallResponse): OperationResult {
 }
 
 export function toGrant(operation: Operation, result: OperationResult): Grant {
-  // A session that holds the lock exclusively keeps it so, even if it now asks for a shared lock.
+  // A session that holds the lock exclusively keeps that mode, even if it requests a shared lock.
   const isExclusive = result.token === result.lastExclusiveToken;
   return create(GrantSchema, {
     key: operation.key,
@@ -149,7 +149,7 @@ export function toLockMessage(
   });
 }
 
-/** Texts for codes to which the lock machine adds no message. */
+/** Default messages, for results without one. */
 const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.Held]: 'the lock is held',
   [LockCode.WaitTimeout]: 'wait_ms is over',

@@ -57,7 +57,9 @@ export function lockService(deps: LockServiceDeps): ServedService {
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
   const showsSessions = (metadata: Metadata, peer: PeerIdentity) =>
     access.findOperator(metadata, peer) !== null;
-  /** Counts a stream of changes until it ends. Returns whether it shows the IDs of sessions. */
+  /**
+   * Counts a watch against the quota until it closes. Returns whether it shows the IDs of sessions.
+   */
   const admit = (stream: ServerWritableStream<unknown, unknown>) => {
     const peer = getPeerIdentity(stream);
     stream.once('cancelled', watchQuota.take(getClientAddress(stream.metadata, peer)));
@@ -132,7 +134,7 @@ export function lockService(deps: LockServiceDeps): ServedService {
   );
 }
 
-/** When this node shuts down, its streams end at once, and the clients continue at another node. */
+/** When this node shuts down, it closes its streams, and the clients reconnect to another node. */
 function closeOnShutdown(calls: LockCalls, stream: EventEmitter): void {
   const forget = calls.onInterrupt((failure) => stream.emit('error', statusOf(failure)));
   stream.once('cancelled', forget);

@@ -71,7 +71,7 @@ export function raftService(deps: RaftServiceDeps): ServedService {
         return create(JoinResponseSchema);
       }),
     },
-    // Raw bytes, so that nothing is decoded before the caller has proved that it is a node.
+    // Raw bytes, so that nothing is decoded before the caller is authenticated.
     { raw: ['exchange', 'installSnapshot', 'probe', 'form', 'join'] },
   );
 }
@@ -166,7 +166,7 @@ async function updateAddress(group: RaftGroup, replica: LockReplica, id: number,
   group.transport?.setMembers(replica.members);
 }
 
-/** A node can only join by itself if it replaces a member with the same name. */
+/** Without an operator, a node can only join as the replacement of a member with the same name. */
 async function join(
   { group, log }: RaftServiceDeps,
   request: JoinRequest,
@@ -184,7 +184,7 @@ async function join(
   const { address, name } = request.member;
   const id = Number(request.member.id);
   const { configuration } = replica;
-  // Checked before the name: a node that waits for an operator learns that its program is too old.
+  // Checked before the name, so that a node that hasn't been added yet learns that it is too old.
   const { version } = replica.machine.counts();
   if (supported < version) throw versionTooOldError(name, supported, version);
   if (configuration.members.some((member) => member.id === id)) return;

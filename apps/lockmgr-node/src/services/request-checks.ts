@@ -26,7 +26,7 @@ type CheckedBounds = {
   readonly missingForGlobal: string | null;
 };
 
-/** The part of a frame that goes to the node, and the answers to its rejected operations. */
+/** The part of a frame that goes to the node, and the results for its rejected operations. */
 type SplitFrame = {
   readonly frame: SessionRequestFrame;
   readonly refused: readonly OperationResult[];
@@ -35,7 +35,7 @@ type SplitFrame = {
 export type RequestChecks = {
   /** Returns what is wrong with the frame as a whole, with the field and its limit, or null. */
   readonly frame: (frame: SessionRequestFrame) => string | null;
-  /** Removes operations that can't be carried out. */
+  /** Removes operations that are invalid. */
   readonly split: (frame: SessionRequestFrame) => SplitFrame;
   readonly operation: (operation: Operation) => { code: LockCode; message: string } | null;
   readonly hello: (hello: Pick<Hello, 'ttlMs' | 'clientName'>) => string | null;
@@ -116,7 +116,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   return { frame, split, operation, hello, requireScope, requireSession };
 }
 
-/** The answer to an operation that never reaches the log. */
+/** The result of an operation that never reaches the log. */
 function createErrorResult(sequence: number, code: LockCode, message: string): OperationResult {
   return {
     sequence,

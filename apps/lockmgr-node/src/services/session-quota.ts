@@ -1,7 +1,7 @@
 /**
  * Limits the sessions of each client address.
  *
- * The leader counts, because it opens all sessions, and the other nodes tell it the addresses of
+ * The leader counts, because it opens all sessions, and the other nodes forward the addresses of
  * their clients. A new leader starts from zero. It counts older sessions when they are used again.
  */
 import type { LockReplica, ReplicaNotice } from '@windlass/lock-replica';
@@ -20,7 +20,7 @@ export class SessionQuota {
   readonly #sessionsMax: number;
   #runner: FollowedRunner | null = null;
   #slots: AddressQuota;
-  /** By session: gives its place back. */
+  /** For each session, the function that releases its slot. */
   #sessions = new Map<number, () => void>();
 
   constructor(sessionsMax: number) {

@@ -1,7 +1,7 @@
 /**
- * Where a client's request for a lock arrives, and where its answer leaves. Each gRPC Session stream
- * belongs to one session. Its frames are decoded, checked, and passed to the ReplicaRunner. The
- * results come back in a later turn, after their log entry is committed.
+ * Serves the Session stream, on which clients send lock operations and receive their results. Each
+ * stream belongs to one session. Its frames are decoded, checked, and passed to the ReplicaRunner.
+ * The results come back in a later turn, after their log entry is committed.
  *
  * Read next: replica/replica-runner.ts.
  */
@@ -22,7 +22,7 @@ import { type MessageStream, UnreadMessages } from './unread-messages.ts';
 
 /**
  * A client that doesn't read is disconnected when this many bytes are waiting for it. This is about
- * 100,000 results, far more than any client that reads has waiting.
+ * 100,000 results, far more than a healthy client leaves unread.
  */
 const unreadBytesMax = 8 * 1024 * 1024;
 
@@ -34,7 +34,7 @@ type SessionStreamDeps = {
   readonly runner: ReplicaRunner;
   readonly checks: RequestChecks;
   readonly quota: SessionQuota;
-  /** Address of the client; null if it is gone. */
+  /** Address of the client; null if it has disconnected. */
   readonly client: string | null;
 };
 
@@ -51,7 +51,7 @@ export function serveSession(
 ): void {
   const unread = new UnreadMessages<Uint8Array>(call, unreadBytesMax);
   let isOpen = true;
-  /** Not null once the client has asked for a new session. */
+  /** Not null once the client has requested a new session. */
   let opened: Opened | null = null;
 
   const stream = runner.connect({
@@ -127,7 +127,7 @@ export function serveSession(
     }
     const { frame, refused } = checks.split(decoded.value);
     if (refused.length > 0) write({ ...emptyFrame, results: refused });
-    // Answered in a later turn, through the sink that was passed to connect().
+    // The results arrive in a later turn, through the sink that was passed to connect().
     runner.frame(stream, frame);
   });
   call.on('end', () => {

@@ -11,7 +11,10 @@ import type { RaftGroup } from '../group/raft-group.ts';
 import type { CatchUp } from './catch-up.ts';
 import { createInternalContext } from './stream-context.ts';
 
-/** If there is a leader, a member hears from it much sooner, even after some failed connections. */
+/**
+ * If there is a leader, a member gets its heartbeat much sooner, even after some failed
+ * connections.
+ */
 const leaderWaitMs = 10_000;
 /** Enough to copy the largest state. The chart's startup probe allows for it. */
 const startupMsMax = 60_000;
@@ -26,7 +29,7 @@ type StartupDeps = {
   readonly signal: AbortSignal;
 };
 
-/** Resolves when this node has caught up with the group, or when there is no use in waiting. */
+/** Resolves when this node has caught up with the group, or when the wait times out. */
 export async function awaitStartup({ catchUp, group, log, signal }: StartupDeps): Promise<void> {
   const startedMs = performance.now();
   let untilMs = startedMs + leaderWaitMs;

@@ -4,7 +4,7 @@ import { TokenAges } from './token-ages.ts';
 const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
 
-/** The ages in minutes, right after the last note. @param notes minute and newest token */
+/** The ages in minutes, right after the last sample. Each sample has a minute and newest token */
 function agesAfter(notes: readonly (readonly [number, number])[]) {
   let nowMs = 0;
   const ages = new TokenAges(() => nowMs);
@@ -18,7 +18,7 @@ function agesAfter(notes: readonly (readonly [number, number])[]) {
   };
 }
 
-it('puts a grant between the notes around its token, also after a quiet time', () => {
+it('puts a grant between the samples around its token, even after an idle period', () => {
   const getAge = agesAfter([
     [0, 10],
     [1, 20],

@@ -1,7 +1,7 @@
 /**
- * Since when a lock is held. The log has no times, and a grant must not cost more because of this.
- * But tokens only grow: each node notes the newest one every minute, and a hold began between the
- * two notes around its token. The notes are only in memory.
+ * Estimates how long a lock has been held. The log has no timestamps, and adding them would slow
+ * down grants. But tokens only increase, so each node samples the newest one every minute. A hold
+ * began between the two samples around its token. Samples are kept only in memory.
  */
 import { pause, systemClock } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
@@ -10,7 +10,7 @@ import type { CatchUp } from './catch-up.ts';
 import { createInternalContext } from './stream-context.ts';
 
 const sampleIntervalMs = 60_000;
-/** At most 43,200 notes, which take about 4 MB. */
+/** At most 43,200 samples, which take about 4 MB. */
 const retentionMs = 30 * 24 * 3_600_000;
 /** Enough for an election, and for a leader on another continent. */
 const catchUpDeadlineMs = 5_000;
@@ -20,7 +20,7 @@ const retryMs = 5_000;
 /** All tokens up to this one existed at `fromMs`. No higher one existed at `untilMs`. */
 type Sample = { readonly token: number; readonly fromMs: number; untilMs: number };
 
-/** Whole milliseconds. `maxMs` is at least 1, or null if the token is older than all notes. */
+/** Whole milliseconds. `maxMs` is at least 1, or null if the token is older than all samples. */
 type TokenAge = { readonly minMs: number; readonly maxMs: number | null };
 
 export class TokenAges {
@@ -52,7 +52,7 @@ export class TokenAges {
     };
   }
 
-  /** Index of the first note from after the grant; the number of notes if there is none yet. */
+  /** Index of the first sample from after the grant; the number of samples if there is none yet. */
   #findFirstSample(token: number): number {
     let [low, high] = [0, this.#samples.length];
     while (low < high) {
@@ -73,8 +73,8 @@ type SamplingDeps = {
 };
 
 /**
- * Takes notes until the signal aborts. Catches up before each one: a node that replays its log or
- * was cut off would otherwise take old holds for new ones.
+ * Takes samples until the signal aborts. Catches up before each one: a node that replays its log or
+ * was partitioned would otherwise mistake old holds for new ones.
  */
 export async function sampleTokens({ ages, runner, catchUp, log, signal }: SamplingDeps) {
   while (!signal.aborted) {

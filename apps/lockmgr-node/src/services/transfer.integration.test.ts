@@ -14,7 +14,7 @@ it('fails in a cluster of one, and the error says why', async () => {
       .transferLeadership({}, { deadlineMs: 5_000 })
       .catch((reason: unknown) => reason);
     if (error instanceof GrpcError && error.codeName !== 'UNAVAILABLE') return error;
-    throw new Error('it must be refused', { cause: error });
+    throw new Error('the transfer must be rejected', { cause: error });
   });
   close();
   expect(rejected.code).toBe(codes.FAILED_PRECONDITION);

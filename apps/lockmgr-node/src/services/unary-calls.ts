@@ -1,5 +1,5 @@
 /**
- * The unary calls of LockService, one method for each. The leader answers them (see
+ * The unary calls of LockService, one method for each. The leader serves them (see
  * group/lock-calls.ts), and other nodes forward them (see forwarding.ts).
  */
 import { create } from '@bufbuild/protobuf';
@@ -73,7 +73,7 @@ import type { SessionQuota } from './session-quota.ts';
 import type { TokenAges } from './token-ages.ts';
 import { OrphanedGrants } from './unwanted-grants.ts';
 
-/** The reason of an operator is written to the audit log. */
+/** The reason for a force-release is written to the audit log. */
 const reasonBytesMax = 1_024;
 
 /** A call whose client is known. */
@@ -239,7 +239,7 @@ export class UnaryLockCalls {
     if (response.kind !== 'force-released') throw toLockFailure(response);
     const { released } = response;
     if (released > 0) return create(ForceReleaseResponseSchema, { released });
-    // A retry after a lost answer gets the same answer again. A token always means the same hold.
+    // A retry after a lost response gets the same result, because a token identifies one hold.
     const isRepeated = token !== 0 && this.#history.wasForceReleased(key, token);
     if (!isRepeated) {
       const how = token === 0 ? '' : ' with this token';
@@ -263,7 +263,7 @@ export class UnaryLockCalls {
     const sessionId = this.#session(request.sessionId, context);
     const result = await this.#operate(sessionId, operation, context);
     const term = BigInt(result.token);
-    // It is already the leader. So only the value for observers changes, as with Proclaim.
+    // The session already leads, so only its value changes, as with Proclaim.
     if (result.holdCount > 1) {
       await this.#operate(sessionId, toMetadataOperation(0n, election, term, value), context);
     }
@@ -288,8 +288,8 @@ export class UnaryLockCalls {
     } as const;
     const first = toReleaseOperation(sequence, release);
     let left: OperationResult | null = await this.#operate(sessionId, first, context);
-    // Releases once for each campaign. For a retry, the first release returns its old answer,
-    // although the others may already be done.
+    // Release once per campaign. On a retry, the first release returns its stored result, although
+    // the remaining holds may already be released.
     while (left !== null && left.holdCount > 0) {
       const released = this.#operate(sessionId, toReleaseOperation(0n, release), context);
       left = await ignoreCode(LockCode.NotHeld, released);

@@ -86,7 +86,7 @@ export class UnreadMessages<Message> {
     }
   }
 
-  /** One function for all messages. */
+  /** The callback that all writes share. */
   readonly #sent = (): void => {
     if (this.#isClosed || this.#first === null) return;
     this.#bytes -= this.#first.bytes;

@@ -1,14 +1,14 @@
 /**
- * Releases locks that nobody wants. If the caller of an acquire is gone, its place in the queue is
- * kept for a retry. If it gets the lock during this time and no retry comes, no client knows that it
- * holds the lock.
+ * Releases orphaned grants. When a client cancels an acquire, its queue position is kept for a
+ * retry. If the lock is granted during that time and no retry arrives, the session holds a lock
+ * that its client doesn't know about.
  */
 import type { CallResponse } from '@windlass/lock-replica';
 import { cancel, LockCode, type Operation } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import { type CallContext, type LockCalls, uncancellable } from '../group/lock-calls.ts';
 
-/** Places in queues are kept for 5 s. This is a bit more, so that no grant can follow. */
+/** Queue positions are kept for 5 s. This is a bit more, so that no grant can follow. */
 const retryWithinMs = 5_500;
 
 type AcquireCall = {
@@ -19,14 +19,14 @@ type AcquireCall = {
 
 export class OrphanedGrants {
   readonly #calls: LockCalls;
-  /** The newest call for each acquire that has no answer yet, by session and sequence. */
+  /** The newest call for each acquire in progress, by session and sequence. */
   readonly #newest = new Map<string, AcquireCall>();
 
   constructor(calls: LockCalls) {
     this.#calls = calls;
   }
 
-  /** Sends an acquire to this node, and watches over its grant if the caller goes away. */
+  /** Submits an acquire. If the call is cancelled and not retried, its grant is released. */
   async submit(call: AcquireCall, context: CallContext): Promise<CallResponse> {
     // Without a sequence, there can't be a retry, and the request leaves the queue at once.
     if (call.operation.sequence === 0) return this.#calls.submit(call, context);
@@ -39,7 +39,7 @@ export class OrphanedGrants {
       isCancelled = error instanceof LockFailure && error.code === LockCode.Cancelled;
       throw error;
     } finally {
-      // Otherwise, a retry has overtaken this call.
+      // Skip this if a retry has replaced the call.
       if (this.#newest.get(key) === call) {
         if (isCancelled) this.#releaseLater(call);
         else this.#newest.delete(key);
@@ -57,11 +57,11 @@ export class OrphanedGrants {
     const key = toCallKey(call);
     if (this.#newest.get(key) !== call) return;
     try {
-      // Look first, because a Cancel renews the session, and its client may have crashed.
+      // Check first, because a Cancel renews the session, and its client may have crashed.
       const response = await this.#calls.submit({ kind: 'get', key: operation.key }, uncancellable);
       const holders = response.kind === 'lock' ? (response.lock?.holders ?? []) : [];
       const isHeld = holders.some((holder) => holder.sessionId === sessionId);
-      // A retry may have come meanwhile. If there was another leader, it may have come there.
+      // A retry may have arrived in the meantime, possibly at another leader.
       if (!isHeld || this.#newest.get(key) !== call || term !== this.#term()) return;
       const release = cancel({ sequence: 0, acquireSequence: operation.sequence });
       await this.#calls.submit({ kind: 'operation', sessionId, operation: release }, uncancellable);

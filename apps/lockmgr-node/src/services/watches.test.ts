@@ -82,7 +82,7 @@ it('notifies a watch of a gap', () => {
   stream.destroy();
 });
 
-it("doesn't store events for a watcher that doesn't read, and tells it of the gap later", async () => {
+it("doesn't store events for a watcher that doesn't read, and reports the gap later", async () => {
   const read: WatchResponse[] = [];
   let readOn: (() => void) | null = null;
   const stream = Object.assign(
@@ -154,7 +154,7 @@ it("doesn't disconnect a watch that resumes far behind, however many events it m
   stream.destroy();
 });
 
-it('sends many past events in small parts, and misses no new ones', async () => {
+it('sends many past events in small batches, and misses no new ones', async () => {
   const history = new EventHistory(0);
   const { runner } = member;
   runner.onEvents((events) => history.add(events));
@@ -182,7 +182,7 @@ it('sends many past events in small parts, and misses no new ones', async () => 
   expect(indexes).toEqual(Array.from({ length: last - 1 }, (_, at) => at + 2));
 });
 
-it('lets one watch catch up per turn, however many resume at once', async () => {
+it('lets one watch catch up per turn, however many resume together', async () => {
   const history = new EventHistory(0);
   const event = { kind: 1, key: 'k', sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
   for (let index = 1; index <= 5_000; index += 1) history.add({ index, events: [event] });
@@ -196,7 +196,7 @@ it('lets one watch catch up per turn, however many resume at once', async () => 
   for (const stream of streams) stream.destroy();
 });
 
-it('tells a watch that resumes too late where the gap ends', async () => {
+it('reports the end of the gap to a watch that resumes too late', async () => {
   const history = new EventHistory(0);
   history.reset(50);
   const stream = createStream(create(WatchRequestSchema, { afterIndex: 10n }));
@@ -210,7 +210,7 @@ describe('without a leader', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }));
   afterEach(() => void vi.useRealTimers());
 
-  it('sends its watchers to another node after a longer time than an election', () => {
+  it('sends its watchers to another node after waiting longer than an election takes', () => {
     receiveHeartbeat();
     const watching = createStream(create(WatchRequestSchema));
     watches().watch(watching);
@@ -220,7 +220,7 @@ describe('without a leader', () => {
     for (const stream of [watching, observing]) stream.on('error', (error) => errors.push(error));
     vi.advanceTimersByTime(9_000);
     expect(errors).toEqual([]);
-    // The leader is silent for longer than an election timeout.
+    // No heartbeat arrives for longer than an election timeout.
     const startMs = performance.now();
     for (let passedMs = 0; passedMs < 500; passedMs += 10) member.replica.turn(startMs + passedMs);
     vi.advanceTimersByTime(3_000);
@@ -257,12 +257,12 @@ describe('an observer of an election', () => {
   it("gets nothing from a node that hasn't caught up yet", async () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     const caughtUp = Promise.withResolvers<void>();
-    const told = watches().observe(stream, () => caughtUp.promise);
+    const observing = watches().observe(stream, () => caughtUp.promise);
     await nextTurn();
     receiveState();
     expect(stream.read()).toBeNull();
     caughtUp.resolve();
-    await told;
+    await observing;
     expect(stream.read()).toMatchObject({ sessionId: 0n, term: 1n });
     stream.destroy();
   });

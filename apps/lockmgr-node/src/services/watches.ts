@@ -22,7 +22,7 @@ import type { EventHistory } from './event-history.ts';
 import { toSafeInteger } from './lock-messages.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
 
-/** How often an idle watch reports that it still works, and from where to resume. */
+/** How often an idle watch gets a progress notification, with the index to resume from. */
 const progressIntervalMs = 10_000;
 
 /**
@@ -105,7 +105,7 @@ export class Watches {
       if (isBehind) unread.whenRead(catchUpInTurn);
       else send(each, false);
     });
-    // There are no events for these changes.
+    // A snapshot replaces the state without events, so report a gap.
     const stopNotices = onNotice(runner, ['state-received'], () => {
       index = Math.max(index, runner.replica.machine.appliedIndex);
       write([toWatchResponse(index, [], true)]);

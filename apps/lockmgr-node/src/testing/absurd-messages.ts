@@ -8,9 +8,9 @@ export const FuzzKind = {
   Noise: 'noise',
   /** A message with extreme values. */
   Extreme: 'extreme',
-  /** The same, cut off somewhere. */
+  /** An extreme message, truncated at a random position. */
   Truncated: 'truncated',
-  /** The same, with some bits flipped. */
+  /** An extreme message, with some bits flipped. */
   Flipped: 'flipped',
   /** Existing fields with values of the wrong type. */
   Mistyped: 'mistyped',
@@ -115,7 +115,7 @@ function extremeMessage(
   return message;
 }
 
-/** Null: none. */
+/** Returns null to leave the field unset. */
 function generateValue(field: DescField, known: KnownValues, random: Random, depth: number) {
   if (field.message !== undefined) {
     return depth < depthMax ? extremeMessage(field.message, known, random, depth + 1) : null;

@@ -5,7 +5,7 @@ import { brokenPrograms } from './broken-programs.ts';
 const root = new URL('../../../../', import.meta.url);
 
 it.each(brokenPrograms)(
-  'the program that $name still differs in one place per change',
+  'each change matches the source exactly once: $name',
   ({ changes }) => {
     for (const { file, from } of changes) {
       const text = readFileSync(new URL(file, root), 'utf8');

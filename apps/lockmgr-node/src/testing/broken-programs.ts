@@ -1,6 +1,6 @@
 /**
- * Lock managers with one deliberate bug each, which the checks on real processes must find. Each
- * one is a bundle of the program with a small change in its source. See check-breaks.ts.
+ * Lock managers with one deliberate bug each, which the fault tests must find. Each one is a bundle
+ * of the app with a small change in its source. See check-breaks.ts.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,7 @@
 /**
- * Checks that the checks on real processes find bugs. Run it by hand after you have changed them.
- * It runs lock managers with deliberate bugs under faults, until each bug is found. The exit code is
- * 1 if a bug isn't found.
+ * Verifies that the fault tests detect bugs. Run it by hand after you have changed them. It runs
+ * lock managers with deliberate bugs under faults, until each bug is found. The exit code is 1 if a
+ * bug isn't found.
  * `node apps/lockmgr-node/src/testing/check-breaks.ts <seconds per round> <rounds at most> [name] [regions]`
  */
 import { join } from 'node:path';

@@ -22,7 +22,7 @@ export type FaultRunOptions = {
 };
 
 export type FaultRun = {
-  /** What was done to the cluster, in order. */
+  /** The injected faults, in order. */
   readonly faults: readonly string[];
   readonly operations: number;
   /** Operations with a known outcome. */
@@ -57,9 +57,8 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
   const users = Array.from({ length: usersCount }, (_none, index) =>
     runUser({ ...common, random: random.child(`user ${index}`) }),
   );
-  // Each reader asks only one node. A node that is no longer the leader, but hasn't noticed, must
-  // not answer. It notices within an election timeout. So there are several readers, and one of
-  // them asks in that time.
+  // Each reader uses one node. A deposed leader must not serve reads, but it steps down within an
+  // election timeout. With several readers, at least one sends a read in that window.
   const readers = addresses.flatMap((address) =>
     Array.from({ length: readersCount / addresses.length }, (_none, index) => {
       const child = random.child(`reader ${index} of ${address}`);

@@ -1,6 +1,6 @@
 /**
  * Starts a cluster, runs clients during faults, checks the result, and stops the cluster. For
- * checks by hand.
+ * manual runs.
  */
 import { startLockmgr } from '@windlass/testkit';
 import { type FaultRun, runUnderFaults } from './fault-run.ts';

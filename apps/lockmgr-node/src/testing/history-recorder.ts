@@ -44,14 +44,14 @@ export class HistoryRecorder {
     this.#validUntil.set(session, Math.max(this.#validUntil.get(session) ?? 0, until));
   }
 
-  /** Its client no longer uses it. It is closed, or expires if the call gets lost. */
+  /** The client has abandoned the session. It is closed, or expires if the call gets lost. */
   closeSession(session: number): void {
     if (this.#closedSessions.has(session)) return;
     this.#closedSessions.add(session);
     this.complete(this.call('', { kind: 'close', session }), null);
   }
 
-  /** Its client goes silent. So only the deadline that it knew ends the session. */
+  /** The client stops renewing, so the session can expire after its last known deadline. */
   letExpire(session: number): void {
     this.#closedSessions.add(session);
   }

@@ -5,14 +5,14 @@ import type { LockmgrCluster } from '@windlass/testkit';
 import type { OneWayNetwork } from './one-way-network.ts';
 import type { Fault } from './process-faults.ts';
 
-/** To and from how many followers the leader is cut off. */
+/** The number of followers whose traffic to and from the leader is dropped. */
 const shapes = {
-  'the leader is not heard by one follower': { toLeader: 0, fromLeader: 1 },
-  'the leader does not hear one follower': { toLeader: 1, fromLeader: 0 },
-  'the leader is heard by nobody': { toLeader: 0, fromLeader: 2 },
-  'the leader hears nobody': { toLeader: 2, fromLeader: 0 },
-  'one follower is cut off from the leader': { toLeader: 1, fromLeader: 1 },
-  'the leader is cut off': { toLeader: 2, fromLeader: 2 },
+  'drop messages from the leader to one follower': { toLeader: 0, fromLeader: 1 },
+  'drop messages from one follower to the leader': { toLeader: 1, fromLeader: 0 },
+  'drop all messages from the leader': { toLeader: 0, fromLeader: 2 },
+  'drop all messages to the leader': { toLeader: 2, fromLeader: 0 },
+  'partition one follower from the leader': { toLeader: 1, fromLeader: 1 },
+  'isolate the leader': { toLeader: 2, fromLeader: 2 },
 } as const;
 
 export function networkFaults(cluster: LockmgrCluster, network: OneWayNetwork): readonly Fault[] {
@@ -28,10 +28,10 @@ export function networkFaults(cluster: LockmgrCluster, network: OneWayNetwork): 
     },
   }));
   const injectResume = async (random: Random) => resumeIsolated(cluster, network, random);
-  return [...cuts, { name: 'the leader is frozen, and wakes up cut off', inject: injectResume }];
+  return [...cuts, { name: 'pause the leader, and resume it isolated', inject: injectResume }];
 }
 
-/** The leader still believes that it leads, and can't learn otherwise. It must answer nothing. */
+/** The leader still believes that it leads, and can't learn otherwise. It must serve nothing. */
 async function resumeIsolated(
   cluster: LockmgrCluster,
   network: OneWayNetwork,

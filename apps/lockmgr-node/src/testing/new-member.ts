@@ -1,4 +1,6 @@
-/** A member without its loop. The test takes turns, does the writes, and delivers the output. */
+/**
+ * A member without its loop. The test calls turn(), performs the writes, and delivers the output.
+ */
 import { join } from 'node:path';
 import { parseSettings } from '@windlass/config';
 import { LockScope } from '@windlass/lock-wire';

@@ -1,4 +1,4 @@
-/** Calls of an operator for the group over all regions, to any node of any region. */
+/** Operator calls for the group over all regions, to any node of any region. */
 import { nodeClients } from '@windlass/lock-client/testing';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 

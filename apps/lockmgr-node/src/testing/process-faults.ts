@@ -21,7 +21,7 @@ export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
       inject: async (random) => killAndRestart([await cluster.leader()], downtimeMs(random)),
     },
     {
-      name: 'end the leader',
+      name: 'restart the leader',
       inject: async () => restart(await cluster.leader()),
     },
     {
@@ -83,8 +83,8 @@ export async function pauseAndResume(nodes: Nodes, pauseMs: number): Promise<voi
 }
 
 /**
- * Nobody receives the messages that the nodes send between these two faults. If they have confirmed
- * anything, that is lost.
+ * Pauses `others`, then kills `nodes`. Whatever `nodes` acknowledged in between was never
+ * replicated, so it would be lost.
  */
 export async function killWhileIsolated(
   nodes: Nodes,

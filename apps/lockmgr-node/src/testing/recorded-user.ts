@@ -1,7 +1,7 @@
 /**
  * Users that record each of their steps. Each one has a client of the library with one session, and
- * does one thing at a time. If the outcome of an operation is unknown, the client is replaced by a
- * new one. So the operations of the old and the new session can't be mixed up.
+ * runs one operation at a time. If the outcome of an operation is unknown, the client is replaced
+ * by a new one. So the operations of the old and the new session can't be mixed up.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
@@ -29,7 +29,9 @@ const targets: readonly LockTarget[] = [
   { key: 'semaphore', mode: 'semaphore', limit: 2 },
 ];
 
-/** Share of rounds with a lock that nobody else uses. They are fast, and add many operations. */
+/**
+ * Share of rounds with a lock that no other client uses. They are fast, and add many operations.
+ */
 const ownChance = 0.3;
 const ownRounds = 5;
 
@@ -113,7 +115,7 @@ async function useAny(client: UserClient, options: UserOptions): Promise<boolean
     if (random.chance(ownChance)) return useOwnLock(client, options);
     return useLock(client, options, random.pick(targets));
   }
-  const target: LockTarget = { key: `sign of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const target: LockTarget = { key: `sentinel of ${client.session}`, mode: 'exclusive', limit: 0 };
   const taken = await acquire(client, options, target, false, false);
   if (taken.kind === 'granted') client.sentinel = taken.lock;
   return taken.kind === 'granted';
@@ -139,7 +141,7 @@ async function useLock(
   );
 }
 
-/** The same for a lock that nobody else uses, several times without a pause. */
+/** Acquires and releases an uncontended lock, several times without a pause. */
 async function useOwnLock(client: UserClient, options: UserOptions): Promise<boolean> {
   const target: LockTarget = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
   for (let round = 0; round < ownRounds; round += 1) {

@@ -1,4 +1,4 @@
-/** Runs a command of an operator in its own process. */
+/** Runs an operator command in its own process. */
 import { execFile } from 'node:child_process';
 import { lockmgrProgram, plainEnv } from '@windlass/testkit';
 

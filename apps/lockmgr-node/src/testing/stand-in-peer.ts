@@ -1,4 +1,4 @@
-/** A fake node, which answers Probe with the given data, and Join as a leader would. */
+/** A fake node, which responds to Probe with the given data, and to Join like a leader. */
 import { create, type MessageInitShape } from '@bufbuild/protobuf';
 import { WindlassError } from '@windlass/errors';
 import { serve, startGrpcServer } from '@windlass/grpc';
@@ -32,7 +32,7 @@ export async function startFakePeer(
         },
       }),
     ],
-    log: createLog({ app: 'stand-in', level: 'error', format: 'json' }),
+    log: createLog({ app: 'fake-peer', level: 'error', format: 'json' }),
     metrics: createMetrics('test'),
     tls: null,
   });
@@ -40,5 +40,5 @@ export async function startFakePeer(
 }
 
 function notImplemented(): never {
-  throw new WindlassError('conflict', 'a stand-in does nothing');
+  throw new WindlassError('conflict', 'the fake peer does not implement this method');
 }

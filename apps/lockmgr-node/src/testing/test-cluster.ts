@@ -5,12 +5,12 @@ import { type LockmgrCluster, type LockmgrOptions, startLockmgr } from '@windlas
 import { afterAll, afterEach, beforeAll, vi } from 'vitest';
 
 /**
- * Deadline for things that take an unknown time. A process starts within 1 s, and is elected within
- * another one. On a busy machine, this takes up to 25 s longer, and leaders change.
+ * Deadline for waits on the cluster. A process starts within 1 s, and is elected within another
+ * one. On a busy machine, this takes up to 25 s longer, and leaders change.
  */
 export const patiently = { deadlineMs: 75_000 };
 
-/** Timeout for a test that starts several nodes in a row. Such a test may take long. */
+/** Timeout for a test that starts several nodes in a row. */
 export const testTimeoutMs = 300_000;
 
 type Cleanup = () => Promise<void> | void;
@@ -34,7 +34,7 @@ export function testCluster(
 
   return {
     cluster: (): LockmgrCluster => {
-      assert(started !== null, 'the cluster is there in tests');
+      assert(started !== null, 'the cluster has started');
       return started;
     },
     /** Runs after the test, in reverse order. */

@@ -1,6 +1,6 @@
 /**
- * A client that acquires a lock by unary calls, and then goes silent, like a paused process. Later,
- * it wakes up, and checks whether its token is still valid. Without such clients, almost no session
+ * A client that acquires a lock by unary calls, and then stalls, like a paused process. Later, it
+ * wakes up, and checks whether its token is still valid. Without such clients, almost no session
  * would expire in a run, because the library renews its sessions, and closes those that it no
  * longer needs.
  */
@@ -22,7 +22,7 @@ const ttlsMs = { regional: 1_000, global: 10_000 };
 const scopes = { regional: LockScope.REGIONAL, global: LockScope.GLOBAL };
 const waitMs = 800;
 
-/** Acquires locks and goes silent, until the signal aborts. Rejects on an unexpected answer. */
+/** Acquires locks and stalls, until the signal aborts. Rejects on an unexpected answer. */
 export async function runStallingUser(options: UserOptions): Promise<void> {
   const { addresses, random, scope, signal } = options;
   const nodes = lockNodes(addresses);

@@ -135,7 +135,7 @@ function handleResponseStream(
   }
 }
 
-/** The call ends with 'error' or 'finish'. */
+/** Observes a stream until it emits 'error' or 'finish'. */
 function observeStream(method: AdaptedMethod, stream: Reading | Writing | Duplex): ObservedCall {
   const observed = method.observer.begin(stream.metadata);
   stream.on('error', ({ code }: { readonly code?: unknown }) =>
@@ -168,5 +168,5 @@ function rejectMalformed(method: AdaptedMethod, stream: Readable): void {
 
 function malformedError({ observer }: AdaptedMethod, { reason }: MalformedMessage): GrpcError {
   observer.malformed();
-  return new GrpcError(codes.INVALID_ARGUMENT, `the message can not be read: ${reason}`);
+  return new GrpcError(codes.INVALID_ARGUMENT, `cannot decode the message: ${reason}`);
 }

@@ -7,11 +7,11 @@ import { catchGrpcError, metrics } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 
 /** What the client sent to a proxy that accepts no request. */
-const heard: string[] = [];
+const received: string[] = [];
 const proxy = net.createServer((socket) => {
   socket.on('error', () => undefined);
   socket.on('data', (bytes) => {
-    heard.push(String(bytes));
+    received.push(String(bytes));
     socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });
 });
@@ -42,11 +42,11 @@ function validateWith(options: { readonly httpProxy?: boolean }) {
 describe('the HTTP proxy of the environment', () => {
   it('is ignored by default', async () => {
     expect(await validateWith({})).toMatchObject({ valid: true });
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
   });
 
   it('is used if requested', async () => {
     await catchGrpcError(validateWith({ httpProxy: true }));
-    expect(heard[0]).toContain(`CONNECT ${demo.address}`);
+    expect(received[0]).toContain(`CONNECT ${demo.address}`);
   });
 });

@@ -20,7 +20,7 @@ const domain = 'windlass.dev';
 
 export type GrpcErrorOptions = { readonly details?: readonly Any[]; readonly cause?: unknown };
 
-/** A status other than OK: the result of a call, or what a handler throws to refuse one. */
+/** A status other than OK: the result of a call, or what a handler throws to reject one. */
 export class GrpcError extends Error {
   override readonly name = 'GrpcError';
   /** A number from grpc-js' `status`. */

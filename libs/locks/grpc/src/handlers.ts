@@ -57,8 +57,8 @@ export type ServedService = {
  * Binds handlers to a service. Methods in `raw` receive and return bytes. Raw streams have no
  * metrics here.
  *
- * To refuse a call, throw a GrpcError, a DomainError or a WindlassError. Any other error is a bug: the caller gets
- * INTERNAL, and the error is logged once.
+ * To reject a call, throw a GrpcError, a DomainError or a WindlassError. Any other error is a bug:
+ * the caller gets INTERNAL, and the error is logged once.
  */
 export function serve<
   Methods extends GenServiceMethods,

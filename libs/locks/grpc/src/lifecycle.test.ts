@@ -9,49 +9,49 @@ import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
 
 /** Long enough that no call reaches it, even on a busy machine. */
 const deadlineMs = 60_000;
-const ends: (() => unknown)[] = [];
+const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
-  for (const end of ends.splice(0).toReversed()) await end();
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
 async function start(options = {}): Promise<DemoServer> {
   const demo = await startDemoServer(options);
-  ends.push(() => demo.server.close(100));
+  cleanups.push(() => demo.server.close(100));
   return demo;
 }
 
 function connect(address: string) {
   const client = lockClient(address);
-  ends.push(() => client.close());
+  cleanups.push(() => client.close());
   return client;
 }
 
 describe('closing', () => {
-  it('lets calls finish, accepts no new ones, and ends after the last one', async () => {
+  it('lets calls finish, accepts no new ones, and resolves after the last one', async () => {
     const demo = await start();
     const client = connect(demo.address);
-    const underWay = client.calls.validate({ key: 'slow' }, { deadlineMs });
+    const inFlight = client.calls.validate({ key: 'slow' }, { deadlineMs });
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
     const startedMs = performance.now();
     const closed = demo.server.close(5_000);
     const late = connect(demo.address).calls.validate({ key: 'a' }, { deadlineMs });
     expect(await catchGrpcError(late)).toMatchObject({ code: codes.UNAVAILABLE });
     demo.finishSlow();
-    expect(await underWay).toMatchObject({ valid: true });
+    expect(await inFlight).toMatchObject({ valid: true });
     await closed;
     expect(performance.now() - startedMs).toBeLessThan(4_500);
   });
 
   it('cancels the remaining calls at the deadline', async () => {
     const demo = await start();
-    const underWay = catchGrpcError(
+    const inFlight = catchGrpcError(
       connect(demo.address).calls.validate({ key: 'endless' }, { deadlineMs }),
     );
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
     const startedMs = performance.now();
     await demo.server.close(200);
     expect(performance.now() - startedMs).toBeLessThan(5_000);
-    expect([codes.CANCELLED, codes.UNAVAILABLE]).toContain((await underWay).code);
+    expect([codes.CANCELLED, codes.UNAVAILABLE]).toContain((await inFlight).code);
     await eventually(() => expect(demo.seen.cancelled).toContain('endless with 1'));
   });
 
@@ -87,17 +87,17 @@ describe('a caller whose connection breaks', () => {
     const proxy = await blackHoleProxy(demo.server.port);
     const address = `127.0.0.1:${proxy.port}`;
     const lost = catchGrpcError(
-      connect(address).calls.validate({ key: 'until gone' }, { deadlineMs }),
+      connect(address).calls.validate({ key: 'until cancelled' }, { deadlineMs }),
     );
     const other = rawClient(address);
-    ends.push(() => other.close());
+    cleanups.push(() => other.close());
     const { installSnapshot } = RaftService.method;
     const snapshot = sendBytes(other, installSnapshot, [new Uint8Array(0)]);
     await eventually(() => {
       expect(demo.seen.traces).toHaveLength(1);
       expect(demo.seen.pieces).toBe(1);
     });
-    proxy.breakOff();
+    proxy.disconnect();
     await Promise.all([lost, snapshot]);
     await eventually(() => expect(logged(demo, 'grpc_caller_gone')).toHaveLength(2));
     expect(logged(demo, 'grpc_caller_gone')).toMatchObject([
@@ -111,7 +111,7 @@ describe('a caller whose connection breaks', () => {
     entries.filter(({ msg }) => msg === name);
 });
 
-/** Forwards everything until it is told to drop all data. Both connections stay open. */
+/** Forwards everything until swallow() makes it drop all data. Both connections stay open. */
 async function blackHoleProxy(port: number) {
   const pairs: net.Socket[] = [];
   let swallows = false;
@@ -127,7 +127,7 @@ async function blackHoleProxy(port: number) {
     }
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  ends.push(() => {
+  cleanups.push(() => {
     for (const socket of pairs) socket.destroy();
     server.close();
   });
@@ -137,7 +137,7 @@ async function blackHoleProxy(port: number) {
     swallow: () => {
       swallows = true;
     },
-    breakOff: () => {
+    disconnect: () => {
       for (const socket of pairs) socket.destroy();
     },
   };

@@ -27,7 +27,7 @@ describe('getPeerIdentity', () => {
     });
   });
 
-  it("doesn't take a part of a name for another name", () => {
+  it("doesn't mistake part of a name for another name", () => {
     const certificate = {
       subject: {},
       subjectaltname:

@@ -92,11 +92,11 @@ describe('calls', () => {
     const { validate: unary, watch } = LockService.method;
     const { exchange } = RaftService.method;
     const leaving = new AbortController();
-    const gone = { deadlineMs, signal: leaving.signal };
-    const givenUp = catchGrpcError(ownClient.calls.validate({ key: 'until gone' }, gone));
+    const cancellable = { deadlineMs, signal: leaving.signal };
+    const cancelled = catchGrpcError(ownClient.calls.validate({ key: 'until cancelled' }, cancellable));
     await eventually(() => expect(own.seen.traces).toHaveLength(1));
     leaving.abort();
-    await givenUp;
+    await cancelled;
     await ownClient.calls.validate({ key: 'a' }, { deadlineMs });
     await sendBytes(other, unary, [truncated]);
     await sendBytes(other, watch, [bugPrefix]);
@@ -159,9 +159,9 @@ describe('errors', () => {
     expect(bug.message).not.toContain('hunter2');
     const logged = demo.entries.filter(({ msg }) => msg === 'grpc_call_failed');
     expect(logged).toMatchObject([{ error: { message: 'hunter2 is undefined' } }]);
-    const away = await catchGrpcError(validate('away'));
-    expect(away).toMatchObject({ code: codes.UNAVAILABLE });
-    expect(away.message).not.toContain('10.0.0.1');
+    const outage = await catchGrpcError(validate('outage'));
+    expect(outage).toMatchObject({ code: codes.UNAVAILABLE });
+    expect(outage.message).not.toContain('10.0.0.1');
   });
 
   it("hide the details of a response that can't be serialized, which is a bug too", async () => {
@@ -237,7 +237,7 @@ describe('raw methods', () => {
 });
 
 describe('limits', () => {
-  it('refuse a message that is too large, without effect on other calls', async () => {
+  it('reject a message that is too large, without effect on other calls', async () => {
     const error = await catchGrpcError(validate('k'.repeat(10_001)));
     expect(error).toMatchObject({ code: codes.RESOURCE_EXHAUSTED });
     expect(await validate('a')).toMatchObject({ valid: true });
@@ -275,14 +275,14 @@ describe('limits', () => {
   });
 
   it('fail at the deadline if no server is listening', async () => {
-    const nobody = lockClient('127.0.0.1:1');
-    const call = nobody.calls.validate({ key: 'a' }, { deadlineMs: 2_000 });
+    const unreachable = lockClient('127.0.0.1:1');
+    const call = unreachable.calls.validate({ key: 'a' }, { deadlineMs: 2_000 });
     expect(await catchGrpcError(call)).toMatchObject({ code: codes.UNAVAILABLE });
-    nobody.close();
+    unreachable.close();
   });
 
   it('prevent a start on an address that is in use', async () => {
     const { port } = demo.server;
-    await expect(startDemoServer({ port })).rejects.toThrow(`can not listen on 127.0.0.1:${port}`);
+    await expect(startDemoServer({ port })).rejects.toThrow(`cannot listen on 127.0.0.1:${port}`);
   });
 });

@@ -31,7 +31,7 @@ export type GrpcServerOptions = {
 export type RunningGrpcServer = {
   readonly port: number;
   /**
-   * Refuses new calls, waits for those in flight, and cancels the rest at the deadline. The app
+   * Rejects new calls, waits for those in flight, and cancels the rest at the deadline. The app
    * must end its own long streams.
    */
   readonly close: (deadlineMs: number) => Promise<void>;
@@ -83,7 +83,7 @@ function bind(
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   server.bindAsync(address, credentials, (error, port) => {
     if (error === null) resolve(port);
-    else reject(new Error(`can not listen on ${address}`, { cause: error }));
+    else reject(new Error(`cannot listen on ${address}`, { cause: error }));
   });
   return promise;
 }

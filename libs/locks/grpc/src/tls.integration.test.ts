@@ -18,7 +18,7 @@ const first = join(folder.path, 'first');
 const second = join(folder.path, 'second');
 const used = join(folder.path, 'used');
 const run = promisify(execFile);
-const ends: (() => unknown)[] = [];
+const cleanups: (() => unknown)[] = [];
 
 beforeAll(async () => {
   const request = { servers: ['server'], clients: { app: { user: 'app', group: 'nodes' } } };
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await writeCertificates(second, request);
 });
 afterEach(async () => {
-  for (const end of ends.splice(0).toReversed()) await end();
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
 const serverFiles = (dir: string, isMutual: boolean) => ({
@@ -42,14 +42,14 @@ const mutualFiles = (dir: string): ClientTlsFiles => ({
 
 async function start(options: Parameters<typeof startDemoServer>[0]): Promise<DemoServer> {
   const demo = await startDemoServer(options);
-  ends.push(() => demo.server.close(200));
+  cleanups.push(() => demo.server.close(200));
   return demo;
 }
 
 function connect(demo: DemoServer, files: ClientTlsFiles | null) {
   const credentials = clientCredentials(files);
   const client = grpcClient(LockService, demo.address, { credentials, metrics });
-  ends.push(() => client.close());
+  cleanups.push(() => client.close());
   return () => client.calls.validate({ key: 'a' }, { deadlineMs });
 }
 
@@ -102,7 +102,7 @@ describe('TLS', () => {
     expect(await catchGrpcError(late())).toMatchObject({ code: codes.UNAVAILABLE });
   });
 
-  it("refuses to start if certificate and key don't match", async () => {
+  it("fails to start if certificate and key don't match", async () => {
     const tls = { ...serverFiles(first, false), privateKeyFile: join(second, 'server.key') };
     await expect(startDemoServer({ tls })).rejects.toThrow('key values mismatch');
   });

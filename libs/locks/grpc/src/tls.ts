@@ -122,7 +122,7 @@ function loadTlsFiles({ caFile, certificateFile, privateKeyFile }: ClientTlsFile
   const [cert, key, ca] = [certificateFile, privateKeyFile, caFile].map(readIfAny);
   const options = { ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) };
   createSecureContext(options);
-  // OpenSSL ignores an empty or invalid file of authorities, and would then trust nobody.
+  // OpenSSL ignores an empty or invalid file of authorities, and would then trust no certificate.
   if (ca) void new X509Certificate(ca);
   return { options, text: [cert, key, ca].map(String).join('\n') };
 }

@@ -7,7 +7,7 @@ export type UnaryContext = {
   readonly metadata: Metadata;
   /** Aborts if the client cancels, the deadline passes, or the connection is lost. */
   readonly signal: AbortSignal;
-  /** The same as a callback, at a tenth of the cost. It is also called after the response. */
+  /** Like `signal`, at a tenth of the cost. It is also called after the response. */
   onCancelled(listener: () => void): void;
   /** Milliseconds until the caller's deadline; null without one. */
   remainingMs(): number | null;

@@ -23,7 +23,7 @@ export type AcquireOutcome =
   | { readonly kind: 'granted'; readonly result: OperationResult }
   | { readonly kind: 'failed'; readonly error: LockError };
 
-/** How the task ends. Called exactly once. */
+/** Receives the outcome of the task. Called exactly once. */
 export type OnAcquireComplete = (task: AcquireTask, outcome: AcquireOutcome) => void;
 
 export class AcquireTask extends SessionOperation implements LocalWaiter {
@@ -80,7 +80,7 @@ export class AcquireTask extends SessionOperation implements LocalWaiter {
 
   override queued(position: number): void {
     const { onQueued } = this.request;
-    // Called outside the session's own work, so that an error in it can't do harm there.
+    // Deferred, so that an error in the callback can't corrupt the session's state.
     if (onQueued !== null && !this.#isOver) queueMicrotask(() => onQueued(position));
   }
 

@@ -14,21 +14,21 @@ import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld, watched } from './testing/scripted.ts';
 
 const addresses = ['a:1', 'b:1', 'c:1'];
-const away = 'connect ECONNREFUSED';
+const connectionRefused = 'connect ECONNREFUSED';
 const untrusted = 'certificate has expired';
 
 /** Only `serving` answers. The others can't be reached, because of `reason`. */
 function nodes(world: ScriptedWorld, preferred: string, serving: string, reason: string) {
-  const asked: string[] = [];
-  const ask = (address: string) => {
-    asked.push(address);
+  const called: string[] = [];
+  const call = (address: string) => {
+    called.push(address);
     if (address === serving) return;
     const details = `No connection established. Last error: ${reason}`;
     throw Object.assign(new Error(details), { code: status.UNAVAILABLE, details });
   };
   async function* events(address: string) {
     await Promise.resolve();
-    ask(address);
+    call(address);
     yield encodeMessage(WatchResponseSchema, { index: 7n, gap: true });
   }
   const calls: NodeCalls = {
@@ -44,14 +44,14 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
       },
       call: async (address) => {
         await Promise.resolve();
-        ask(address);
+        call(address);
         return encodeMessage(GetResponseSchema, { index: 7n });
       },
       stream: (address) => ({ messages: events(address), cancel: () => undefined }),
       close: () => undefined,
     },
   };
-  return { asked, calls };
+  return { called, calls };
 }
 
 describe('a node that does not answer', () => {
@@ -61,16 +61,16 @@ describe('a node that does not answer', () => {
     ['leader:1', ['leader:1', 'a:1', 'b:1', 'c:1']],
   ])('is tried again after all others (preferred: %j)', async (preferred, order) => {
     const world = new ScriptedWorld();
-    const { asked, calls } = nodes(world, preferred, 'nobody', away);
+    const { called, calls } = nodes(world, preferred, 'none', connectionRefused);
     void watched(readLock(calls, 'k'));
     await world.pass(1_000);
-    expect(asked.slice(0, 4)).toEqual(order);
+    expect(called.slice(0, 4)).toEqual(order);
   });
 });
 
-it("reports a node's reason, even if the last try ends with the deadline", async () => {
+it("reports a node's reason, even if the last attempt hits the deadline", async () => {
   const world = new ScriptedWorld();
-  const { calls } = nodes(world, '', 'nobody', away);
+  const { calls } = nodes(world, '', 'none', connectionRefused);
   const late = { code: status.DEADLINE_EXCEEDED, details: 'Deadline exceeded' };
   vi.spyOn(calls.transport, 'call')
     .mockRejectedValueOnce(noLeader())
@@ -93,7 +93,7 @@ describe('an observed election', () => {
       if (terms === undefined) stop.abort();
       for (const term of terms ?? []) yield encodeMessage(ObserveResponseSchema, { term });
     }
-    const { calls } = nodes(world, '', '', away);
+    const { calls } = nodes(world, '', '', connectionRefused);
     const stream = () => ({ messages: leaders(), cancel: () => undefined });
     const observed = { ...calls, transport: { ...calls.transport, stream } };
     const seen: number[] = [];
@@ -120,9 +120,9 @@ describe('an observed election', () => {
   });
 });
 
-it('starts a watch without listing the locks, because many clients can do so at once', async () => {
+it('starts a watch without listing the locks, because many clients may start one together', async () => {
   const world = new ScriptedWorld();
-  const { calls } = nodes(world, '', 'a:1', away);
+  const { calls } = nodes(world, '', 'a:1', connectionRefused);
   const call = vi.spyOn(calls.transport, 'call');
   const first = watched(watchLocks(calls, {}).next());
   await world.pass(1_000);
@@ -131,28 +131,28 @@ it('starts a watch without listing the locks, because many clients can do so at 
 });
 
 describe('a node whose certificate is not accepted', () => {
-  const look: Readonly<Record<string, (calls: NodeCalls) => Promise<unknown>>> = {
+  const operations: Readonly<Record<string, (calls: NodeCalls) => Promise<unknown>>> = {
     'a read': (calls: NodeCalls) => readLock(calls, 'k'),
     'a watch': (calls: NodeCalls) => watchLocks(calls, { afterIndex: 1 }).next(),
   };
 
-  it.each(Object.entries(look))(
-    'sends %s to the other nodes, and one is enough',
-    async (_, ask) => {
+  it.each(Object.entries(operations))(
+    'sends %s to another node',
+    async (_, call) => {
       const world = new ScriptedWorld();
       const { calls } = nodes(world, 'b:1', 'a:1', untrusted);
-      const answered = watched(ask(calls));
+      const answered = watched(call(calls));
       await world.pass(1_000);
       expect([answered.state(), answered.error()]).toEqual(['resolved', null]);
     },
   );
 
-  it.each(Object.entries(look))('ends %s if no other certificate is accepted', async (_, ask) => {
+  it.each(Object.entries(operations))('ends %s if no other certificate is accepted', async (_, call) => {
     const world = new ScriptedWorld();
-    const { asked, calls } = nodes(world, 'b:1', 'nobody', untrusted);
-    const answered = watched(ask(calls));
+    const { called, calls } = nodes(world, 'b:1', 'none', untrusted);
+    const answered = watched(call(calls));
     await world.pass(1_000);
     expect(answered.error()).toMatchObject({ code: 'Untrusted' });
-    expect(asked).toEqual(['b:1', 'c:1', 'a:1']);
+    expect(called).toEqual(['b:1', 'c:1', 'a:1']);
   });
 });

@@ -30,25 +30,25 @@ export type NodeCalls = {
 };
 
 /**
- * @param isRepeatable false: fail without a retry if the result is unknown
+ * @param isIdempotent false: fail without a retry if the result is unknown
  * @throws LockError
  */
 export async function callNode<Method extends DescMethodUnary>(
   calls: NodeCalls,
   method: Method,
   request: MessageInitShape<Method['input']>,
-  isRepeatable = true,
+  isIdempotent = true,
 ): Promise<MessageShape<Method['output']>> {
   const { callDeadlineMs, closing, runtime, transport } = calls;
   const bytes = encodeMessage(method.input, request);
   const endMs = runtime.nowMs() + callDeadlineMs;
-  // A node's own reason says more than a timeout: the last try may have only a millisecond left.
-  let explained: CallFailure | null = null;
+  // Prefer a node's error to a timeout: the last attempt may have had only a millisecond.
+  let nodeFailure: CallFailure | null = null;
   for (let attempt = 1; ; attempt += 1) {
     if (closing.aborted) throw new LockError('Closed', 'the client is closed');
     const address = pickAddress(calls, attempt);
     const remainingMs = endMs - runtime.nowMs();
-    const timeoutMs = isRepeatable ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
+    const timeoutMs = isIdempotent ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
     try {
       const response = await transport.call(
         address,
@@ -64,11 +64,11 @@ export async function callNode<Method extends DescMethodUnary>(
       const delayMs = backoffDelayMs(attempt, failureBackoff, runtime.random);
       const isLate = runtime.nowMs() + delayMs >= endMs;
       const isUnsent = mayBeTrustedElsewhere(calls, failure, attempt);
-      const mayRepeat = isRepeatable || isUnsent || failure.code === 'NotLeader';
+      const mayRetry = isIdempotent || isUnsent || failure.code === 'NotLeader';
       const isPermanent = !isTransient(failure) && !isUnsent;
-      if (isPermanent || !mayRepeat) throw failureToLockError(failure);
-      if (failure.code === 'Unavailable') explained = failure;
-      if (isLate) throw failureToLockError(explained ?? failure);
+      if (isPermanent || !mayRetry) throw failureToLockError(failure);
+      if (failure.code === 'Unavailable') nodeFailure = failure;
+      if (isLate) throw failureToLockError(nodeFailure ?? failure);
       await pause(delayMs, closing, runtime.after);
     }
   }
@@ -79,7 +79,7 @@ const transientStatuses: ReadonlySet<number> = new Set([
   status.DEADLINE_EXCEEDED,
 ]);
 
-/** Whether another node, or the same one later, may give a different answer. */
+/** Whether a retry may succeed, on this node or another one. */
 export function isTransient({ code, status: grpcStatus }: CallFailure): boolean {
   if (code !== null) return code === 'NotLeader' || code === 'Unavailable';
   return transientStatuses.has(grpcStatus);

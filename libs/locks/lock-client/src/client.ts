@@ -59,7 +59,7 @@ export type Semaphore = {
 export type LockClient = {
   /** Waits for a lock. @throws LockError */
   readonly acquire: (key: string, options?: AcquireOptions) => Promise<Lock>;
-  /** Returns null if somebody else holds the lock. @throws LockError */
+  /** Returns null if another client holds the lock. @throws LockError */
   readonly tryAcquire: (
     key: string,
     options?: Omit<AcquireOptions, 'waitMs'>,
@@ -90,7 +90,7 @@ export type LockClient = {
   readonly watch: (options?: WatchOptions) => AsyncGenerator<WatchItem, void, undefined>;
   /** Whether a token still holds its lock. */
   readonly validate: (key: string, token: number) => Promise<Validity>;
-  /** Takes a lock away from its holders. For operators. Returns how many holds were released. */
+  /** Revokes a lock from its holders. For operators. Returns how many holds were released. */
   readonly forceRelease: (key: string, options: ForceReleaseOptions) => Promise<number>;
   /**
    * Releases all locks. Waiting calls fail with `Closed`. Functions of withLock() keep their locks
@@ -100,7 +100,7 @@ export type LockClient = {
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-/** Longer timers end at once. */
+/** Maximum delay of setTimeout. Longer timers fire immediately. */
 const durationMsMax = 2 ** 31 - 1;
 
 /**
@@ -111,7 +111,7 @@ export function createLockClient(options: LockClientOptions): LockClient {
   return assembleClient(options, createTransport(options), systemRuntime);
 }
 
-/** The same with another network and clock, for tests. */
+/** Like createLockClient(), with an injected transport and clock, for tests. */
 export function assembleClient(
   options: LockClientOptions,
   transport: Transport,

@@ -1,7 +1,8 @@
 /**
  * Protects a resource from clients that were paused, and have lost their lock in the meantime. The
- * guard keeps the highest exclusive token that it has seen, and rejects older ones. A reader proves
- * that the last exclusive holder is gone, so its token is rejected from then on.
+ * guard keeps the highest exclusive token that it has seen, and rejects older ones. A shared grant
+ * proves that the last exclusive holder has lost the lock, so that holder's token is rejected from
+ * then on.
  *
  * Use one guard for each lock that protects the resource. The tokens of semaphores have no order:
  * use validate() for them.
@@ -16,7 +17,7 @@ export type FencedGrant = {
 
 export type FencingVerdict =
   | { readonly ok: true }
-  /** Somebody got the lock later. */
+  /** Another client got the lock later. */
   | { readonly ok: false; readonly highestExclusiveToken: number };
 
 export type FencingGuard = {
@@ -24,7 +25,7 @@ export type FencingGuard = {
   readonly check: (grant: FencedGrant) => FencingVerdict;
   /**
    * Store this with the resource, so that it survives a restart. Lower tokens are rejected. After a
-   * reader, it is one higher than the exclusive token that is over.
+   * reader, it is one higher than the last exclusive token.
    */
   readonly highestExclusiveToken: number;
 };

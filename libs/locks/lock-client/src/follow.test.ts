@@ -1,4 +1,4 @@
-/** Where a stream of changes continues after a break. */
+/** Where a stream of changes continues after a disconnect. */
 import { LockScope } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import type { NodeCalls } from './call-node.ts';
@@ -7,10 +7,10 @@ import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld } from './testing/scripted.ts';
 
 /**
- * Returns the addresses that a follower tries. Each node sends `first` at once, and reports a
- * missing leader after `servedMs`.
+ * Returns the addresses that follow() tries. Each node sends `first` at once, and reports a missing
+ * leader after `servedMs`.
  */
-async function asked(servedMs: number, first: readonly Uint8Array[]): Promise<readonly string[]> {
+async function listAttempts(servedMs: number, first: readonly Uint8Array[]): Promise<readonly string[]> {
   const world = new ScriptedWorld();
   const { runtime } = world;
   const stop = new AbortController();
@@ -53,8 +53,8 @@ const message = new Uint8Array(1);
 
 it.each([
   ['that reports changes', 5_000, [message]],
-  ['that was quiet for an hour', 3_600_000, [message]],
+  ['that was idle for an hour', 3_600_000, [message]],
   ['that only reports a missing leader, for minutes', 40_000, []],
 ])('continues with the next node after one %s', async (_, ms, first) => {
-  expect(await asked(ms, first)).toEqual(['a:1', 'b:1', 'c:1', 'a:1']);
+  expect(await listAttempts(ms, first)).toEqual(['a:1', 'b:1', 'c:1', 'a:1']);
 });

@@ -1,6 +1,6 @@
 /**
- * Streams of changes (Watch and Observe) that survive broken connections. After a break, they
- * continue with the next node.
+ * Streams of changes (Watch and Observe) that survive broken connections. After a disconnect, they
+ * resume on the next node.
  */
 import { backoffDelayMs, pause } from '@windlass/base';
 import {
@@ -16,9 +16,9 @@ import { toCallFailure } from './transport.ts';
 
 export type Followed = {
   readonly path: string;
-  /** The current request. After a break, it continues where the stream broke. */
+  /** Builds the request for each connection, so that it resumes where the last one stopped. */
   readonly request: () => Uint8Array;
-  /** After this time without a message, the connection is dead. Infinity: silence is normal. */
+  /** After this time without a message, the connection is dead. Infinity disables this. */
   readonly idleTimeoutMs: number;
   readonly signal: AbortSignal | undefined;
 };
@@ -35,7 +35,7 @@ export async function* follow(
   const { closing, runtime, transport } = calls;
   const over = signal === undefined ? closing : AbortSignal.any([closing, signal]);
   let attempt = 0;
-  /** In a row. The next message resets them. */
+  /** Consecutive failures. Reset by the next message. */
   let failures = 0;
   let servedMs = runtime.nowMs();
   while (!over.aborted) {
@@ -60,7 +60,7 @@ export async function* follow(
       stream.cancel();
     }
     const failure = toCallFailure(cause);
-    // A long silence is no failure. A node that reports a missing leader is available, too.
+    // The node was reachable until now if it served the stream, or reported that it has no leader.
     if (failures === 0 || failure.code === 'Unavailable') servedMs = runtime.nowMs();
     failures += 1;
     if (over.aborted) break;

@@ -4,7 +4,7 @@ import { LockError } from './lock-error.ts';
 
 /** The result of a release. */
 export type Released = {
-  /** true if the lock was already lost: expired, taken away, or the client was closed. */
+  /** true if the lock was already lost: expired, force-released, or the client was closed. */
   readonly lost: boolean;
 };
 
@@ -33,7 +33,7 @@ export class HeldLock {
   /** How often this client holds the lock, including this grant. Starts at 1. */
   readonly holdCount: number;
   readonly mode: LockMode;
-  /** A withLock() function uses it. Otherwise, nobody knows which code does. */
+  /** A withLock() function uses it. Otherwise, the client can't track its user. */
   isForFunction = false;
   readonly #owner: HoldOwner;
   #controller: AbortController | null = null;
@@ -53,8 +53,8 @@ export class HeldLock {
 
   /**
    * Aborts when the lock is lost, or is about to be: before the session can expire, when the lock
-   * is taken away, or when the client is closed. The reason is a LockError. It doesn't abort after
-   * a release.
+   * is force-released, or when the client is closed. The reason is a LockError. It doesn't abort
+   * after a release.
    */
   get signal(): AbortSignal {
     if (this.#controller === null) {
@@ -80,7 +80,9 @@ export class HeldLock {
     return Math.max(0, this.#owner.remainingMs());
   }
 
-  /** Releases the lock. Resolves when the lock manager has done it. More calls change nothing. */
+  /**
+   * Releases the lock. Resolves when the lock manager has done it. Further calls have no effect.
+   */
   release(): Promise<Released> {
     this.#released ??=
       this.#loss === null ? this.#owner.release(this) : Promise.resolve({ lost: true });

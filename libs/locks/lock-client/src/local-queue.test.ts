@@ -9,13 +9,13 @@ describe('tasks of one client', () => {
   it('wait for each other: the next request is sent when the release is confirmed', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     const next = watched(client.acquire('a', { waitMs: 5_000 }));
     await world.turn();
     expect(world.stream.lastFrame.operations).toHaveLength(1);
     world.stream.grant(3, 10);
     world.stream.renew();
-    const lock = await asked;
+    const lock = await acquiring;
     await world.pass(1_000);
     const released = lock.release();
     await world.turn();
@@ -31,14 +31,14 @@ describe('tasks of one client', () => {
     expect(next.state()).toBe('resolved');
   });
 
-  it('learn at the end of a wait that another one had the lock', async () => {
+  it('get a hint on timeout if another task held the lock', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
     world.stream.renew();
-    await asked;
+    await acquiring;
     const nested = watched(client.acquire('a', { waitMs: 1_000 }));
     await world.pass(1_300);
     const message = expect.stringContaining('pass reentrant: true');
@@ -48,10 +48,10 @@ describe('tasks of one client', () => {
   it('can hold a lock again as re-entrant, with the same token', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
-    const outer = await asked;
+    const outer = await acquiring;
     const again = client.acquire('a', { reentrant: true });
     await world.turn();
     world.stream.grant(4, 10, { holdCount: 2 });
@@ -91,7 +91,7 @@ describe('tasks of one client', () => {
     expect([writer.state(), late.state()]).toEqual(['pending', 'pending']);
   });
 
-  it('have one place in the queue of the lock manager if they can share the lock', async () => {
+  it('have one position in the queue of the lock manager if they can share the lock', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const abort = new AbortController();
@@ -130,7 +130,7 @@ describe('tasks of one client', () => {
     expect(world.stream.lastFrame.operations).toHaveLength(2);
   });
 
-  it('learn from a try at once that another one holds the lock', async () => {
+  it('get null from tryAcquire immediately if another task holds the lock', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     void watched(client.acquire('a'));
@@ -216,21 +216,21 @@ describe('readers that always overlap', () => {
   async function reading(waiterCount: number) {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = Promise.all([client.acquire('a', shared), client.acquire('a', shared)]);
+    const acquiring = Promise.all([client.acquire('a', shared), client.acquire('a', shared)]);
     await world.turn();
     world.stream.grant(3, 10);
     await world.turn();
     world.stream.grant(4, 10, { holdCount: 2 });
     world.stream.renew();
     world.waiterCount = waiterCount;
-    /** Another reader comes. Returns whether it asks for the lock now. */
+    /** Another reader comes. Returns whether it requests the lock now. */
     const joins = async () => {
       const before = world.stream.frames.length;
       void watched(client.acquire('a', shared));
       await world.turn();
       return world.stream.frames.length > before;
     };
-    return { client, joins, world, locks: await asked };
+    return { client, joins, world, locks: await acquiring };
   }
 
   it('release the lock once if another client waits for it', async () => {
@@ -249,13 +249,13 @@ describe('readers that always overlap', () => {
     expect(world.stream.lastFrame.operations).toHaveLength(2);
   });
 
-  it('go on if nobody else waits', async () => {
+  it('continue if no other client waits', async () => {
     const { joins, world } = await reading(0);
     await world.pass(1_500);
     expect(await joins()).toBe(true);
   });
 
-  it('go on when the others have stopped waiting', async () => {
+  it('continue when the other clients have stopped waiting', async () => {
     const { joins, world } = await reading(1);
     await world.pass(1_000);
     expect(await joins()).toBe(false);
@@ -264,7 +264,7 @@ describe('readers that always overlap', () => {
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 5, key: 'a' }]);
   });
 
-  it('do not wait for each other forever if one of them may be part of another', async () => {
+  it('do not wait for each other forever if one of them may be nested in another', async () => {
     const { joins, world } = await reading(1);
     await world.pass(1_000);
     expect(await joins()).toBe(false);
@@ -292,7 +292,8 @@ describe('a fencing guard', () => {
   it('learns about a writer from a later reader', () => {
     const guard = createFencingGuard(5);
     expect(guard.check(reader(9, 8))).toEqual({ ok: true });
-    // The writer before that reader is rejected, too: if it still had the lock, nobody could read.
+    // The writer before that reader is rejected, too: if it still had the lock, no reader could
+    // have it.
     expect(guard.check(writer(8))).toEqual({ ok: false, highestExclusiveToken: 9 });
     expect(guard.highestExclusiveToken).toBe(9);
   });

@@ -1,6 +1,6 @@
 /**
- * Tasks of one process that want the same lock through one client. They are one session for the
- * lock manager, and a session can take a lock again that it already holds. So the tasks first queue
+ * Queues tasks that request the same lock through one client. They are one session for the lock
+ * manager, and a session can take a lock again that it already holds. So the tasks first queue
  * here, in the order of their requests. A key has one exclusive user, or several shared ones.
  *
  * If several tasks can use a key together, only one of them requests the lock. The others join when
@@ -14,7 +14,7 @@
 export type LocalWaiter = {
   readonly key: string;
   readonly isShared: boolean;
-  /** Can enter while the key is in use. The session then holds the lock once more. */
+  /** Can enter while the key is in use, which increments the session's hold count. */
   readonly isReentrant: boolean;
   /** Doesn't wait at the lock manager. */
   readonly isTry: boolean;
@@ -29,7 +29,7 @@ type KeyQueue = {
   isShared: boolean;
   /** Another client waits for the lock: new readers don't join the current ones. */
   isTurnOver: boolean;
-  /** They join the current users as soon as one of these holds the lock. */
+  /** These join the current users as soon as one of those holds the lock. */
   readonly joining: Set<LocalWaiter>;
   readonly waiting: Set<LocalWaiter>;
 };

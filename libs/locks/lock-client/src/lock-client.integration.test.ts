@@ -148,7 +148,7 @@ describe('one node', () => {
     await observing;
   });
 
-  it('notifies the holder when an operator takes the lock away', async () => {
+  it('notifies the holder when an operator force-releases the lock', async () => {
     const [holder, operator] = [createClient(cluster), createClient(cluster)];
     const lock = await holder.acquire('taken');
     const lost = new Promise((resolve) => {
@@ -163,7 +163,7 @@ describe('one node', () => {
     const client = createClient(cluster);
     const { index } = await client.get('list/0');
     const locks = [];
-    for (let place = 0; place < 5; place += 1) locks.push(await client.acquire(`list/${place}`));
+    for (let at = 0; at < 5; at += 1) locks.push(await client.acquire(`list/${at}`));
     const pages = [];
     for await (const page of client.list({ prefix: 'list/', pageSize: 2 })) {
       pages.push(page.locks.map(({ key }) => key));
@@ -175,9 +175,9 @@ describe('one node', () => {
       if (item.kind === 'events') events.push(...item.events.map(({ kind, key }) => kind + key));
       if (events.length >= 10) break;
     }
-    expect(events.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((place) => `grantedlist/${place}`));
+    expect(events.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((at) => `grantedlist/${at}`));
     expect(events.slice(5).toSorted()).toEqual(
-      [0, 1, 2, 3, 4].map((place) => `releasedlist/${place}`),
+      [0, 1, 2, 3, 4].map((at) => `releasedlist/${at}`),
     );
   });
 
@@ -243,7 +243,7 @@ describe('three nodes', () => {
     const options = { addresses: [reached.address] };
     const client = assembleClient(options, { ...transport, open }, systemRuntime);
     clients.push(client);
-    const held = await client.acquire('carried');
+    const held = await client.acquire('forwarded');
     const beforeMs = performance.now() + held.remainingMs;
     await eventually(() => {
       expect(performance.now() + held.remainingMs).toBeGreaterThan(beforeMs);
@@ -257,7 +257,7 @@ describe('three nodes', () => {
     expect(await held.release()).toEqual({ lost: false });
   });
 
-  it('keeps its locks, its places in queues and its watches when the leader is killed', async () => {
+  it('keeps its locks, its queue positions and its watches when the leader is killed', async () => {
     const [client, other] = [createClient(cluster), createClient(cluster)];
     const items: WatchItem[] = [];
     const stop = new AbortController();
@@ -339,7 +339,7 @@ describe('three nodes', () => {
 
   it('ends a session in time if no node answers, and continues with a new one', async () => {
     const client = createClient(cluster, { ttlMs: 1_000 });
-    const lock = await client.acquire('silence');
+    const lock = await client.acquire('outage');
     const lost = new Promise<void>((resolve) => {
       lock.signal.addEventListener('abort', () => resolve());
     });
@@ -351,7 +351,7 @@ describe('three nodes', () => {
     } finally {
       await Promise.all(cluster.nodes.map((node) => node.resume()));
     }
-    const again = await client.acquire('silence', { waitMs: patiently.deadlineMs });
+    const again = await client.acquire('outage', { waitMs: patiently.deadlineMs });
     expect(again.token).toBeGreaterThan(lock.token);
   });
 });

@@ -22,7 +22,7 @@ export class LockError extends Error {
    * - `LimitMismatch`: others use the semaphore with another limit, and the request doesn't wait
    * - `ModeConflict`, `Invalid`, `NotFound`, `PermissionDenied`, `Unimplemented`: the request is wrong
    * - `ResourceExhausted`: the limit in the message is reached
-   * - `Unavailable`, `NotLeader`: no answer in time. After an acquire, no lock is held
+   * - `Unavailable`, `NotLeader`: the request timed out. After an acquire, no lock is held
    * - `SequenceForgotten`: a bug
    * - `Untrusted`: TLS failed. The certificates of the nodes aren't trusted or are for other hosts,
    *   or the nodes don't trust the client's certificate
@@ -50,7 +50,7 @@ export function toLockError(code: LockCode, message: string, about: string): Loc
   return new LockError(name, `${about}: ${detail}`);
 }
 
-/** The cluster was restored or created again. Its answers aren't about the old session. */
+/** The cluster was restored or created again. Its responses don't apply to the old session. */
 export function clusterReplacedError(before: number, now: number): LockError {
   const message = `cluster ${now} has taken the place of ${before}: all locks of ${before} are lost`;
   return new LockError('SessionExpired', message);

@@ -22,7 +22,7 @@ async function running(
   return { client, ran, world };
 }
 
-describe('a function that asks for its own lock', () => {
+describe('a function that requests its own lock', () => {
   it.each([
     ['exclusive', 'exclusive', 'Held', 'reentrant: true'],
     ['exclusive', 'shared', 'Held', 'reentrant: true'],
@@ -48,7 +48,7 @@ describe('a function that asks for its own lock', () => {
     expect(ran.error()).toMatchObject({ code: 'Held' });
   });
 
-  it('learns from a try that the lock is held', async () => {
+  it('gets null from tryAcquire', async () => {
     const tried: unknown[] = [];
     await running(async (client) => tried.push(await client.tryAcquire('a')), shared);
     expect(tried).toEqual([null]);
@@ -86,11 +86,11 @@ describe('closing a client', () => {
       signals.push(signal);
       await stopped.promise;
     });
-    const asked = client.acquire('b');
+    const acquiring = client.acquire('b');
     const waiting = watched(client.acquire('b'));
     await world.turn();
     world.stream.grant(4, 11);
-    const other = await asked;
+    const other = await acquiring;
     const closed = watched(client.close());
     await world.turn();
     expect([signals[0], other.signal].map((signal) => signal?.reason)).toMatchObject([

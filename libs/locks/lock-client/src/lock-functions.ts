@@ -1,6 +1,6 @@
 /**
- * The functions that withLock() runs. If one of them asks for its own lock again, it would wait for
- * itself. And close() lets them stop before it releases their locks.
+ * Tracks the callbacks of withLock(), for two reasons: a callback that requests its own lock again
+ * would deadlock, and close() lets callbacks stop before it releases their locks.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -15,7 +15,7 @@ import type { Runtime } from './surroundings.ts';
 export class LockFunctions {
   readonly #after: Runtime['after'];
   readonly #running = new Map<HeldLock, Promise<unknown>>();
-  /** The locks of the functions that the current code is part of. */
+  /** The locks of the callbacks that enclose the current async context. */
   readonly #enclosing = new AsyncLocalStorage<readonly HeldLock[]>();
 
   constructor(after: Runtime['after']) {
@@ -25,7 +25,7 @@ export class LockFunctions {
   async run<Value>(lock: HeldLock, run: (lock: HeldLock) => Promise<Value>): Promise<Value> {
     // The client may have been closed since the grant.
     lock.signal.throwIfAborted();
-    // Without those that are done, which a timer or a listener may still have around it.
+    // Skip finished callbacks. A timer or a listener may still carry their context.
     const enclosing = this.#getEnclosing().filter((each) => this.#running.has(each));
     lock.isForFunction = true;
     const running = this.#enclosing.run([...enclosing, lock], async () => run(lock));
@@ -38,8 +38,8 @@ export class LockFunctions {
   }
 
   /**
-   * What to request for a key. Readers join the lock of the function that they are part of.
-   * @throws LockError if the function would wait for itself
+   * Adjusts a request made inside a callback: a nested reader shares the callback's lock.
+   * @throws LockError if the callback would deadlock
    */
   nested(key: string, spec: LockSpec, isTry: boolean): LockSpec {
     const outer = this.#getEnclosing().find((lock) => lock.key === key && lock.isHeld);
@@ -59,7 +59,7 @@ export class LockFunctions {
     throw new LockError('ModeConflict', message);
   }
 
-  /** The running functions, except those that the caller is part of: it can't wait for itself. */
+  /** The running callbacks, except those that enclose the caller: it can't wait for itself. */
   others(): readonly Promise<unknown>[] {
     const enclosing = new Set(this.#getEnclosing());
     return [...this.#running]

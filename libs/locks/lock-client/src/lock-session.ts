@@ -1,6 +1,6 @@
 /**
- * The session, as the calls of the client use it: acquires that wait here or at the lock manager,
- * and locks that are held. One timer and one stream drive the engine (session/session-engine.ts).
+ * The client's session: its held locks, and its acquires that wait locally or at the lock manager.
+ * One timer and one stream drive the engine (session/session-engine.ts).
  */
 import { type LockCode, LockMode } from '@windlass/lock-wire';
 import { type AcquireOutcome, type AcquireRequest, AcquireTask } from './acquire-task.ts';
@@ -17,7 +17,7 @@ import type { Runtime, SessionStream, SessionTransport } from './surroundings.ts
 
 export type LockSessionOptions = SessionSettings & {
   readonly addresses: readonly string[];
-  /** Whether anybody waits for a lock at the lock manager. */
+  /** Whether the lock has waiters at the lock manager. */
   readonly isAwaited: (key: string) => Promise<boolean>;
   /** Releases the locks of an earlier session of this client. Must not reject. */
   readonly closeSession: (sessionId: number) => Promise<void>;
@@ -35,7 +35,7 @@ export class LockSession {
   readonly #holdOwner: HoldOwner;
   readonly #closed = Promise.withResolvers<void>();
   #stream: SessionStream | null = null;
-  /** No task has to be given up before this time. */
+  /** The earliest deadline of any task. */
   #tasksDueMs = Number.POSITIVE_INFINITY;
   #timer: { readonly dueMs: number; readonly stop: () => void } | null = null;
   #isScheduled = false;
@@ -94,8 +94,8 @@ export class LockSession {
   }
 
   /**
-   * Ends all waits and releases the locks, except those of withLock() functions: they are only told
-   * to stop. close() follows.
+   * Cancels all waits and releases the locks, except those of withLock() callbacks, whose signals
+   * only abort. close() follows.
    */
   stop(): void {
     if (this.#isStopping) return;
@@ -186,13 +186,13 @@ export class LockSession {
   }
 
   #submit(task: AcquireTask): void {
-    // #endWaits() gives up the tasks one by one. This may admit the next one, which it ends, too.
+    // #cancelWaits() cancels tasks one by one. That may admit the next task, which it cancels too.
     if (this.#isStopping) return;
     this.#engine.submit(task);
     this.#schedule();
   }
 
-  /** Reports the error to the caller, and tells the lock manager to cancel the acquire. */
+  /** Reports the error to the caller, and cancels the acquire at the lock manager. */
   #giveUp(task: AcquireTask, error: LockError): void {
     const wasWaitingHere = task.usesLocalQueue && this.#localQueue.withdraw(task);
     if (!wasWaitingHere) this.#engine.abandon(task);
@@ -308,7 +308,7 @@ export class LockSession {
     const cause = reasons.at(-1)?.error;
     for (const task of over) {
       const { key, waitEndMs } = task.request;
-      // A task without a sequence number has only waited for others of this client.
+      // A task without a sequence number has only waited in the local queue.
       const detail = reasons.length === 0 && task.sequence === 0 ? heldHere : describe(reasons);
       const reason = detail === '' ? '' : `; ${detail}`;
       const error =

@@ -1,4 +1,4 @@
-/** Each operation is applied once, even if it is repeated, cancelled or refused. */
+/** Each operation is applied once, even if it is retried, cancelled or refused. */
 import { heldPerFrameMax, LockCode, OperationKind, waitForever } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { operationsMax, unacknowledgedMax } from './session/limits.ts';
@@ -48,7 +48,7 @@ describe('frames', () => {
     expect(sequences).toEqual(Array.from({ length: 300 }, (_, index) => index + 3));
   });
 
-  it('acknowledge all answers before the first missing one; Queued does not count as an answer', async () => {
+  it('acknowledge all results before the first missing one; Queued is not a final result', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     void watched(client.acquire('a'));
@@ -68,7 +68,7 @@ describe('frames', () => {
     expect(world.stream.lastFrame.acknowledgedSequence).toBe(6);
   });
 
-  it('skip a waiting acquire if very many others are answered', async () => {
+  it('skip a waiting acquire if very many others complete', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const leading = watched(client.elect('leader'));
@@ -84,7 +84,7 @@ describe('frames', () => {
     void watched(client.acquire('last'));
     await world.turn();
     expect(world.stream.lastFrame.acknowledgedSequence).toBe(sequence - 1);
-    // It still waits, and is still repeated. If its place in the queue is gone, it queues again.
+    // It still waits, and is still repeated. If its queue position is lost, it queues again.
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
@@ -98,8 +98,8 @@ describe('frames', () => {
   });
 });
 
-describe('repetition', () => {
-  it('sends everything without an answer again, with its sequence and the remaining time', async () => {
+describe('a retry', () => {
+  it('sends everything without a result again, with its sequence and the remaining time', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const granted = client.acquire('granted');
@@ -130,7 +130,7 @@ describe('repetition', () => {
     expect(await released).toEqual({ lost: false });
   });
 
-  it('queues again if the place was lost while there was no stream', async () => {
+  it('queues again if its position was lost while there was no stream', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const queued = watched(client.acquire('a', { waitMs: 9_000 }));
@@ -149,21 +149,21 @@ describe('repetition', () => {
     expect(queued.state()).toBe('resolved');
   });
 
-  it('uses an answer only once, even if it arrives again', async () => {
+  it('uses a result only once, even if it arrives again', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
     world.stream.grant(3, 11);
-    const lock = await asked;
+    const lock = await acquiring;
     expect(lock.token).toBe(10);
   });
 
   it('follows after a pause if the node had no capacity, with the same sequence', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = watched(client.acquire('a'));
+    const acquiring = watched(client.acquire('a'));
     await world.turn();
     const before = world.stream.frames.length;
     world.stream.respond({
@@ -177,13 +177,13 @@ describe('repetition', () => {
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 3, key: 'a' }]);
     world.stream.grant(3, 10);
     await world.turn();
-    expect(asked.state()).toBe('resolved');
+    expect(acquiring.state()).toBe('resolved');
   });
 
   it('does not happen if a limit is really reached', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = watched(client.acquire('a'));
+    const acquiring = watched(client.acquire('a'));
     await world.turn();
     world.stream.respond({
       sequence: 3,
@@ -191,7 +191,7 @@ describe('repetition', () => {
       message: 'waitersPerLockMax',
     });
     await world.turn();
-    expect(asked.error()).toMatchObject({
+    expect(acquiring.error()).toMatchObject({
       code: 'ResourceExhausted',
       message: 'a: waitersPerLockMax',
     });
@@ -199,12 +199,12 @@ describe('repetition', () => {
 });
 
 describe('a wait', () => {
-  it('reports the place in the queue for each node that takes over', async () => {
+  it('reports the queue position for each node that takes over', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const places: number[] = [];
-    const onQueued = (place: number) => void places.push(place);
-    const asked = client.acquire('a', { onQueued });
+    const positions: number[] = [];
+    const onQueued = (at: number) => void positions.push(at);
+    const acquiring = client.acquire('a', { onQueued });
     await world.turn();
     world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 4 });
     world.stream.end();
@@ -212,13 +212,13 @@ describe('a wait', () => {
     world.stream.welcome();
     world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 2 });
     world.stream.grant(3, 10);
-    await asked;
-    expect(places).toEqual([4, 2]);
+    await acquiring;
+    expect(positions).toEqual([4, 2]);
   });
 });
 
 describe('the end of a wait', () => {
-  it('is reported as the node says', async () => {
+  it('is reported with the code from the node', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const late = watched(client.acquire('a'));
@@ -233,14 +233,14 @@ describe('the end of a wait', () => {
   it('comes soon after its time, even if no node answers', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
-    const asked = watched(client.acquire('a', { waitMs: 1_000 }));
+    const acquiring = watched(client.acquire('a', { waitMs: 1_000 }));
     await world.turn();
     world.stream.end({ message: 'connect ECONNREFUSED' });
     await world.pass(1_000);
-    expect(asked.state()).toBe('pending');
+    expect(acquiring.state()).toBe('pending');
     await world.pass(300);
     const cause = { code: 'Unavailable', message: expect.stringMatching('ECONNREFUSED|no answer') };
-    expect(asked.error()).toMatchObject({ code: 'WaitTimeout', cause });
+    expect(acquiring.error()).toMatchObject({ code: 'WaitTimeout', cause });
     // The client has nothing left to do, so it stops looking for a node.
     await world.pass(5_000);
     const { length } = world.streams;
@@ -252,33 +252,33 @@ describe('the end of a wait', () => {
   it.each([
     ['ResourceExhausted', 'sessionsPerAddressMax: see LOCK_SESSIONS_MAX'],
     ['Unavailable', "the regions don't work together yet"],
-  ] as const)('says why the nodes refuse the session: %s', async (code, message) => {
+  ] as const)('reports why the nodes reject the session: %s', async (code, message) => {
     const world = new ScriptedWorld();
-    const asked = watched(world.client().acquire('a', { waitMs: 1_000 }));
-    for (let attempts = 0; asked.state() === 'pending'; attempts += 1) {
+    const acquiring = watched(world.client().acquire('a', { waitMs: 1_000 }));
+    for (let attempts = 0; acquiring.state() === 'pending'; attempts += 1) {
       await world.pass(300);
       if (world.stream.isCancelled) continue;
       if (attempts % 2 === 0) world.stream.end({ code, message });
       else world.stream.reply({ redirect: 'leader:9090' });
     }
-    const told = expect.stringMatching(`^a: not granted in time; a:1.*: ${message}`);
-    expect(asked.error()).toMatchObject({ code: 'WaitTimeout', message: told });
+    const expected = expect.stringMatching(`^a: not granted in time; a:1.*: ${message}`);
+    expect(acquiring.error()).toMatchObject({ code: 'WaitTimeout', message: expected });
   });
 
   it('cancels the acquire at the node, and releases a lock that is granted in the meantime', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const abort = new AbortController();
-    const asked = watched(client.acquire('a', { signal: abort.signal }));
+    const acquiring = watched(client.acquire('a', { signal: abort.signal }));
     await world.turn();
     abort.abort(new Error('enough'));
     await world.turn();
-    expect(asked.error()).toMatchObject({ code: 'Cancelled', cause: { message: 'enough' } });
+    expect(acquiring.error()).toMatchObject({ code: 'Cancelled', cause: { message: 'enough' } });
     expect(world.stream.lastFrame.operations).toMatchObject([
       { kind: OperationKind.Cancel, sequence: 4, token: 3 },
     ]);
     world.stream.grant(3, 10);
-    // The Cancel is repeated until it is answered. The acquire isn't repeated.
+    // The Cancel is resent until it has a result. The acquire isn't repeated.
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
@@ -316,11 +316,11 @@ describe('the end of a wait', () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const abort = new AbortController();
-    const asked = client.acquire('a', { signal: abort.signal });
+    const acquiring = client.acquire('a', { signal: abort.signal });
     await world.turn();
     world.stream.grant(3, 10);
     abort.abort();
-    const lock = await asked;
+    const lock = await acquiring;
     expect(lock.signal.aborted).toBe(false);
     await world.turn();
     expect(world.stream.lastFrame.operations).toMatchObject([{ kind: OperationKind.Acquire }]);
@@ -331,10 +331,10 @@ describe('the end of a wait', () => {
     const client = await world.opened();
     const before = world.stream.frames.length;
     const abort = new AbortController();
-    const asked = watched(client.acquire('a', { signal: abort.signal }));
+    const acquiring = watched(client.acquire('a', { signal: abort.signal }));
     abort.abort();
     await world.turn();
-    expect(asked.error()).toMatchObject({ code: 'Cancelled' });
+    expect(acquiring.error()).toMatchObject({ code: 'Cancelled' });
     expect(world.stream.frames.length).toBe(before);
     const late = watched(client.acquire('a', { signal: abort.signal }));
     await world.turn();
@@ -343,14 +343,14 @@ describe('the end of a wait', () => {
 });
 
 describe('a hold', () => {
-  it('is lost when it is taken away, but others are not', async () => {
+  it('is lost when it is revoked, but others are not', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = Promise.all([client.acquire('a'), client.acquire('b')]);
+    const acquiring = Promise.all([client.acquire('a'), client.acquire('b')]);
     await world.turn();
     world.stream.grant(3, 10);
     world.stream.grant(4, 11);
-    const [first, second] = await asked;
+    const [first, second] = await acquiring;
     world.stream.reply({
       revocations: [{ key: 'a', token: 10, code: LockCode.ForceReleased }],
     });
@@ -359,34 +359,34 @@ describe('a hold', () => {
     expect(await first.release()).toEqual({ lost: true });
   });
 
-  it('is lost if it is taken away in the same frame that grants it', async () => {
+  it('is lost if it is revoked in the same frame that grants it', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.reply({
       results: [{ ...emptyResult, sequence: 3, token: 10, holdCount: 1 }],
       revocations: [{ key: 'a', token: 10, code: LockCode.ForceReleased }],
     });
-    expect((await asked).signal.reason).toMatchObject({ code: 'ForceReleased' });
+    expect((await acquiring).signal.reason).toMatchObject({ code: 'ForceReleased' });
   });
 
-  it('is checked after a broken connection, because it may have been taken away', async () => {
+  it('is checked after a broken connection, because it may have been revoked', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
     const count = heldPerFrameMax + 1;
-    const asked = Promise.all(
-      Array.from({ length: count }, (_, place) => client.acquire(`k${place}`)),
+    const acquiring = Promise.all(
+      Array.from({ length: count }, (_, at) => client.acquire(`k${at}`)),
     );
     await world.turn();
-    for (let place = 0; place < count; place += 1) world.stream.grant(place + 3, place + 10);
-    const locks = await asked;
+    for (let at = 0; at < count; at += 1) world.stream.grant(at + 3, at + 10);
+    const locks = await acquiring;
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
     const heldByFrame = () => world.stream.frames.map(({ held }) => held?.length ?? 0);
     expect(heldByFrame()).toEqual([0, heldPerFrameMax]);
-    // It asks in parts.
+    // It verifies them in batches.
     world.stream.reply({ revocations: [{ key: 'k7', token: 17, code: LockCode.ForceReleased }] });
     expect(heldByFrame()).toEqual([0, heldPerFrameMax]);
     world.stream.renew();
@@ -397,16 +397,16 @@ describe('a hold', () => {
     expect(locks.filter(({ signal }) => signal.aborted).map(({ key }) => key)).toEqual(['k7']);
   });
 
-  it('is checked if its grant may be an old answer', async () => {
+  it('is checked if its grant may be an old result', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.end();
     await world.pass(20);
     world.stream.welcome();
     world.stream.grant(3, 10);
-    const { signal } = await asked;
+    const { signal } = await acquiring;
     expect(world.stream.lastFrame).toMatchObject({
       operations: [],
       held: [{ key: 'a', token: 10 }],
@@ -418,10 +418,10 @@ describe('a hold', () => {
   it('is released only once, even after several calls', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.acquire('a');
+    const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
-    const lock = await asked;
+    const lock = await acquiring;
     const releases = [lock.release(), lock.release(), lock[Symbol.asyncDispose]()];
     await world.turn();
     expect(world.stream.lastFrame.operations).toHaveLength(1);
@@ -447,10 +447,10 @@ describe('a hold', () => {
   it('can change the value of an election, and resign', async () => {
     const world = new ScriptedWorld();
     const client = await world.opened();
-    const asked = client.elect('leader', { value: 'node-1' });
+    const acquiring = client.elect('leader', { value: 'node-1' });
     await world.turn();
     world.stream.grant(3, 10);
-    const leadership = await asked;
+    const leadership = await acquiring;
     expect(leadership.term).toBe(10);
     const proclaimed = leadership.proclaim('node-1:ready');
     await world.turn();
@@ -466,14 +466,14 @@ describe('limits', () => {
   it('reject invalid requests before they are sent', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
-    for (const asked of [
+    for (const acquiring of [
       client.acquire(''),
       client.acquire('k'.repeat(1_025)),
       client.acquire('a\ud800'),
       client.acquire('a', { waitMs: -1 }),
       client.semaphore('s', 2).acquire({ permits: 3 }),
     ]) {
-      await expect(asked).rejects.toMatchObject({ code: 'Invalid' });
+      await expect(acquiring).rejects.toMatchObject({ code: 'Invalid' });
     }
     await world.turn();
     expect(world.streams).toHaveLength(0);

@@ -19,11 +19,11 @@ export type LockClientOptions = TransportOptions & {
    * is configured differently.
    */
   readonly ttlMs?: number;
-  /** Shown to people next to the locks of this client. At most 255 bytes. */
+  /** Shown next to the locks of this client. At most 255 bytes. */
   readonly clientName?: string;
   /**
    * What happens to waiting acquires if the session is lost, because the process was paused or no
-   * node answered for the TTL. true (default): they continue in a new session, at the end of the
+   * node responded for the TTL. true (default): they continue in a new session, at the end of the
    * queue. false: they fail with SessionExpired.
    */
   readonly retryAcquires?: boolean;
@@ -60,7 +60,7 @@ export type AcquireOptions = WaitOptions & {
 };
 
 export type PermitOptions = WaitOptions & {
-  /** Number of permits to take at once. Default: 1. */
+  /** Number of permits to acquire together. Default: 1. */
   readonly permits?: number;
 };
 

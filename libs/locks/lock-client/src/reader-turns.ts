@@ -1,8 +1,8 @@
 /**
- * Readers of one client join the lock that it holds. If they always overlap, the lock is never free,
- * and a writer of another client would wait forever. So while readers join, this asks the lock
- * manager whether anybody waits. If so, their turn is over: new readers wait until the lock was
- * released once, and are behind the writer then.
+ * Prevents writer starvation. Readers of one client share the lock that it holds. If they always
+ * overlap, the lock is never released, and a writer of another client would wait forever. So while
+ * readers keep joining, this class polls the lock manager for waiters. If there are any, the
+ * readers' turn is over: new readers wait for a release, and then queue behind the writer.
  */
 import type { LocalQueue } from './local-queue.ts';
 import { nestedReaderTurns, readersTurnMs } from './session/limits.ts';
@@ -10,7 +10,7 @@ import type { Runtime } from './surroundings.ts';
 
 export type ReaderTurnsDeps = {
   readonly queue: LocalQueue;
-  /** Whether anybody waits for the lock at the lock manager. */
+  /** Whether the lock has waiters at the lock manager. */
   readonly isAwaited: (key: string) => Promise<boolean>;
   /** Whether a new reader may be part of a task that already has the lock. */
   readonly mayNest: (key: string) => boolean;
@@ -19,7 +19,7 @@ export type ReaderTurnsDeps = {
 
 export class ReaderTurns {
   readonly #deps: ReaderTurnsDeps;
-  /** For each key: stops the timer for the next question. */
+  /** For each key: stops the timer for the next check. */
   readonly #timers = new Map<string, () => void>();
 
   constructor(deps: ReaderTurnsDeps) {
@@ -49,12 +49,12 @@ export class ReaderTurns {
     const turnsOver = queue.isTurnOver(key) ? turns : 0;
     const isOver = isAwaited && !(turnsOver >= nestedReaderTurns && mayNest(key));
     queue.setTurnOver(key, isOver);
-    // Ask again, because the others may stop waiting before the readers are done.
+    // Check again, because the waiters may leave before the readers are done.
     if (isOver) this.#scheduleCheck(key, turnsOver + 1);
     else this.#timers.delete(key);
   }
 
-  /** Without an answer, the readers go on. The next one that joins leads to another question. */
+  /** If the check fails, the readers continue. The next reader that joins triggers another one. */
   async #isAwaited(key: string): Promise<boolean> {
     try {
       return await this.#deps.isAwaited(key);

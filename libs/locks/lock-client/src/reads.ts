@@ -1,4 +1,4 @@
-/** Operations outside of the client's session: reading and watching locks, and taking them away. */
+/** Operations outside of the client's session: read, watch and force-release locks. */
 import { fromBinary } from '@bufbuild/protobuf';
 import {
   LockService,
@@ -102,7 +102,9 @@ export async function* listLocks(
   } while (pageToken !== '');
 }
 
-/** Events come in order, even if connections or nodes fail. Some may come twice after a break. */
+/**
+ * Events come in order, even if connections or nodes fail. Some may come twice after a reconnect.
+ */
 export async function* watchLocks(
   calls: NodeCalls,
   options: WatchOptions,
@@ -175,7 +177,10 @@ export async function validateToken(
   return { valid: response.valid, lastExclusiveToken: Number(response.lastExclusiveToken) };
 }
 
-/** Releases the locks of a session that this client has given up. Otherwise, it would wait for them. */
+/**
+ * Releases the locks of a session that this client has abandoned. Otherwise, it would wait for
+ * them.
+ */
 export async function closeSession(calls: NodeCalls, sessionId: number): Promise<void> {
   try {
     await callNode(calls, close, { sessionId: BigInt(sessionId), scope: calls.scope });
@@ -192,7 +197,7 @@ export async function forceReleaseLock(
   { reason, token = 0 }: ForceReleaseOptions,
 ): Promise<number> {
   const request = { key, token: BigInt(token), reason, scope: calls.scope };
-  // Without a token, a retry could take the lock away from its next holder.
+  // Without a token, a retry could revoke the lock from its next holder.
   const { released } = await callNode(calls, forceRelease, request, token !== 0);
   return released;
 }

@@ -10,10 +10,10 @@ const noticeMs = deadlineMs - ttlMs / 20;
 
 async function holding(world: ScriptedWorld, options = {}) {
   const client = await world.opened(options);
-  const asked = client.acquire('invoice-42');
+  const acquiring = client.acquire('invoice-42');
   await world.turn();
   world.stream.grant(3, 50);
-  return { client, lock: await asked };
+  return { client, lock: await acquiring };
 }
 
 describe('opening', () => {
@@ -29,7 +29,7 @@ describe('opening', () => {
   it('sends no operation before the welcome, so that a lost welcome leaves no lock behind', async () => {
     const world = new ScriptedWorld();
     const client = world.client({ ttlMs, clientName: 'worker' });
-    const asked = watched(client.acquire('a'));
+    const acquiring = watched(client.acquire('a'));
     await world.turn();
     expect(world.stream.frames).toEqual([
       {
@@ -46,17 +46,17 @@ describe('opening', () => {
     expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 1, key: 'a' }]);
     world.stream.grant(1, 9);
     await world.turn();
-    expect(asked.state()).toBe('resolved');
+    expect(acquiring.state()).toBe('resolved');
   });
 
   it('makes waiting calls fail if the node rejects the session, and is tried again with the next call', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
-    const asked = watched(client.acquire('a'));
+    const acquiring = watched(client.acquire('a'));
     await world.turn();
     world.stream.end({ code: 'Invalid', message: 'ttl_ms: 1 is not within 1000 to 300000' });
     await world.pass(60_000);
-    expect(asked.error()).toMatchObject({ name: 'LockError', code: 'Invalid' });
+    expect(acquiring.error()).toMatchObject({ name: 'LockError', code: 'Invalid' });
     expect(world.streams).toHaveLength(1);
     void watched(client.acquire('a'));
     await world.turn();
@@ -74,7 +74,7 @@ describe('deadline', () => {
     expect(lock.remainingMs).toBe(sentMs + noticeMs - world.nowMs);
   });
 
-  it('is not extended by grants, revocations or answers', async () => {
+  it('is not extended by grants, revocations or results', async () => {
     const world = new ScriptedWorld();
     const { client, lock } = await holding(world);
     world.stream.renew();
@@ -218,20 +218,20 @@ describe('the next node', () => {
     expect(pauses.at(-1)).toBeGreaterThanOrEqual(250);
   });
 
-  it('is tried when this one goes silent, even if it still names the silent one as the leader', async () => {
+  it('is tried when this one times out, even if it still names that one as the leader', async () => {
     const world = new ScriptedWorld();
     const { client } = await holding(world);
-    const silent = world.stream.address;
+    const frozen = world.stream.address;
     void watched(client.acquire('more'));
     await world.pass(900);
-    expect(world.stream.address).not.toBe(silent);
-    world.stream.reply({ redirect: silent });
+    expect(world.stream.address).not.toBe(frozen);
+    world.stream.reply({ redirect: frozen });
     await world.pass(100);
     expect(world.streams.length).toBeGreaterThan(2);
-    expect(world.stream.address).not.toBe(silent);
+    expect(world.stream.address).not.toBe(frozen);
   });
 
-  it('gets a new connection after two silences, because the old one may be dead', async () => {
+  it('gets a new connection after two timeouts, because the old one may be dead', async () => {
     const world = new ScriptedWorld();
     const client = world.client({ addresses: ['a:1'] });
     void watched(client.acquire('a', { waitMs: 60_000 }));
@@ -249,13 +249,13 @@ describe('the next node', () => {
       await world.pass(5);
       if (world.streams.length > attemptsAtMs.length) attemptsAtMs.push(world.nowMs);
     }
-    const pauses = attemptsAtMs.slice(1).map((atMs, place) => atMs - (attemptsAtMs[place] ?? 0));
-    for (const [place, pause] of pauses.entries()) {
-      expect(pause).toBeGreaterThanOrEqual(800 * 2 ** place);
+    const pauses = attemptsAtMs.slice(1).map((atMs, at) => atMs - (attemptsAtMs[at] ?? 0));
+    for (const [at, pause] of pauses.entries()) {
+      expect(pause).toBeGreaterThanOrEqual(800 * 2 ** at);
     }
   });
 
-  it('is tried when this one goes silent, even if the process is always late', async () => {
+  it('is tried when this one times out, even if the process is always late', async () => {
     const world = new ScriptedWorld();
     const { client } = await holding(world);
     void watched(client.acquire('more'));
@@ -303,7 +303,7 @@ describe('a session that has expired', () => {
     const address = world.stream.address;
     world.stream.end({ code: 'SessionExpired', message: 'the session has expired' });
     expect(lock.signal.reason).toMatchObject({ code: 'SessionExpired' });
-    // The node that says this is the leader.
+    // The node that reports this is the leader.
     expect(world.stream.address).toBe(address);
     expect(world.stream.lastFrame.hello).toMatchObject({ sessionId: 0 });
     world.stream.welcome(8);
@@ -346,10 +346,10 @@ describe('a session that has expired', () => {
   it('has lost all locks when the first signal aborts', async () => {
     const world = new ScriptedWorld();
     const { client, lock } = await holding(world);
-    const asked = client.acquire('second');
+    const acquiring = client.acquire('second');
     await world.turn();
     world.stream.grant(4, 51);
-    const second = await asked;
+    const second = await acquiring;
     lock.signal.addEventListener('abort', () => void second.release());
     world.stream.end({ code: 'SessionExpired', message: 'gone' });
     await world.turn();
@@ -373,7 +373,7 @@ describe('a session that has expired', () => {
     world.stream.welcome(7, 2);
     expect(lock.signal.reason).toMatchObject({
       code: 'SessionExpired',
-      message: expect.stringContaining('cluster 2 has taken the place of 1'),
+      message: expect.stringContaining('cluster 2 has taken the at of 1'),
     });
     expect(lock.remainingMs).toBe(0);
     expect(waiting.state()).toBe('pending');
@@ -459,12 +459,12 @@ describe('closing', () => {
   it('makes all acquires of a key fail if no session was ever opened', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
-    const asked = [client.acquire('a'), client.acquire('a'), client.acquire('a')].map(watched);
+    const acquiring = [client.acquire('a'), client.acquire('a'), client.acquire('a')].map(watched);
     await world.turn();
     const closed = watched(client.close());
     await world.turn();
     expect(closed.state()).toBe('resolved');
-    for (const each of asked) expect(each.error()).toMatchObject({ code: 'Closed' });
+    for (const each of acquiring) expect(each.error()).toMatchObject({ code: 'Closed' });
     expect(world.timers.size).toBe(0);
   });
 });

@@ -14,7 +14,9 @@ export type SessionStream = {
   readonly send: (frame: SessionRequestFrame) => void;
   /** The listener isn't called any more. */
   readonly cancel: () => void;
-  /** The same for a silent node: the next stream to its address gets a new connection. */
+  /**
+   * Like cancel(), for an unresponsive node: the next stream to its address gets a new connection.
+   */
   readonly giveUpConnection: () => void;
 };
 
@@ -38,7 +40,7 @@ const sleepMsMin = 1_000;
 
 /**
  * A monotonic clock that also counts the time while the machine was suspended. Linux stops its
- * monotonic clock during that time, but not the wall clock. If somebody sets the wall clock forward,
+ * monotonic clock during that time, but not the wall clock. If the wall clock is set forward,
  * sessions end too early here, which is safe.
  */
 export function createSuspendAwareClock({ monotonicMs, nowMs }: Clock): () => number {

@@ -17,7 +17,7 @@ vi.setConfig({ testTimeout: 240_000 });
 const waitMs = 60_000;
 
 const authority = await testAuthority('windlass test');
-const other = await testAuthority('somebody else');
+const other = await testAuthority('other authority');
 const app = { ...(await authority.issue('billing')), ca: authority.certificate };
 const folder = temporaryFolder();
 const clients: LockClient[] = [];

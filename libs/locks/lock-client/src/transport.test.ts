@@ -46,7 +46,7 @@ afterAll(() => {
   for (const server of [node, proxy]) server.close();
 });
 
-it('opens a new connection to a node that was silent', async () => {
+it('opens a new connection to a node that timed out', async () => {
   transport = createTransport({});
   const first = connectionTo(node);
   const stream = transport.open(routeTo(node), listener);
@@ -57,7 +57,7 @@ it('opens a new connection to a node that was silent', async () => {
   expect(await second).toBe(node);
 });
 
-it('opens a new connection to a node that did not answer a call', async () => {
+it('opens a new connection to a node that did not respond to a call', async () => {
   transport = createTransport({});
   const call = () => transport.call(getAddress(node), '/a/b', new Uint8Array(), 100, null);
   const first = connectionTo(node);

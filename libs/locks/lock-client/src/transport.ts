@@ -1,6 +1,6 @@
 /**
- * gRPC. This is the only file that uses the network. Without TLS, clients in the same process share
- * their connections (in grpc-js), so many clients are cheap.
+ * The gRPC transport. This is the only file that uses the network. Without TLS, clients in the same
+ * process share their connections (in grpc-js), so many clients are cheap.
  *
  * lock-wire encodes and decodes the frames. grpc-js only gets and returns bytes.
  */
@@ -50,7 +50,7 @@ export type TransportOptions = {
 
 /** Why a call failed. */
 export type CallFailure = {
-  /** null if neither the lock manager nor the gRPC status says it. */
+  /** null if neither the error details nor the gRPC status map to a code. */
   readonly code: LockErrorCode | null;
   readonly status: number;
   readonly message: string;
@@ -288,7 +288,9 @@ export function toCallFailure(error: unknown): CallFailure {
   };
 }
 
-/** From something in front of the lock manager, such as a proxy. There are no details. */
+/**
+ * Statuses from a component in front of the lock manager, such as a proxy. There are no details.
+ */
 const plainCodes: ReadonlyMap<number, LockErrorCode> = new Map([
   [status.PERMISSION_DENIED, 'PermissionDenied'],
   [status.UNAUTHENTICATED, 'PermissionDenied'],

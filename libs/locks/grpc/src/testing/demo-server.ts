@@ -19,7 +19,7 @@ type Seen = {
   readonly tokens: (string | null)[];
   /** Names of the cancelled calls. */
   readonly cancelled: string[];
-  /** Number of messages of snapshots. */
+  /** Number of snapshot chunks received. */
   pieces: number;
 };
 
@@ -109,7 +109,7 @@ async function validate(key: string, context: UnaryContext, seen: Seen, slow: Pr
   switch (key) {
     case 'bug':
       throw new TypeError('hunter2 is undefined');
-    case 'away':
+    case 'outage':
       throw Object.assign(new Error('connect 10.0.0.1'), { code: 'ECONNREFUSED' });
     case 'conflict': {
       const fields = [{ field: 'key', message: 'must be free' }];
@@ -121,9 +121,9 @@ async function validate(key: string, context: UnaryContext, seen: Seen, slow: Pr
         details: [anyPack(LockErrorSchema, detail)],
       });
     }
-    case 'until gone':
+    case 'until cancelled':
       await once(context.signal, 'abort');
-      throw new TypeError('there is nobody to answer');
+      throw new TypeError('the caller has disconnected');
     case 'slow':
       await slow;
       return { valid: true };

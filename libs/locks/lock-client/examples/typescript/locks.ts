@@ -7,7 +7,7 @@ const [address = '127.0.0.1:9090'] = positionals;
 
 await using locks = createLockClient({ addresses: [address], clientName: 'typescript example' });
 
-// The guard belongs to what the lock protects. It rejects clients with an older token.
+// The guard runs in the resource that the lock protects. It rejects clients with an older token.
 const guard = createFencingGuard();
 const written: string[] = [];
 
@@ -15,7 +15,7 @@ async function write(text: string): Promise<void> {
   await using lock = await locks.acquire('example/invoice-42', { waitMs: 5_000 });
   lock.signal.throwIfAborted();
   const verdict = guard.check(lock);
-  if (!verdict.ok) throw new Error(`somebody else got the lock: ${verdict.highestExclusiveToken}`);
+  if (!verdict.ok) throw new Error(`another client has the lock: ${verdict.highestExclusiveToken}`);
   written.push(text);
   process.stdout.write(`${text} with token ${lock.token}\n`);
 }

@@ -72,7 +72,7 @@ describe('if there is no connection to the leader, the node that names it', () =
     expect(plan.take(1_000)).toEqual(direct('next'));
   });
 
-  it('forwards it at once after a silence, because a session may end soon', () => {
+  it('forwards it immediately after a timeout, because a session may end soon', () => {
     const plan = createPlan(['a']);
     plan.take(0);
     plan.redirected('leader', 0);
@@ -102,7 +102,7 @@ describe('if there is no connection to the leader, the node that names it', () =
   it("forwards it if the leader's address leads to this node, as through a tunnel", () => {
     const plan = createPlan(['a']);
     plan.take(0);
-    // Again if the first try fails, for example during an election.
+    // Again if the first attempt fails, for example during an election.
     for (const nowMs of [0, 1_000]) {
       plan.redirected('a', nowMs);
       expect(plan.take(nowMs)).toEqual(through('a'));

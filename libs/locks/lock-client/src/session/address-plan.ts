@@ -26,8 +26,8 @@ type Failure = {
   /** Until when the node may be down. */
   readonly suspectUntilMs: number;
   /**
-   * From when a node that still names this one as the leader is asked to forward the session.
-   * Infinity if there was a connection: it may only have been broken.
+   * After this time, a node that still names this one as the leader must forward the session.
+   * Infinity if the client had connected to it, because a reconnect may work.
    */
   readonly forwardFromMs: number;
 };
@@ -35,7 +35,7 @@ type Failure = {
 export class AddressPlan {
   readonly #addresses: readonly string[];
   readonly #random: Pick<Random, 'next'>;
-  /** The next try, if a node has decided it. */
+  /** The next route, if a redirect has determined it. */
   #decided: Route | null = null;
   #next = 0;
   #current: Route = { address: '', isForwarded: false };
@@ -46,7 +46,7 @@ export class AddressPlan {
   #failures = 0;
   #elections = 0;
   #redirects = 0;
-  /** Barred tries since a node last served the session. */
+  /** Blocked attempts since a node last served the session. */
   #blocked = 0;
   /**
    * The last failure of each node since one has served the session, by address, the newest at the
@@ -91,7 +91,7 @@ export class AddressPlan {
     return [...this.#failed].map(([failed, { error }]) => ({ address: failed, error }));
   }
 
-  /** The next try uses the same node again. */
+  /** The next attempt uses the same node again. */
   stay(): void {
     this.#decided = this.#current;
   }
@@ -107,7 +107,7 @@ export class AddressPlan {
     this.#failed.clear();
   }
 
-  /** A certificate or proxy prevents the connection. Returns true after a try for each address. */
+  /** A certificate or proxy prevents the connection. Returns true once every address has failed. */
   blocked(): boolean {
     // Another node has named this one, and can forward the session to it.
     if (!this.#addresses.includes(this.#current.address)) return false;
@@ -117,7 +117,7 @@ export class AddressPlan {
     return true;
   }
 
-  /** The node names the leader ('' if unknown). Returns the delay before the next try. */
+  /** The node names the leader ('' if unknown). Returns the delay before the next attempt. */
   redirected(leader: string, nowMs: number): number {
     const { address } = this.#current;
     const { forwardFromMs = Number.POSITIVE_INFINITY } = this.#failed.get(leader) ?? {};
@@ -137,11 +137,11 @@ export class AddressPlan {
     return backoffDelayMs(this.#elections, policy, this.#random);
   }
 
-  /** The connection broke, or the node is silent. Returns the delay before the next try. */
+  /** The connection broke, or timed out. Returns the delay before the next attempt. */
   failed(error: LockError, nowMs: number, isTimeout = false): number {
     const suspectUntilMs = nowMs + (isTimeout ? timeoutSuspicionMs : brokenSuspicionMs);
     const isUnreached = !this.#isServed && !this.#current.isForwarded;
-    // During the silence, the other nodes would have noticed a dead leader.
+    // During the timeout, the other nodes would have noticed a dead leader.
     const forwardFromMs = isTimeout ? nowMs : suspectUntilMs;
     this.#recordFailure(error, suspectUntilMs, isUnreached ? forwardFromMs : undefined);
     this.#failures += 1;

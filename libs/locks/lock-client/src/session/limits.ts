@@ -1,8 +1,8 @@
 /** All limits and delays of the client, with their reasons. */
 
 /**
- * Operations of one client that are in progress or waiting. The node keeps this many answers of a
- * session for retries (unacknowledgedPerSessionMax), and refuses more.
+ * Operations of one client that are in progress or waiting. The node keeps this many results per
+ * session for retries (unacknowledgedPerSessionMax), and rejects more operations.
  */
 export const operationsMax = 10_000;
 
@@ -11,15 +11,15 @@ export const frameBytesMax = 400 * 1024;
 export const frameOperationsMax = 1_000;
 
 /**
- * While an acquire waits, the node has to keep all later answers. After this many, the client lets
- * the node forget them, although the acquire still waits. It finds its place again anyway.
+ * While an acquire waits, the node has to keep all later results. After this many, the client
+ * acknowledges them anyway. The acquire keeps its queue position.
  */
 export const unacknowledgedMax = 1_000;
 
-/** Frames whose sending times are kept. Later ones also renew, but count as sent with the last. */
+/** Frames whose send times are tracked. Later frames count as sent with the last tracked one. */
 export const unacknowledgedFramesMax = 1_000;
 
-/** Longer than the session of a dead holder lives, so that a waiting client gets the lock. */
+/** Longer than the default TTL, so that a waiter outlasts a crashed holder. */
 export const waitMsDefault = 60_000;
 
 /**
@@ -32,14 +32,14 @@ export const responseMarginMs = 250;
 export const callDeadlineMsDefault = 10_000;
 
 /**
- * While readers of this client join each other, it asks this often whether another client waits for
- * the lock. It also is the longest time that they can keep joining then.
+ * How often overlapping readers check whether another client waits for the lock. This is also the
+ * longest time that new readers can overtake that client.
  */
 export const readersTurnMs = 1_000;
 
 /**
- * If the readers that have the lock aren't done after this many turns, the next one may be part of
- * one of them, and they would wait for each other. So it joins.
+ * After this many turns, a waiting reader is admitted anyway. It may be nested in a reader that
+ * holds the lock, and the two would deadlock.
  */
 export const nestedReaderTurns = 5;
 
@@ -47,31 +47,33 @@ export const nestedReaderTurns = 5;
 export const timerGrainMs = 5;
 
 /**
- * If a node doesn't answer for this long, the client gives it up. The time doubles with each
- * silence in a row, because the whole cluster may be slow. An election takes 150 to 600 ms. If a
- * leader's disk is too slow, it hands over after 500 ms.
+ * If a node doesn't respond for this long, the client tries another one. The timeout doubles each
+ * time, because the whole cluster may be slow. An election takes 150 to 600 ms. If a leader's disk
+ * is too slow, it transfers the leadership after 500 ms.
  */
 export const responseTimeoutMs = 800;
 
 /**
- * Maximum of this time while no session is open. If many clients make a cluster slow, and all of
- * them give up and open new sessions again and again, it can't recover.
+ * Maximum response timeout while no session is open. If many clients make a cluster slow, and all
+ * of them give up and open new sessions again and again, it can't recover.
  */
 export const openTimeoutMaxMs = 12_800;
 
-/** For this long, don't believe other nodes that a silent node is the leader: it may be frozen. */
+/** How long to ignore redirects to a node that timed out, because it may be frozen. */
 export const timeoutSuspicionMs = 500;
 
 /** The same after a broken connection. Most other nodes have noticed it by then. */
 export const brokenSuspicionMs = 250;
 
-/** Redirects in a row that are followed at once. With more, the nodes contradict each other. */
+/** Consecutive redirects that are followed at once. With more, the nodes contradict each other. */
 export const redirectsMax = 3;
 
-/** If nodes know no leader. An election takes 150 to 600 ms, and more calls won't speed it up. */
+/**
+ * Used while there is no leader. An election takes 150 to 600 ms, and more calls won't speed it up.
+ */
 export const electionBackoff = { initialMs: 20, maxMs: 200 };
 
-/** If nodes don't answer: don't overload them, but notice soon when they are back. */
+/** Used while nodes are unreachable: don't overload them, but notice soon when they are back. */
 export const failureBackoff = { initialMs: 20, maxMs: 500 };
 
 /** After this many redirects without a leader, or to a dead one, an election isn't the reason. */
@@ -89,7 +91,7 @@ export const closeDeadlineMs = 1_000;
 /** Number of nodes with open connections. Replaced pods have new addresses. */
 export const cachedConnectionsMax = 16;
 
-/** Time limit for one try of a read. After that, the node may be frozen. */
+/** Timeout for one attempt of a read. After that, the node may be frozen. */
 export const attemptTimeoutMs = 2_000;
 
 /** A watch gets a message at least every 10 s. */

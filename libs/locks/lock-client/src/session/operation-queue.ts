@@ -1,6 +1,6 @@
 /**
- * The operations of one session that have no final answer yet. Knows their sequence numbers, which
- * of them to send next, and which answers the node may forget.
+ * The operations of one session that have no final result yet. Knows their sequence numbers, which
+ * of them to send next, and which results the node may forget.
  */
 import { type Operation, OperationKind } from '@windlass/lock-wire';
 import { frameBytesMax, frameOperationsMax, unacknowledgedMax } from './limits.ts';
@@ -9,7 +9,7 @@ import { type SessionOperation, Stage, toWire, wireBytes } from './session-opera
 export class OperationQueue {
   /** In the order of their sequence numbers, which are assigned on insertion. */
   readonly #pending = new Map<number, SessionOperation>();
-  /** To be sent, by rising sequence. Some may have been answered or abandoned since. */
+  /** To be sent, by rising sequence. Some may have completed or been abandoned since. */
   #outgoing: SessionOperation[] = [];
   #rejected: SessionOperation[] = [];
   #lastSequence = 0;
@@ -35,7 +35,7 @@ export class OperationQueue {
     return this.#pending.get(sequence);
   }
 
-  /** The operation has its final answer, or isn't needed any more. */
+  /** The operation has its final result, or isn't needed any more. */
   remove(operation: SessionOperation): void {
     this.#pending.delete(operation.sequence);
   }
@@ -52,7 +52,7 @@ export class OperationQueue {
     this.#outgoing = bySequence([...rejected, ...this.#outgoing]);
   }
 
-  /** There is a new stream. Everything without an answer is sent again. */
+  /** There is a new stream. Everything without a result is sent again. */
   restart(): void {
     this.#rejected = [];
     this.#outgoing = [...this.#pending.values()];
@@ -92,9 +92,10 @@ export class OperationQueue {
   }
 
   /**
-   * The highest sequence up to which no answers are needed any more. Queued isn't a final answer.
-   * But if an acquire waits while many others are answered, it is skipped. Otherwise the node would
-   * have to keep all those answers, and refuse new operations. The acquire keeps its place anyway.
+   * The highest sequence up to which no results are needed any more. Queued isn't a final result.
+   * But if an acquire waits while many others complete, it is skipped. Otherwise the node would
+   * have to keep all those results, and reject new operations. The acquire keeps its queue position
+   * anyway.
    */
   acknowledged(): number {
     let oldest = this.#lastSequence + 1;

@@ -1,4 +1,4 @@
-/** Operations that the session needs for itself. Their answers are ignored. */
+/** Operations that the session needs for itself. Their results are ignored. */
 import { LockMode, OperationKind } from '@windlass/lock-wire';
 import { SessionOperation } from './session-operation.ts';
 

@@ -1,7 +1,6 @@
 /**
- * Until when a session is certainly alive, as far as this side can know: the time when the last
- * acknowledged frame was SENT, plus the TTL, minus 1 % + 50 ms because clocks run at different
- * rates (design of the lock manager). Nothing else that a node says extends it.
+ * The time until which the session is guaranteed to be alive: when the last acknowledged frame was
+ * SENT, plus the TTL, minus 1 % + 50 ms for clock drift. No other message extends it.
  */
 import { openTimeoutMaxMs, responseTimeoutMs, unacknowledgedFramesMax } from './limits.ts';
 
@@ -35,7 +34,7 @@ export class SessionDeadline {
     else if (first > unacknowledgedFramesMax) this.#dropAcknowledged();
   }
 
-  /** The stream is gone, so its frames won't be acknowledged any more. */
+  /** The stream has closed, so its frames won't be acknowledged any more. */
   streamLost(): void {
     this.#forget();
   }
@@ -81,7 +80,7 @@ export function getNotifyAtMs(endMs: number, ttlMs: number): number {
   return endMs - ttlMs / 20;
 }
 
-/** How long a node may be silent, after `timeouts` in a row. ttlMs is 0 without a session. */
+/** The response timeout after this many consecutive timeouts. `ttlMs` is 0 without a session. */
 export function getResponseTimeoutMs(timeouts: number, ttlMs: number): number {
   // With a session, there must be time to try other nodes before it ends.
   const maxMs = ttlMs === 0 ? openTimeoutMaxMs : Math.max(responseTimeoutMs, ttlMs / 4);
@@ -90,7 +89,7 @@ export function getResponseTimeoutMs(timeouts: number, ttlMs: number): number {
 
 /**
  * Maximum time between two frames. Three can be lost before the session is in danger. The lock
- * manager logs a silence of a quarter of the TTL, and this is shorter.
+ * manager writes a log entry if a session is idle for a quarter of its TTL, so this is shorter.
  */
 export function renewalIntervalMs(ttlMs: number): number {
   return ttlMs / 5;

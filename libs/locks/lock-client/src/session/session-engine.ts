@@ -2,7 +2,7 @@
  * One session with the lock manager, over any number of streams. Opens it when it is needed, keeps
  * it alive, resumes it on the next leader, and notices when it is lost. There is no I/O and no
  * clock here: the owner (lock-session.ts) passes in the time, frames and ends of streams, and
- * carries out the calls of the port.
+ * implements the port.
  *
  * Phases: idle → connecting ⇄ open ⇄ pausing → …; any → closed. A session exists from its welcome
  * until it is lost, in any phase.
@@ -48,7 +48,7 @@ const pauseMs = 100;
 const Phase = {
   /** No session is needed. */
   Idle: 'idle',
-  /** Waits for the next try. */
+  /** Waits for the next attempt. */
   Pausing: 'pausing',
   /** Hello was sent. */
   Connecting: 'connecting',
@@ -74,18 +74,18 @@ export class SessionEngine {
   #clusterId = 0;
   #frame = 0;
   #helloFrame = 0;
-  /** Locks that may have been taken away without notice. The node must still be asked. */
+  /** Locks whose revocation the client may have missed. They must be verified with the node. */
   #unverifiedHolds: Hold[] = [];
-  /** The last frame with such a question, until it is acknowledged. Otherwise 0. */
+  /** The last frame that verifies locks, until it is acknowledged. Otherwise 0. */
   #verifyFrame = 0;
   #sentMs = 0;
   #receivedMs = 0;
   /**
-   * A pause of this process has explained the current silence of the node. This is allowed only
-   * once, because the process may always be late.
+   * The response timeout was extended because this process was paused. That is allowed only once,
+   * because the process may always be late.
    */
   #wasTimeoutExtended = false;
-  /** Streams in a row that went silent. */
+  /** Consecutive streams that timed out. */
   #timeouts = 0;
   #resumeAtMs = 0;
   #retryAtMs = Number.POSITIVE_INFINITY;
@@ -155,7 +155,7 @@ export class SessionEngine {
       this.#lose(new LockError('SessionExpired', 'the session has expired'), nowMs, 0);
       return;
     }
-    // After the results, because a lock can be granted and taken away in the same frame.
+    // After the results, because a lock can be granted and revoked in the same frame.
     for (const { code, key, token } of frame.revocations) this.#port.revoked(key, token, code);
     if (frame.redirect !== null) {
       this.#pause(this.#plan.redirected(frame.redirect, nowMs), nowMs);
@@ -261,7 +261,7 @@ export class SessionEngine {
     this.#queue.restart();
     this.#helloFrame = this.#frame + 1;
     // Contains no operations. So if the welcome is lost, the session holds no locks. And if this is
-    // another cluster, it carries out nothing for this session.
+    // another cluster, it applies nothing for this session.
     this.#send([], nowMs);
   }
 
@@ -285,7 +285,7 @@ export class SessionEngine {
     this.#port.send(held.length === 0 ? request : { ...request, held });
   }
 
-  /** Asks in parts, so that other clients of the node don't have to wait long. */
+  /** Verifies in batches, so that other clients of the node don't have to wait long. */
   #verifyHolds(nowMs: number): void {
     if (this.#unverifiedHolds.length === 0 || this.#verifyFrame !== 0 || this.#phase !== Phase.Open)
       return;
@@ -301,7 +301,7 @@ export class SessionEngine {
     }
   }
 
-  /** Returns false if another cluster answers. What it says isn't about this session. */
+  /** Returns false if the welcome is from another cluster, which doesn't have this session. */
   #welcome({ clusterId, sessionId, ttlMs }: Welcome, nowMs: number): boolean {
     const before = this.#clusterId;
     if (clusterId !== 0) this.#clusterId = clusterId;
@@ -312,7 +312,7 @@ export class SessionEngine {
     }
     // The session was opened after its hello was sent, and lives for its TTL from then on.
     if (this.#sessionId === 0) this.#deadline.acknowledged(this.#helloFrame);
-    // A lock may have been taken away while there was no stream, or by a leader that died before it
+    // A lock may have been revoked while there was no stream, or by a leader that died before it
     // could report this.
     else this.#unverifiedHolds = [...this.#port.held()];
     this.#sessionId = sessionId;
@@ -362,8 +362,8 @@ export class SessionEngine {
   }
 
   /**
-   * Submits an acquire again that has lost its place in the queue while there was no stream, if its
-   * caller still wants the lock.
+   * Resubmits an acquire that lost its queue position while there was no stream, if its caller
+   * still wants the lock.
    */
   #resubmit(operation: SessionOperation): boolean {
     if (operation.fields.kind !== OperationKind.Acquire || operation.isAbandoned) return false;

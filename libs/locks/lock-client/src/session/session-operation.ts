@@ -1,4 +1,4 @@
-/** One operation of a session, from the request to its final answer. */
+/** One operation of a session, from the request to its final result. */
 import {
   acquire,
   cancel,
@@ -21,7 +21,7 @@ export const Stage = {
   /** In the queue of the lock. Only for acquires. */
   Queued: 'queued',
   /** The node had no capacity. Sent again after a pause. */
-  Rejected: 'refused',
+  Rejected: 'rejected',
 } as const;
 export type Stage = (typeof Stage)[keyof typeof Stage];
 
@@ -44,7 +44,7 @@ export abstract class SessionOperation {
   stage: Stage = Stage.Unsent;
   /** Sent on any stream of this session, so a node may know it. */
   wasSent = false;
-  /** Sent more than once. The answer may be old, and the lock may have been taken away since. */
+  /** Sent more than once. The result may be old, and the lock may have been revoked since. */
   isRepeated = false;
   /** The caller no longer waits. If the node may know the operation, a Cancel was submitted. */
   isAbandoned = false;
@@ -53,13 +53,13 @@ export abstract class SessionOperation {
     this.fields = fields;
   }
 
-  /** The operation waits at the lock manager. `position` is its place in the queue, from 1. */
+  /** The operation waits at the lock manager. `position` is its queue position, from 1. */
   queued(_position: number): void {}
 
-  /** The final answer. Called at most once, and never together with failed(). */
+  /** The final result. Called at most once, and never together with failed(). */
   abstract completed(result: OperationResult): void;
 
-  /** There will be no answer: the session or the client has ended. */
+  /** There will be no result: the session or the client has ended. */
   abstract failed(error: LockError): void;
 }
 
@@ -96,6 +96,6 @@ export function wireBytes({ fields }: SessionOperation): number {
 function remainingWaitMs(waitEndMs: number, nowMs: number): number {
   if (waitEndMs === Number.POSITIVE_INFINITY) return waitForever;
   if (waitEndMs === Number.NEGATIVE_INFINITY) return 0;
-  // At least 1. With 0, the acquire would become a try, which gets a different answer.
+  // At least 1. With 0, the acquire would become a tryAcquire, which has a different result.
   return Math.min(Math.max(Math.ceil(waitEndMs - nowMs), 1), waitForever - 1);
 }

@@ -15,16 +15,13 @@ export type SessionPort = {
   readonly disconnect: () => void;
   /** The same, and also closes the connection, which may be dead. */
   readonly giveUpConnection: () => void;
-  /** The locks that the client believes to hold. */
+  /** The locks that the client believes it holds. */
   readonly held: () => Iterable<Hold>;
-  /** A lock was taken away. */
+  /** A lock was revoked. */
   readonly revoked: (key: string, token: number, code: LockCode) => void;
   /** The session is lost, with all its locks. */
   readonly lost: (error: LockError) => void;
-  /**
-   * There is a new session. The nodes may still keep the last one with its locks, because it was given
-   * up without an answer from them.
-   */
+  /** Closes the previous session, which the client abandoned. It may still hold locks. */
   readonly closeAbandoned: (sessionId: number) => void;
   readonly closed: () => void;
 };

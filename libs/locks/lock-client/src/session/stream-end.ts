@@ -18,14 +18,14 @@ export const StreamVerdict = {
   Redirect: 'redirect',
   /** The session is lost. */
   Expired: 'expired',
-  /** Another try would get the same answer. */
-  Rejected: 'refused',
+  /** A retry would fail in the same way. */
+  Rejected: 'rejected',
   /**
    * TLS failed, or a proxy answered instead of the node. Another node may accept the client. If
-   * none does, more tries are useless.
+   * none does, retries are useless.
    */
-  Blocked: 'barred',
-  /** Try again with another node. */
+  Blocked: 'blocked',
+  /** Retry on another node. */
   Broken: 'broken',
 } as const;
 export type StreamVerdict = (typeof StreamVerdict)[keyof typeof StreamVerdict];
@@ -52,7 +52,10 @@ export function streamEndToLockError({ cause, code, message }: StreamEnd): LockE
   return new LockError(code ?? 'Unavailable', message, cause);
 }
 
-/** Limits of the node that are only reached for a moment. The operation wasn't processed. */
+/**
+ * Limits of the node that are only reached for a moment. The operation wasn't processed. Nodes must
+ * keep these prefixes in their messages.
+ */
 const transientLimits = ['inflightOperationsMax', 'unacknowledgedPerSessionMax'];
 
 /** Whether the same operation, with the same sequence, may be accepted later. */

@@ -32,7 +32,7 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
   };
 }
 
-/** Null if the lock is held, and the wish is not to wait. */
+/** Null if the lock is held, and `waitMs` is 0. */
 export function takeLock(
   client: LockClient,
   { key, kind, waitMs }: LockRequest,

@@ -1,5 +1,5 @@
 /**
- * Unary calls that are repeated at one node after the other until they get an answer. With the same
+ * Unary calls that are retried on one node after another until they get a response. With the same
  * session and sequence, an operation is only done once.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /**
  * A session with unary calls, without the client library, so that a bug in the library can't hide
- * one in the lock manager. Each operation has a sequence, and is repeated until its outcome is
- * known or the session is over.
+ * one in the lock manager. Each operation has a sequence, and is retried until its outcome is known
+ * or the session is over.
  */
 import { pause, type Random } from '@windlass/base';
 import { type Grant, LockCode, LockCodeSchema, LockMode, LockScope } from '@windlass/proto/lock/v1';
@@ -35,7 +35,7 @@ const renewalsPerTtl = 4;
 /** The session's deadline is this much earlier than its TTL, because of clock drift and delays. */
 const safetyMs = 50;
 const safetyShare = 0.01;
-/** An operation is repeated for as long as the session can live. */
+/** An operation is retried for as long as the session can live. */
 const retryForMs = 30_000;
 const openingMs = 10_000;
 
@@ -183,7 +183,7 @@ class PlainSession implements LockSession {
           random: this.#random,
         },
       );
-      // A renewal that was sent in time counts, even if the sleep has started since then.
+      // A renewal that was sent in time counts, even if renewals have stopped since then.
       if (response.kind === 'answered') {
         this.#reliableUntilMs = Math.max(
           this.#reliableUntilMs,

@@ -39,7 +39,7 @@ export class ScriptedStream {
 
   /** Sends a frame as the node. */
   reply(frame: Partial<SessionResponseFrame>): void {
-    assert(!this.isCancelled, 'nobody listens to this stream any more');
+    assert(!this.isCancelled, 'the stream is still open');
     const empty = { welcome: null, results: [], renewedFrame: 0, revocations: [], redirect: null };
     this.#listener.frame({ ...empty, ...frame });
   }
@@ -66,7 +66,7 @@ export class ScriptedStream {
   }
 
   end(end: Partial<StreamEnd> = {}): void {
-    assert(!this.isCancelled, 'nobody listens to this stream any more');
+    assert(!this.isCancelled, 'the stream is still open');
     this.isCancelled = true;
     const broken = { code: null, message: 'broken', leaderAddress: '', isRegular: false };
     this.#listener.ended({ ...broken, cause: undefined, ...end });
@@ -115,7 +115,7 @@ export class ScriptedWorld {
         this.streams.push(stream);
         return {
           send: (frame: SessionRequestFrame) => {
-            assert(!stream.isCancelled, 'a frame on a stream that was cancelled');
+            assert(!stream.isCancelled, 'frames are only sent on open streams');
             // Only what can be encoded and decoded arrives.
             const decoded = decodeSessionRequest(encodeSessionRequest(frame));
             assert(decoded.ok, 'the frame can be read');
