@@ -41,7 +41,7 @@ import { awaitStartup } from './services/startup.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
-/** At most 50 refused operators per second are logged. */
+/** At most 50 rejected operators per second are logged. */
 const rejectionLogIntervalMs = 20;
 
 /** Client streams have closed by then. Remaining calls are cancelled. */

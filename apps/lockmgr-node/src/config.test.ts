@@ -46,7 +46,7 @@ it.each([
   ['REGION_TOKEN', { REGION_PEERS: 'west=lockmgr.west:9091', ...names }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', REGION_TOKEN: 'a-token-of-the-regions' }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', ...mutualTls, ...names }],
-])('GLOBAL locks are off without %s', (missing, env) => {
+])('GLOBAL locks are disabled without %s', (missing, env) => {
   const settings = parseSettings(definition, env);
   if (!settings.ok) throw new Error(JSON.stringify(settings.error));
   expect(String(findMissingRegionSetting(settings.value))).toContain(String(missing));

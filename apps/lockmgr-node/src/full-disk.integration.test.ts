@@ -23,7 +23,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
-/** Enough for one segment of 64 MiB, but not for an image of a state of about 30 MiB. */
+/** Enough for one segment of 64 MiB, but not for a snapshot of a state of about 30 MiB. */
 const fullMib = 68;
 const roomyMib = 400;
 
@@ -33,7 +33,7 @@ const noSpace = "the log can't be written: ENOSPC";
 const metadata = new Uint8Array(4_000);
 const usersCount = 200;
 
-/** Enough for more than 32 MiB of log, after which a node writes an image. */
+/** Enough for more than 32 MiB of log, after which a node writes a snapshot. */
 const locksMax = 16_000;
 
 describe('a disk that gets full while a snapshot is written', () => {
@@ -73,10 +73,10 @@ describe('a disk that gets full while a snapshot is written', () => {
     held.push(await client.acquire('after'));
     await expectHeld(client, held.slice(-200));
 
-    // The incomplete image doesn't cause problems, with or without free space.
+    // The incomplete snapshot doesn't cause problems, with or without free space.
     await disk.resize(roomyMib);
     await full.start();
-    // The next image may already be in progress. The incomplete one is deleted.
+    // The next snapshot may already be in progress. The incomplete one is deleted.
     await eventually(async () => expect(await unfinished(join(disk.folder, 'log'))).toEqual([]));
     const [other] = cluster.nodes.filter((node) => node !== full);
     // Now the cluster needs this node for a majority.
@@ -157,7 +157,7 @@ describe('the log on a disk that gets full', () => {
     expect(roomy.last).toBeGreaterThan(Number(last) + 100);
   });
 
-  it('leaves no incomplete image behind, and uses the previous one', async () => {
+  it('leaves no incomplete snapshot behind, and uses the previous one', async () => {
     const disk = await smallDisk();
     const saved = await disk.run(fillModule, ['image', '2', '1']);
     expect(saved).toMatchObject({ opened: 0, snapshot: 0, problem: '' });
@@ -177,7 +177,7 @@ describe('the log on a disk that gets full', () => {
   }
 });
 
-/** Files of incomplete images. */
+/** Files of incomplete snapshots. */
 async function unfinished(folder: string): Promise<readonly string[]> {
   return (await readdir(folder)).filter((name) => /^snapshot-.*\.tmp$/.test(name));
 }

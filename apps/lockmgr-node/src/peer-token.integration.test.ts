@@ -82,7 +82,7 @@ describe('a cluster with PEER_TOKEN', () => {
     }
     expect(await countRejections(node)).toBe(before + 2 * methods.length);
     const linesMax = 1 + Math.floor((performance.now() - beganMs) / rejectionLogIntervalMs);
-    // Lines are written after the answers.
+    // Lines are written after the responses.
     const lines = await eventually(async () => {
       const found = (await readLog(node)).match(/"peer_refused"/g) ?? [];
       expect(found).not.toEqual([]);
@@ -255,7 +255,7 @@ function proof() {
   return { authorization: `Bearer ${peerToken}` };
 }
 
-/** Opens a session with a stream. Returns how the stream ends, or OK with the first answer. */
+/** Opens a session with a stream. Returns how the stream ends, or OK with the first response. */
 function greet(address: string, metadata: Readonly<Record<string, string>>): Promise<number> {
   const client = new Client(address, credentials.createInsecure());
   cleanUp(() => client.close());

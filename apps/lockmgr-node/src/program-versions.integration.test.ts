@@ -124,11 +124,11 @@ describe('a node whose version is too old', () => {
     const { code, log } = await runBeside(leader.address);
     await leader.close();
     expect(code).toBe(1);
-    // The node doesn't retry, because the answer can't change.
+    // The node doesn't retry, because the response can't change.
     expect(requested).toEqual([newest]);
     expect(log).toMatch(
       new RegExp(
-        `ProgramRefused.*has rejected this node\\. .*lockmgr-1 only supports versions .* up to ${newest}, but this cluster runs version 9\\. Install a newer version`,
+        `VersionRejectedError.*rejected this node\\. .*lockmgr-1 only supports versions .* up to ${newest}, but this cluster runs version 9\\. Upgrade that node`,
       ),
     );
   });

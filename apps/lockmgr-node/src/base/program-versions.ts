@@ -14,15 +14,15 @@ export function versionTooOldError(name: string, known: number, running: number)
     known === 0
       ? "doesn't report which versions of the lock machine it supports"
       : `only supports versions of the lock machine up to ${known}`;
-  const message = `The program of ${name} ${support}, but this cluster runs version ${running}. Install a newer version there.`;
+  const message = `Node ${name} ${support}, but this cluster runs version ${running}. Upgrade that node.`;
   return new WindlassError('conflict', message);
 }
 
 /** A rejected node exits with this error. */
 export class VersionRejectedError extends Error {
-  override readonly name = 'ProgramRefused';
+  override readonly name = 'VersionRejectedError';
 
   constructor(address: string, cause: Error) {
-    super(`The leader at ${address} has rejected this node. ${cause.message}`, { cause });
+    super(`The leader at ${address} rejected this node. ${cause.message}`, { cause });
   }
 }

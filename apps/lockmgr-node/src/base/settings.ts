@@ -56,7 +56,7 @@ const regionSettings = {
     optional: true,
     minLength: 16,
     description:
-      'Bearer token for calls between regions, the same in all of them. PEER_CERTIFICATE_NAMES can replace it.',
+      'Bearer token for calls between regions, the same in all of them. Not needed with PEER_CERTIFICATE_NAMES.',
   }),
 };
 
@@ -113,13 +113,13 @@ const grpcSettings = {
     env: 'ADMIN_CERTIFICATE_NAMES',
     default: [],
     holdsNames: true,
-    description: 'Names in client certificates that give the same rights.',
+    description: 'Names in client certificates that identify operators.',
   }),
   peerToken: setting.secret({
     env: 'PEER_TOKEN',
     optional: true,
     description:
-      'Bearer token for calls between nodes. Required if other machines can connect (GRPC_HOST), unless PEER_CERTIFICATE_NAMES is set. To change it, set two, separated by a comma: both are accepted, the first is sent.',
+      'Bearer token for calls between nodes. Required if other machines can connect (GRPC_HOST), unless PEER_CERTIFICATE_NAMES is set. To rotate it, set two, separated by a comma: both are accepted, and the first is sent.',
   }),
   peerNames: setting.list({
     env: 'PEER_CERTIFICATE_NAMES',
@@ -157,7 +157,7 @@ const raftSettings = {
     min: 10,
     max: 60_000,
     description:
-      'If a write of the leader takes longer, another node takes over, provided that the others have written the data.',
+      'If a disk write takes longer, the leader transfers the leadership, provided that the followers have written the data.',
   }),
 };
 
@@ -218,7 +218,7 @@ const limitSettings = {
     default: 10_000,
     min: 16,
     max: 1_000_000,
-    description: 'Maximum number of answers per session that are stored for retries.',
+    description: 'Maximum number of results per session that are stored for retries.',
   }),
   inflightOperationsMax: setting.integer({
     env: 'LOCK_INFLIGHT_OPERATIONS_MAX',

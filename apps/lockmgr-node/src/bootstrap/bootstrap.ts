@@ -24,7 +24,7 @@ import { computeTokenFloor } from './first-state.ts';
 /** Interval between two rounds. */
 const roundMs = 200;
 
-/** A running node answers at once. */
+/** A running node responds immediately. */
 const probeDeadlineMs = 1_000;
 
 /** The peer writes its initial state to disk, with several syncs, before it responds. */
@@ -70,7 +70,7 @@ type BootstrapDeps = {
  * have to rejoin: a Join request from before the disk was lost can arrive late, and replace the new
  * ID with the old one.
  *
- * @throws VersionRejectedError if the cluster runs a version that this program doesn't support
+ * @throws VersionRejectedError if the cluster runs a version that this build doesn't support
  */
 export async function becomeMember(deps: BootstrapDeps): Promise<void> {
   const { hasState, isMember, log, signal } = deps;

@@ -13,7 +13,7 @@ function node(name: string, response: Partial<Probed> | null): ProbedNode {
 }
 
 describe('an empty node', () => {
-  it("waits while a configured node doesn't answer (invariant 10)", () => {
+  it("waits while a configured node doesn't respond (invariant 10)", () => {
     const step = nextBootstrapStep('a', [node('b', {}), node('d', null), node('c', null)]);
     expect(step).toEqual({ kind: 'wait', missing: ['c', 'd'] });
   });

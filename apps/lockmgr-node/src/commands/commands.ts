@@ -67,7 +67,7 @@ async function backup(
       },
     });
     print(
-      `${file}: ${bytes} bytes from ${address}, index ${index}: ${sessions} sessions, ${holds} holds, ${waiters} waits`,
+      `${file}: ${bytes} bytes from ${address}, index ${index}: ${sessions} sessions, ${holds} holds, ${waiters} waiters`,
     );
     return 0;
   } catch (error) {
@@ -101,15 +101,15 @@ async function restore(file: string, settings: LockmgrSettings): Promise<number>
   }
   const { clusterId, nodeId, sessions, locks, waiters, tokenAfter, tokenBefore } = restored.value;
   print(`${dataFolder} now contains a new cluster (${clusterId}) with one node: ${nodeName} (${nodeId}) at ${address}.
-It has ${sessions} sessions with ${locks} locks and ${waiters} waits. The TTL of each session starts again.
+It has ${sessions} sessions with ${locks} locks and ${waiters} waiters. The TTL of each session is reset.
 New tokens start after ${tokenAfter}. The newest token in the backup is ${tokenBefore}.
 
 Before you start the node:
 - Stop all other nodes of the old cluster, and empty their data folders. Otherwise, they could form a
   majority of the old cluster, next to the new one.
 - Wait until ${maxTimeoutMs / 1_000} s (LOCK_MAX_TIMEOUT_MS) have passed since you stopped the last of them. By then,
-  clients have given up all locks that they got after the backup.
-Then start ${nodeName}, start the others with empty data folders, and add each of them:
+  all locks granted after the backup have expired.
+Then start ${nodeName}, start the other nodes with empty data folders, and add each of them:
   ClusterService.AddMember {name, address}`);
   return 0;
 }
@@ -119,15 +119,15 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
   try {
     const replaced = await replaceRegions(settings, file, print);
     if (!replaced.ok) {
-      print(`nothing was changed: ${replaced.error}`);
+      print(`recovery failed, nothing was changed: ${replaced.error}`);
       return ExitCode.Refused;
     }
     const { locks = 0, sessions = 0 } = replaced.value ?? {};
-    print(`${settings.nodeName} replaces its GLOBAL locks when it restarts. The new state has ${sessions} sessions
+    print(`${settings.nodeName} will replace its GLOBAL locks when it restarts. The new state has ${sessions} sessions
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    print(`nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }

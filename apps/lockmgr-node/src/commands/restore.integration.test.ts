@@ -132,7 +132,7 @@ it('makes clients of the old cluster drop their sessions, because newer locks ar
   for (const lock of [before, after]) {
     expect(lock.signal.reason).toMatchObject({
       code: 'SessionExpired',
-      message: expect.stringContaining(`cluster ${newId} has taken the place of ${oldId}`),
+      message: expect.stringContaining(`cluster ${newId} has replaced cluster ${oldId}`),
     });
     expect(lock.remainingMs).toBe(0);
     expect(await lock.release()).toEqual({ lost: true });
@@ -217,7 +217,7 @@ it('starts with one node, and grows to three that survive the loss of the first'
   for (const [index, address] of addresses.entries()) {
     if (index === 0) continue;
     const member = { name: `lockmgr-${index}`, address };
-    // The nodes are still starting. An answer can get lost after the change was made.
+    // The nodes are still starting. A response can get lost after the change was made.
     await eventually(async () => {
       const { members } = await operators.status({}, { deadlineMs });
       if (members.some(({ name }) => name === member.name)) return;

@@ -74,7 +74,7 @@ export class LockCalls {
       };
       const forget = this.onInterrupt(fail);
       context.onCancelled(() => {
-        if (!isSettled) fail(new LockFailure(LockCode.Cancelled, 'the caller is gone'));
+        if (!isSettled) fail(new LockFailure(LockCode.Cancelled, 'the client cancelled the call'));
       });
     });
   }
@@ -173,7 +173,7 @@ export function toLockFailure(response: CallResponse): LockFailure {
     return new LockFailure(response.code, response.message, response.leaderAddress);
   }
   if (response.kind === 'not-now') return new LockFailure(LockCode.Unavailable, response.message);
-  return new LockFailure(LockCode.Unavailable, `unexpected answer: ${response.kind}`);
+  return new LockFailure(LockCode.Unavailable, `unexpected response: ${response.kind}`);
 }
 
 function shutdownError(): LockFailure {

@@ -31,7 +31,7 @@ export function reportLeader(
   scope: LockScope,
   runner: () => ReplicaRunner | null,
 ): void {
-  const help = '1 while this node knows a leader, else 0.';
+  const help = '1 if this node has a leader, otherwise 0.';
   metrics.gauge(`${getMetricPrefix(scope)}_has_leader`, help, [], (made) =>
     made.set(runner()?.replica.raft.status().leader ? 1 : 0),
   );
@@ -48,7 +48,7 @@ export function reportReplica(metrics: Metrics, scope: LockScope, runner: Replic
   if (scope === LockScope.Global) reportRegions(metrics, replica);
   gauge(
     'members_silent',
-    "Members that don't answer the leader; 0 on other nodes.",
+    "Members that don't respond to the leader; 0 on other nodes.",
     () => replica.raft.status().progress.filter((member) => !member.recentlyActive).length,
   );
   gauge('term', 'Raft term.', () => replica.raft.term);
@@ -67,7 +67,7 @@ export function reportReplica(metrics: Metrics, scope: LockScope, runner: Replic
 
 function reportRegions(metrics: Metrics, { raft }: LockReplica): void {
   const name = 'lockmgr_regions_may_be_lost';
-  const help = '1 while the other regions could continue without this one. Only on the leader.';
+  const help = '1 if the other regions have a quorum without this one. Only reported by the leader.';
   metrics.gauge(name, help, ['region'], (made) => {
     made.reset();
     for (const { id, mayBeLost } of computeRegionViews(raft.status())) {

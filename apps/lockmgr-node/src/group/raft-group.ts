@@ -137,7 +137,7 @@ export class RaftGroup {
     }
     const message =
       this.scope === LockScope.Global
-        ? "the regions don't work together yet; region_not_ready in the nodes' logs says why"
+        ? "the global group hasn't formed yet; see region_not_ready in the node logs"
         : "this node isn't part of a cluster yet";
     throw new LockFailure(LockCode.Unavailable, message);
   }

@@ -5,7 +5,7 @@ import { required } from '@windlass/base';
 import { expect, it, onTestFinished } from 'vitest';
 import { LeaderConnections, notConnected, waitForConnection } from './leader-connections.ts';
 
-it('reports soon that a node accepts connections, but never answers', async () => {
+it('reports soon that a node accepts connections, but never responds', async () => {
   const frozen = createServer();
   await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
   const { port } = required(frozen.address(), 'the address') as { readonly port: number };

@@ -20,7 +20,7 @@ import { GrpcError } from '@windlass/grpc';
 const callsPerConnectionMax = 1_000;
 
 /**
- * A frozen process still accepts connections, but never answers. Calls would wait for grpc-js to
+ * A frozen process still accepts connections, but never responds. Calls would wait for grpc-js to
  * give up, which takes 20 s and more.
  */
 const connectDeadlineMs = 2_000;

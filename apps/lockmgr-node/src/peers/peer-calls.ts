@@ -16,7 +16,7 @@ import {
 import { isNotConnected } from './leader-connections.ts';
 import type { FindRoute } from './routes.ts';
 
-/** A running node answers at once. */
+/** A running node responds immediately. */
 const probeDeadlineMs = 2_000;
 
 /**

@@ -56,7 +56,7 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
   };
   const rejections = metrics.counter(
     'lockmgr_peer_refusals_total',
-    'Rejected calls of nodes, because of a wrong token or certificate.',
+    'Peer calls rejected because of a wrong token or certificate.',
     ['reason'],
   );
   const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
@@ -83,9 +83,9 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
       if (reason === null) return;
       recordRejection(reason, peer);
       if (reason === 'token') {
-        throw new GrpcError(status.UNAUTHENTICATED, `needs a token from ${tokenSetting}`);
+        throw new GrpcError(status.UNAUTHENTICATED, `this call requires a token from ${tokenSetting}`);
       }
-      const message = 'needs a certificate with a name from PEER_CERTIFICATE_NAMES';
+      const message = 'this call requires a certificate with a name from PEER_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);
     },
   };

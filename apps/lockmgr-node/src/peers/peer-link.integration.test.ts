@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { inflightBytesMax } from '../replica/open-replica.ts';
 import { openPeerLink, type PeerLink } from './peer-link.ts';
 
-/** A peer that accepts connections, but never answers. */
+/** A peer that accepts connections, but never responds. */
 async function startUnresponsivePeer() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

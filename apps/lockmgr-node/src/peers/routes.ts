@@ -1,6 +1,6 @@
 /**
  * Resolves a member's address from the log to a route. Within a region, the address is host:port.
- * In the group over all regions, it is a name, which each node looks up in its settings
+ * In the global group, it is a name, which each node looks up in its settings
  * (regions/region-routes.ts).
  */
 import type { Metadata } from '@grpc/grpc-js';
@@ -21,11 +21,11 @@ export function directRoutes(headers: CallHeaders): FindRoute {
   return (address) => ({ target: address, headers });
 }
 
-/** Metadata: the call is for the group over all regions. */
+/** Metadata: the call is for the global group. */
 export const groupKey = 'windlass-group';
 export const regionsGroup = 'regions';
 
-/** True for a call of a node or operator that is for the group over all regions. */
+/** True for a call of a node or operator that is for the global group. */
 export function isForRegions({ metadata }: { readonly metadata: Metadata }): boolean {
   return metadata.get(groupKey).includes(regionsGroup);
 }

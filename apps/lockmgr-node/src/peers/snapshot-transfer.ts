@@ -143,7 +143,7 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   }
   const machine = restored.value;
   if (machine.appliedIndex !== snapshot.index) {
-    throw new LockFailure(LockCode.Invalid, 'snapshot: its state has another index');
+    throw new LockFailure(LockCode.Invalid, 'snapshot: the state does not match the index');
   }
   runner.replica.receivedSnapshot({ message, machine });
   runner.wake();
@@ -167,7 +167,7 @@ function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Mess
   if (request.message === undefined) throw new LockFailure(LockCode.Invalid, 'message: is missing');
   const decoded = decodeMessage(toBinary(RaftMessageSchema, request.message));
   if (!decoded.ok) throw new LockFailure(LockCode.Invalid, `message: ${decoded.error.message}`);
-  if (decoded.value.to !== nodeId) throw new LockFailure(LockCode.Invalid, 'to: another node');
+  if (decoded.value.to !== nodeId) throw new LockFailure(LockCode.Invalid, 'to: the snapshot is for another node');
   return decoded.value;
 }
 
@@ -175,7 +175,7 @@ function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   try {
     return fromBinary(InstallSnapshotRequestSchema, bytes);
   } catch (cause) {
-    throw new LockFailure(LockCode.Invalid, `piece: can't be read: ${String(cause)}`);
+    throw new LockFailure(LockCode.Invalid, `cannot decode the snapshot chunk: ${String(cause)}`);
   }
 }
 

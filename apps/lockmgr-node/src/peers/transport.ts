@@ -28,8 +28,8 @@ import { sendSnapshot } from './snapshot-transfer.ts';
 const frameBytesMax = 1024 * 1024;
 
 /**
- * Answers go back on the stream of the other node, which has just worked. So a leader and a follower
- * use one connection, which costs less CPU time than two.
+ * Responses go back on the stream of the other node, which has just worked. So a leader and a
+ * follower use one connection, which costs less CPU time than two.
  */
 const responseKinds: ReadonlySet<MessageKind> = new Set([
   MessageKind.PreVoteResponse,
@@ -134,7 +134,7 @@ export class RaftTransport {
       return;
     }
     const snapshot = runner.wal.openSnapshot();
-    assert(snapshot !== null, 'what Raft wants to send is on disk');
+    assert(snapshot !== null, 'the snapshot to send is on disk');
     const transfer = async () => {
       const arrived = await sendSnapshot(link, runner.clusterId, message, snapshot, log);
       runner.replica.snapshotSent(message.to, arrived);

@@ -51,7 +51,7 @@ it('reports a partial change, and completes it on a retry', async () => {
   const { add, global, members, remove } = createRegion('east/a', 'west/a');
   global.hasLeader = false;
   await expect(add()).rejects.toThrow(
-    'b has joined its region, but not the group for GLOBAL locks (no leader). Repeat this call.',
+    'b has joined its region, but not the global group (no leader). Retry this call.',
   );
   global.hasLeader = true;
   await add();
@@ -65,7 +65,7 @@ it('reports a partial change, and completes it on a retry', async () => {
   await expect(remove()).rejects.toThrow('no such member');
 });
 
-it("doesn't add a new region to the group for GLOBAL locks", async () => {
+it("doesn't add a new region to the global group", async () => {
   const { add, members } = createRegion('south/a', 'west/a');
   await add();
   expect(members()).toEqual(['a', 'b', 'south/a', 'west/a']);

@@ -65,7 +65,7 @@ async function readMembers(group: MemberCalls, context: UnaryContext) {
 
 function throwPartialFailure(done: string): (error: unknown) => never {
   return (error) => {
-    const message = `${done}, but not the group for GLOBAL locks (${statusOf(error).details}). Repeat this call.`;
+    const message = `${done}, but not the global group (${statusOf(error).details}). Retry this call.`;
     throw new LockFailure(LockCode.Unavailable, message);
   };
 }

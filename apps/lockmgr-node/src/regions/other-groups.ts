@@ -23,7 +23,7 @@ import { memberName } from './region-routes.ts';
 /** After the partition heals, both groups can still grant the same lock for this long. */
 const roundMs = 2_000;
 
-/** Enough for distant regions. A running node answers at once. */
+/** Enough for distant regions. A running node responds immediately. */
 const probeDeadlineMs = 3_000;
 
 /** A region, the other regions in its settings, and its groups as in GroupHistory. */
@@ -113,7 +113,7 @@ function toRegionGroups({ groups, id, peers }: RegionDescription): RegionGroups 
 function toSuspensionError(rivals: readonly string[]): LockFailure | null {
   if (rivals.length === 0) return null;
   const message =
-    `GLOBAL locks are stopped: there is another group, with ${rivals.join(', ')}, which would grant the same locks. ` +
+    `GLOBAL locks are stopped: a second global group (${rivals.join(', ')}) could grant the same locks. ` +
     'Choose the group to delete, and run reset-regions in its regions: docs/runbooks/two-groups.md';
   return new LockFailure(LockCode.Unavailable, message);
 }

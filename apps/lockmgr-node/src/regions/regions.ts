@@ -121,7 +121,7 @@ async function openHistory(
   return history;
 }
 
-/** The node's settings, adapted for the group over all regions. */
+/** The node's settings, adapted for the global group. */
 export function toGlobalGroupSettings(settings: LockmgrSettings): LockmgrSettings {
   return overrideSettings(settings, {
     dataFolder: regionsFolder(settings.dataFolder),

@@ -14,7 +14,7 @@ const rejected = new GrpcError(status.UNAVAILABLE, 'connect ECONNREFUSED');
 const east = { id: 'east', nodes: ['lockmgr-0'] };
 
 it.each<[string, Described, string]>([
-  ['is unreachable', { ok: false, error: rejected }, 'with REGION_PEERS and REGION_TOKEN?'],
+  ['is unreachable', { ok: false, error: rejected }, 'with REGION_PEERS and REGION_TOKEN'],
   [
     'lists other regions',
     { ok: true, value: create(ProbeResponseSchema, { region: { ...east, peers: ['south'] } }) },

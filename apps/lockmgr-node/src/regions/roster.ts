@@ -1,6 +1,6 @@
 /**
- * The members for a new group over all regions: the nodes of this region, and those that the other
- * regions report. The group is created only when all regions list each other.
+ * The members for a new global group: the nodes of this region, and those that the other regions
+ * report. The group is created only when all regions list each other.
  */
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
@@ -11,7 +11,7 @@ import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { getRegionNodes, memberName, type RegionSettings } from './region-routes.ts';
 
-/** Enough for distant regions. A running node answers at once. */
+/** Enough for distant regions. A running node responds immediately. */
 const probeDeadlineMs = 3_000;
 
 type RosterDeps = {
@@ -70,7 +70,7 @@ const unavailable: number = status.UNAVAILABLE;
 /** A region without REGION_PEERS keeps its gateway closed, so it can't report the cause itself. */
 function describeProbeError({ code, message }: GrpcError): string {
   if (code !== unavailable) return message;
-  return `can't be reached. Do its nodes run, with REGION_PEERS and REGION_TOKEN? ${message}`;
+  return `it is unreachable; check that its nodes are running with REGION_PEERS and REGION_TOKEN (${message})`;
 }
 
 function findMismatch(

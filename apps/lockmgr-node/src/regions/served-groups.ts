@@ -1,6 +1,6 @@
 /**
- * Serves both groups of a node on one port. A client's call is for the group over all regions if
- * its scope is GLOBAL. A call of a node or operator needs the metadata `windlass-group: regions`.
+ * Serves both groups of a node on one port. A client's call is for the global group if its scope is
+ * GLOBAL. A call of a node or operator needs the metadata `windlass-group: regions`.
  */
 import type { Metadata, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { ServedService } from '@windlass/grpc';

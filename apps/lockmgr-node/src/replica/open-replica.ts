@@ -79,7 +79,7 @@ export async function openReplica(
 ): Promise<LockReplica> {
   const machine = await restoreMachine(wal);
   const raftStart: RaftStart = { ...start, applied: machine.appliedIndex };
-  assert(machine.appliedIndex === (start.snapshot?.index ?? 0), 'the snapshot is the one named');
+  assert(machine.appliedIndex === (start.snapshot?.index ?? 0), 'the snapshot matches the log');
   return new LockReplica(settings, raftStart, machine, systemClock.monotonicMs());
 }
 

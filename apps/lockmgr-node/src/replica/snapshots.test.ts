@@ -33,7 +33,7 @@ function entriesFrom(first: number, last: number, data = new Uint8Array()): Mess
   return fromLeader({ kind: MessageKind.Append, ...before, commit: last, entries });
 }
 
-/** Enough log for a new image. */
+/** Enough log for a new snapshot. */
 const enough = {
   entries: [{ index: 1, term: 1, kind: EntryKind.Empty, data: new Uint8Array(40 * 1024 * 1024) }],
 };

@@ -22,13 +22,13 @@ const logBytesMin = 32 * 1024 * 1024;
 const entriesMax = 200_000;
 
 /**
- * Entries before the image that stay in memory, so that a follower that lags a little needs no
- * image. Their size is limited, too, because an entry can have 512 KiB.
+ * Entries before the snapshot that stay in memory, so that a follower that lags a little needs no
+ * snapshot. Their size is limited, too, because an entry can have 512 KiB.
  */
 const retainedEntries = 5_000;
 const retainedBytes = 32 * 1024 * 1024;
 
-/** Size of a piece of the image: about 1 ms of work, far below the limit of 20 ms per turn. */
+/** Size of a chunk of the snapshot: about 1 ms of work, far below the limit of 20 ms per turn. */
 const chunkBytes = 64 * 1024;
 
 type SnapshotStore = {
@@ -92,8 +92,8 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       let bytes = 0;
       async function* pieces(): AsyncGenerator<Uint8Array> {
         for (;;) {
-          // An incomplete image must not look complete.
-          if (stopping) throw new Error('the node stops');
+          // An incomplete snapshot must not look complete.
+          if (stopping) throw new Error('the node is stopping');
           const piece = image.next(chunkBytes);
           if (piece === null) return;
           bytes += piece.length;
@@ -123,7 +123,7 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       logEntries += entries.length;
       const enough = logBytes >= Math.max(logBytesMin, snapshotBytes) || logEntries >= entriesMax;
       if (!enough || running !== null || stopping) return;
-      // During the replay after a restart, an image would not replace most of that log.
+      // During the replay after a restart, a snapshot would not replace most of that log.
       if (replica.machine.appliedIndex < startIndex) return;
       running = save()
         .catch((error: unknown) => {

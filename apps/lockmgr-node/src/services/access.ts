@@ -36,7 +36,7 @@ export const operatorKey = 'windlass-operator-bin';
 /** The operator's own `authorization`, because the forwarding node puts its own token there. */
 export const operatorTokenKey = 'windlass-operator-authorization';
 
-/** @param onDenied is told about callers who wanted to be operators, for the log */
+/** @param onDenied called for each denied caller, for the log */
 export function createAccessRules(
   settings: Pick<LockmgrSettings, 'adminNames' | 'adminToken'>,
   peers: Pick<PeerGuard, 'isGuarded' | 'isNode' | 'require'>,
@@ -74,7 +74,7 @@ export function createAccessRules(
       const reason = bearerToken(metadata) === null ? 'no token' : 'wrong token';
       onDenied({ address: peer.address, reason });
       const message =
-        'only for operators: needs ADMIN_TOKEN or PEER_TOKEN, or a certificate with a name from ADMIN_CERTIFICATE_NAMES';
+        'only operators may do this: send ADMIN_TOKEN or PEER_TOKEN, or use a certificate with a name from ADMIN_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);
     },
   };

@@ -36,7 +36,7 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
   expect(saved).toHaveBeenCalledOnce();
 });
 
-it('sends an image in order, in chunks of 1 MiB at most', () => {
+it('sends a snapshot in order, in chunks of 1 MiB at most', () => {
   const mebibyte = 1024 * 1024;
   const large = Buffer.alloc(2 * mebibyte + 5, 'abc');
   const pieces = [Buffer.from('first'), large, Buffer.from('end')];

@@ -20,7 +20,7 @@ const chunkBytes = 64 * 1024;
 /** The limit in the description of BackupResponse. */
 const chunkBytesMax = 1024 * 1024;
 
-/** Timeout for readers. An open image keeps old data in memory, and delays snapshots. */
+/** Timeout for readers. A running backup keeps old data in memory, and delays log compaction. */
 const unreadMsMax = 30_000;
 
 /** The backup has all locks, so any key will do. */
@@ -38,7 +38,7 @@ export async function sendBackup<Response>(
   stream.end();
 }
 
-/** Writes the header and the image. Rejects if the reader is too slow. */
+/** Writes the header and the snapshot. Rejects if the reader is too slow. */
 export function sendSnapshotChunks(
   snapshotQueue: SnapshotQueue,
   stream: Writable,

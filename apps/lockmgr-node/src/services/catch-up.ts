@@ -19,7 +19,7 @@ const pollMs = 20;
  */
 export type CatchUp = (key: string, context: UnaryContext) => Promise<void>;
 
-/** @param get reads from the leader, whose answer contains its log index */
+/** @param get reads from the leader, whose response contains its log index */
 export function createCatchUp(
   calls: LockCalls,
   get: UnaryHandler<typeof LockService.method.get>,

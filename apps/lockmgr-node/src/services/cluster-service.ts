@@ -48,7 +48,7 @@ import type { Forwarding, UnaryHandler } from './forwarding.ts';
 import { toSafeInteger } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
 
-/** A new node is already running, and answers at once. */
+/** A new node is already running, and responds immediately. */
 const probeDeadlineMs = 2_000;
 
 /** The leader can be on another continent. The rest of the status doesn't wait longer for it. */
@@ -156,7 +156,7 @@ async function statusWithLeader(
   const needsLeader = withLeader || deps.group.scope === LockScope.Global;
   if (!needsLeader || own.role === 'leader' || own.leaderAddress === '') return own;
   const atLeader = deps.forwarding.unary(ClusterService.method.status, () =>
-    Promise.reject(new LockFailure(LockCode.NotLeader, 'another node leads')),
+    Promise.reject(new LockFailure(LockCode.NotLeader, "this node isn't the leader")),
   );
   const response = await Promise.race([
     atLeader(create(StatusRequestSchema), context).catch(() => null),
@@ -236,7 +236,7 @@ async function addMember(
   const { name } = request;
   if (name === '') throw new LockFailure(LockCode.Invalid, 'name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
-  // In the group over all regions, the name is the address.
+  // In the global group, the name is the address.
   const configured = peers.find((peer) => peer.name === name)?.address ?? '';
   const address = isOverRegions ? name : request.address || configured;
   if (isOverRegions && !regionMemberPattern.test(name)) {
@@ -256,7 +256,8 @@ async function addMember(
   // The call can be retried, for example to add the node to the other group.
   const isMember = before.members.some(({ id }) => id === member.id);
   if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
-    const message = `address: ${probed.value.name} answers there; it must be ${name}, and must not be in a cluster yet`;
+    const state = probed.value.clusterId === 0n ? '' : ', which is already in a cluster';
+    const message = `address: expected the empty node ${name}, but found ${probed.value.name}${state}`;
     throw new LockFailure(LockCode.Invalid, message);
   }
   const { machineVersionMax } = probed.value;

@@ -46,7 +46,7 @@ export class EventHistory {
   add(events: IndexedEvents): void {
     this.#entries.push(events);
     this.#bytes += estimateBytes(events);
-    // Deletes half of them at once. Each deletion moves all remaining entries.
+    // Deletes half of them in one batch. Each deletion moves all remaining entries.
     if (this.#entries.length >= 2 * entriesMax || this.#bytes >= 2 * bytesMax) this.#trim();
   }
 

@@ -85,15 +85,15 @@ function createContext(signal: AbortSignal): UnaryContext {
   };
 }
 
-it("doesn't forward a call whose client is abort (invariant 9)", async () => {
+it("doesn't forward a call that its client has cancelled (invariant 9)", async () => {
   const forwarding = forwardingTo('127.0.0.1:1');
   const acquire = forwarding.unary(LockService.method.acquire, notLeader);
-  const answered = acquire(create(AcquireRequestSchema), createContext(AbortSignal.abort()));
-  await expect(answered).rejects.toMatchObject({ message: 'the caller is abort' });
+  const response = acquire(create(AcquireRequestSchema), createContext(AbortSignal.abort()));
+  await expect(response).rejects.toMatchObject({ message: 'the client cancelled the call' });
   forwarding.close();
 });
 
-it('returns a LockError with UNAVAILABLE if the leader shuts down before it answers', async () => {
+it('returns a LockError with UNAVAILABLE if the leader shuts down before it responds', async () => {
   const { promise: received, resolve: onRequest } = Promise.withResolvers<void>();
   const leader = await startLeader(() => {
     onRequest();
@@ -101,8 +101,8 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it answ
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
   const probe = forwarding.unary(RaftService.method.probe, notLeader);
-  const answered = probe(create(ProbeRequestSchema), createContext(new AbortController().signal));
-  const failure = answered.catch((error: unknown) => error);
+  const response = probe(create(ProbeRequestSchema), createContext(new AbortController().signal));
+  const failure = response.catch((error: unknown) => error);
   await received;
   await leader.close(0);
   const error = fromGrpcStatus(statusOf(await failure));
@@ -118,17 +118,17 @@ it('forwards another call while 1,000 are waiting, and adds no deadline', async 
     return new Promise<never>(() => undefined);
   });
   const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
-  const abort = new AbortController();
+  const controller = new AbortController();
   const wait = forwarding.unary(RaftService.method.probe, notLeader);
   const waiting = Array.from({ length: 1_000 }, () =>
-    wait(create(ProbeRequestSchema), createContext(abort.signal)),
+    wait(create(ProbeRequestSchema), createContext(controller.signal)),
   );
   const settled = Promise.allSettled(waiting);
   await eventually(() => expect(remainingMs).toHaveLength(1_000));
   expect(new Set(remainingMs)).toEqual(new Set([null]));
   const other = forwarding.unary(RaftService.method.form, notLeader);
   await other(create(FormRequestSchema), createContext(AbortSignal.timeout(10_000)));
-  abort.abort();
+  controller.abort();
   await settled;
   forwarding.close();
   await leader.close(1_000);

@@ -48,7 +48,7 @@ type ForwardingOptions = {
 };
 
 /** `operators`: the response depends on whether the caller is an operator. */
-type Callers = 'anybody' | 'operators';
+type Callers = 'anyone' | 'operators';
 
 export type UnaryHandler<Method extends DescMethodUnary> = (
   request: MessageShape<Method['input']>,
@@ -105,7 +105,7 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
       <Method extends DescMethodUnary>(
         method: Method,
         handle: UnaryHandler<Method>,
-        callers: Callers = 'anybody',
+        callers: Callers = 'anyone',
       ): UnaryHandler<Method> =>
       async (request, context) => {
         try {
@@ -132,7 +132,7 @@ function isConnectionLost(error: unknown, { signal }: UnaryContext): error is Gr
 }
 
 function lostLeader(error: GrpcError): LockFailure {
-  const message = `the connection to the leader broke before it answered (${error.message}); retry with the same sequence`;
+  const message = `the connection to the leader was lost before it responded (${error.message}); retry with the same sequence`;
   return new LockFailure(LockCode.Unavailable, message);
 }
 
@@ -146,7 +146,7 @@ function forwardedMetadata(
   const client = getClientAddress(context.metadata, context.peer());
   // Otherwise, an acquire would wait at the leader after its client has disconnected.
   if (client === null || context.signal.aborted) {
-    throw new LockFailure(LockCode.Cancelled, 'the caller is gone');
+    throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
   }
   const metadata = new Metadata();
   metadata.set(forwardedKey, '1');
@@ -155,7 +155,7 @@ function forwardedMetadata(
   for (const [key, value] of Object.entries(findRoute(leaderAddress).headers)) {
     metadata.set(key, value);
   }
-  if (callers === 'anybody') return metadata;
+  if (callers === 'anyone') return metadata;
   const operator = access.findOperator(context.metadata, context.peer());
   if (operator === null) return metadata;
   if (guard.isGuarded) metadata.set(operatorKey, Buffer.from(operator));
@@ -189,7 +189,7 @@ function forward(
         forget();
         context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
-        else reject(error === null ? new Error('no answer') : fromGrpcStatus(error, error));
+        else reject(error === null ? new Error('the leader sent no response') : fromGrpcStatus(error, error));
       },
     );
     function cancel(): void {

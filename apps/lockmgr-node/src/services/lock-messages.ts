@@ -152,12 +152,12 @@ export function toLockMessage(
 /** Default messages, for results without one. */
 const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.Held]: 'the lock is held',
-  [LockCode.WaitTimeout]: 'wait_ms is over',
+  [LockCode.WaitTimeout]: 'the lock was not granted within wait_ms',
   [LockCode.Cancelled]: 'the wait was cancelled',
   [LockCode.NotHeld]: 'the session does not hold this lock with this token',
   [LockCode.SessionExpired]: 'the session is unknown, closed or expired',
   [LockCode.SequenceForgotten]:
-    'the answer to this sequence was acknowledged, and has been deleted',
+    'the result for this sequence was acknowledged and discarded',
   [LockCode.ModeConflict]: 'the session holds this lock in another mode',
   [LockCode.LimitMismatch]: 'limit: the semaphore is in use with another limit',
 };

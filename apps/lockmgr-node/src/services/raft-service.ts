@@ -41,7 +41,7 @@ import { receiveSnapshot } from '../peers/snapshot-transfer.ts';
 type RaftServiceDeps = {
   readonly group: RaftGroup;
   readonly log: Log;
-  /** Only for the group over all regions; otherwise null. */
+  /** Only for the global group; otherwise null. */
   readonly describeRegion: (() => RegionDescription) | null;
   /** Called when the process can't continue. */
   readonly fail: (error: unknown) => void;
@@ -130,7 +130,7 @@ function decode<Schema extends DescMessage>(schema: Schema, bytes: Buffer): Mess
 
 function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest): ProbeResponse {
   const { deps, runner, scope, self } = group;
-  // In the group over all regions, the name is the address.
+  // In the global group, the name is the address.
   const advertised = scope === LockScope.Regional ? deps.settings.advertisedAddress : null;
   const common = {
     clusterId: BigInt(group.clusterId ?? 0),
@@ -159,7 +159,7 @@ function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest
   });
 }
 
-/** A member has a new address. It is only used if the member answers there. */
+/** A member has a new address. It is only used if the member responds there. */
 async function updateAddress(group: RaftGroup, replica: LockReplica, id: number, address: string) {
   if (!(await isReachableAt(group.network.peerCalls, address, id))) return;
   replica.memberAddress(id, address);
@@ -196,7 +196,7 @@ async function join(
   if (!(await isReachableAt(group.network.peerCalls, address, id))) {
     throw new LockFailure(
       LockCode.Invalid,
-      `member.address: ${name} does not answer at ${address}`,
+      `member.address: ${name} is unreachable at ${address}`,
     );
   }
   const member = { id, name, address };

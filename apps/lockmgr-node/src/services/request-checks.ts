@@ -98,7 +98,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       ? { code: LockCode.Invalid, message: `scope: must be ${name}, like the scope of the session` }
       : {
           code: LockCode.Unimplemented,
-          message: `scope: GLOBAL locks are off, because ${missingForGlobal} isn't set`,
+          message: `scope: GLOBAL locks are disabled, because ${missingForGlobal} isn't set`,
         };
 
   function requireScope(given: LockScope): void {

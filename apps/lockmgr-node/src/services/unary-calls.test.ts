@@ -42,7 +42,7 @@ function createService(calls: LockCalls, history = new EventHistory(0)): UnaryLo
   });
 }
 
-it('returns the first answer if the force-release of a hold is retried', async () => {
+it('returns the first response if the force-release of a hold is retried', async () => {
   const folder = temporaryFolder();
   const { group, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const history = new EventHistory(0);
@@ -88,7 +88,7 @@ it('limits reasons to 1,024 bytes, not characters', async () => {
   folder.remove();
 });
 
-it('accepts retries after a lost answer, but no session of another scope', async () => {
+it('accepts retries after a lost response, but no session of another scope', async () => {
   const folder = temporaryFolder();
   const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
   const codes: LockCode[] = [];

@@ -146,7 +146,7 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<CloseSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
-    // If this is a retry after a lost answer, the session is already gone.
+    // If this is a retry after a lost response, the session is already gone.
     await ignoreCode(
       LockCode.SessionExpired,
       this.#operate(sessionId, close({ sequence: 0 }), context),

@@ -71,7 +71,7 @@ export class UnreadMessages<Message> {
     this.#stream.write(message, this.#sent);
   }
 
-  /** Calls `listener` when no message is waiting, maybe at once. Only one listener at a time. */
+  /** Calls `listener` as soon as no message is waiting. Only one listener at a time. */
   whenRead(listener: () => void): void {
     if (this.#first === null) listener();
     else this.#whenRead = listener;

@@ -28,7 +28,7 @@ export class OrphanedGrants {
 
   /** Submits an acquire. If the call is cancelled and not retried, its grant is released. */
   async submit(call: AcquireCall, context: CallContext): Promise<CallResponse> {
-    // Without a sequence, there can't be a retry, and the request leaves the queue at once.
+    // Without a sequence, there can't be a retry, and the request leaves the queue immediately.
     if (call.operation.sequence === 0) return this.#calls.submit(call, context);
     const key = toCallKey(call);
     this.#newest.set(key, call);

@@ -170,7 +170,7 @@ it('sends many past events in small batches, and misses no new ones', async () =
   const written = vi.spyOn(stream, 'write');
   new Watches(new LockCalls(member.group), history).watch(stream);
   await nextTurn();
-  // Sending everything at once would delay all other clients.
+  // Sending everything in one batch would delay all other clients.
   expect(written).toHaveBeenCalled();
   expect(written.mock.calls.length).toBeLessThan(500);
   const indexes: number[] = [];

@@ -43,7 +43,7 @@ const unreadEventsBytesMax = 256 * 1024;
 
 /**
  * Size limit for the events in a response, which must fit into 4 MiB. The end of a session can free
- * 10,000 locks at once.
+ * 10,000 locks in one entry.
  */
 const partBytesMax = 2 * 1024 * 1024;
 

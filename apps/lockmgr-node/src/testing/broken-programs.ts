@@ -34,7 +34,7 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     ],
   },
   {
-    name: 'confirms reads and renewals without asking a quorum',
+    name: 'confirms reads and renewals without a quorum',
     changes: [
       {
         file: `${raft}/reads.ts`,
@@ -44,7 +44,7 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     ],
   },
   {
-    name: 'a follower answers reads from what it has applied',
+    name: 'serves stale reads from a follower',
     changes: [
       {
         file: `${replica}/lock-replica.ts`,
@@ -60,7 +60,7 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     ],
   },
   {
-    name: 'takes tokens of expired sessions for valid',
+    name: 'treats tokens of expired sessions as valid',
     changes: [
       {
         file: `${machine}/session-end.ts`,
@@ -76,7 +76,7 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     ],
   },
   {
-    name: 'hands a lock over with the token before',
+    name: 'reuses the previous token for a waiter',
     changes: [
       {
         file: `${machine}/granting.ts`,

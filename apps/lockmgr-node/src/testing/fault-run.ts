@@ -41,7 +41,7 @@ const readersCount = 9;
 /** Longer than an election on a busy machine, shorter than the longest pause of a node. */
 const ttlsMs = { regional: 2_500, global: 10_000 };
 const calmMs = { min: 200, max: 1_000 };
-/** Time for the last answers after the faults are over. */
+/** Time for the last responses after the faults are over. */
 const drainMs = 500;
 
 /** A shorter history proves nothing. On an idle machine, it is 20 times as long at the end. */

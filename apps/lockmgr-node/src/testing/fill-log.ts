@@ -1,6 +1,6 @@
 /**
  * Opens the log in a folder, and writes to it. `append` adds entries until a write fails. `image
- * <entries> <pieces>` adds entries, and then an image with pieces of 100 kB. Prints what it has
+ * <entries> <pieces>` adds entries, and then a snapshot with chunks of 100 kB. Prints what it has
  * found, and the result, as JSON.
  */
 import { readdir } from 'node:fs/promises';

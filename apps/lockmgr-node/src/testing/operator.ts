@@ -1,4 +1,4 @@
-/** Operator calls for the group over all regions, to any node of any region. */
+/** Operator calls for the global group, to any node of any region. */
 import { nodeClients } from '@windlass/lock-client/testing';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 

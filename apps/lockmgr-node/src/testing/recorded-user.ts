@@ -203,7 +203,7 @@ async function release(
   try {
     const { lost } = await lock.release();
     if (!lost) recorder.complete(call, { kind: 'released', holdCount });
-    // If the session is alive, the answer is definite: the session doesn't hold the lock.
+    // If the session is alive, the response is definite: the session doesn't hold the lock.
     else recorder.complete(call, sentinel?.signal.aborted === false ? { kind: 'not-held' } : null);
     return !lost;
   } catch (error) {

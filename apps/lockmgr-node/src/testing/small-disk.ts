@@ -46,7 +46,7 @@ export async function openSmallDisk(folder: string, sizeMib: number): Promise<Sm
     if (held.ok) return createDisk(held, method, folder);
     problems.push(`unshare ${method.unshare.join(' ')}: ${held.problem}`);
   }
-  throw new Error(`no small disk can be made: ${problems.join('; ')}`);
+  throw new Error(`cannot mount a small disk: ${problems.join('; ')}`);
 }
 
 type Mount = {

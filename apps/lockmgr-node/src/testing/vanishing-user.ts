@@ -22,7 +22,7 @@ const ttlsMs = { regional: 1_000, global: 10_000 };
 const scopes = { regional: LockScope.REGIONAL, global: LockScope.GLOBAL };
 const waitMs = 800;
 
-/** Acquires locks and stalls, until the signal aborts. Rejects on an unexpected answer. */
+/** Acquires locks and stalls, until the signal aborts. Rejects on an unexpected response. */
 export async function runStallingUser(options: UserOptions): Promise<void> {
   const { addresses, random, scope, signal } = options;
   const nodes = lockNodes(addresses);

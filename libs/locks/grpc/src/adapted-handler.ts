@@ -39,7 +39,7 @@ export type AdaptedMethod = {
 type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => GrpcStatus;
 
 /**
- * The only place that logs the cause of a failed call. It doesn't log refusals, nor errors after
+ * The only place that logs the cause of a failed call. It doesn't log rejections, nor errors after
  * the caller has disconnected.
  */
 export function createErrorHandler(method: string, log: Log): ErrorHandler {

@@ -93,7 +93,7 @@ function toGrpcError(error: unknown): GrpcError {
     const message = 'A required system is not available.';
     return new GrpcError(codes.UNAVAILABLE, message, { cause: error });
   }
-  return new GrpcError(codes.INTERNAL, 'Something went wrong on our side; it has been logged.', {
+  return new GrpcError(codes.INTERNAL, 'Internal server error. See the server log for details.', {
     cause: error,
   });
 }

@@ -63,7 +63,7 @@ describe('bearerToken', () => {
     expect(bearerToken(createMetadata(value))).toBe(token);
   });
 
-  it('refuses several tokens', () => {
+  it('rejects several tokens', () => {
     expect(bearerToken(createMetadata('Bearer a', 'Bearer b'))).toBeNull();
     expect(bearerToken(createMetadata())).toBeNull();
   });

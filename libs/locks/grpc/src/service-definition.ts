@@ -12,13 +12,13 @@ import type { ServiceDefinition } from '@grpc/grpc-js';
 export type DefinitionOptions = {
   /**
    * Methods (by their local names) whose messages stay bytes in both directions, because they have
-   * their own codec. Their handlers must refuse malformed messages themselves.
+   * their own codec. Their handlers must reject malformed messages themselves.
    */
   readonly raw?: readonly string[];
 };
 
 /**
- * Replaces a message that can't be decoded. The server then refuses the call; see
+ * Replaces a message that can't be decoded. The server then rejects the call; see
  * adapted-handler.ts.
  */
 export class MalformedMessage {

@@ -54,7 +54,7 @@ function connect(demo: DemoServer, files: ClientTlsFiles | null) {
 }
 
 describe('mutual TLS', () => {
-  it('identifies callers, and refuses those without a certificate of the authority', async () => {
+  it('identifies callers, and rejects those without a certificate of the authority', async () => {
     const demo = await start({ tls: serverFiles(first, true) });
     expect(await connect(demo, mutualFiles(first))()).toMatchObject({ valid: true });
     expect(demo.seen.peers.at(-1)?.certificate).toMatchObject({
@@ -134,7 +134,7 @@ describe('grpcurl', () => {
     expect(JSON.parse(health)).toEqual({ status: 'SERVING' });
   });
 
-  it('shows a refusal with its details', async () => {
+  it('shows a rejection with its details', async () => {
     const demo = await start({});
     const parameters = ['-plaintext', '-d', '{"key":"detail"}', demo.address];
     const rejected = grpcurl(...parameters, 'windlass.lock.v1.LockService/Validate');

@@ -1,4 +1,4 @@
-/** Calls without a session: which node is tried first, and which one next if it doesn't answer. */
+/** Calls without a session: which node is tried first, and which one next if it doesn't respond. */
 
 import { status } from '@grpc/grpc-js';
 import { LockScope } from '@windlass/lock-wire';
@@ -17,7 +17,7 @@ const addresses = ['a:1', 'b:1', 'c:1'];
 const connectionRefused = 'connect ECONNREFUSED';
 const untrusted = 'certificate has expired';
 
-/** Only `serving` answers. The others can't be reached, because of `reason`. */
+/** Only `serving` responds. The others can't be reached, because of `reason`. */
 function nodes(world: ScriptedWorld, preferred: string, serving: string, reason: string) {
   const called: string[] = [];
   const call = (address: string) => {
@@ -54,7 +54,7 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
   return { called, calls };
 }
 
-describe('a node that does not answer', () => {
+describe('a node that does not respond', () => {
   it.each([
     ['', ['a:1', 'b:1', 'c:1', 'a:1']],
     ['b:1', ['b:1', 'c:1', 'a:1', 'b:1']],
@@ -141,18 +141,18 @@ describe('a node whose certificate is not accepted', () => {
     async (_, call) => {
       const world = new ScriptedWorld();
       const { calls } = nodes(world, 'b:1', 'a:1', untrusted);
-      const answered = watched(call(calls));
+      const result = watched(call(calls));
       await world.pass(1_000);
-      expect([answered.state(), answered.error()]).toEqual(['resolved', null]);
+      expect([result.state(), result.error()]).toEqual(['resolved', null]);
     },
   );
 
   it.each(Object.entries(operations))('ends %s if no other certificate is accepted', async (_, call) => {
     const world = new ScriptedWorld();
     const { called, calls } = nodes(world, 'b:1', 'none', untrusted);
-    const answered = watched(call(calls));
+    const result = watched(call(calls));
     await world.pass(1_000);
-    expect(answered.error()).toMatchObject({ code: 'Untrusted' });
+    expect(result.error()).toMatchObject({ code: 'Untrusted' });
     expect(called).toEqual(['b:1', 'c:1', 'a:1']);
   });
 });

@@ -67,8 +67,8 @@ export type LockClient = {
   /**
    * Runs a function with a lock, and always releases it. Stop the work if `lock.signal` aborts: the
    * result is that of the function, even if the lock was lost. Inside the function, another request
-   * for the same lock fails at once, because it would wait for itself. Two readers are allowed, and
-   * so is `reentrant`.
+   * for the same lock fails immediately, because it would wait for itself. Two readers are allowed,
+   * and so is `reentrant`.
    */
   readonly withLock: <Value>(
     key: string,
@@ -130,7 +130,7 @@ export function assembleClient(
   }
   for (const [name, value] of Object.entries({ ttlMs: options.ttlMs ?? 0, callDeadlineMs })) {
     if (Number.isInteger(value) && value >= 0 && value <= durationMsMax) continue;
-    throw new LockError('Invalid', `${name}: must be a whole number of milliseconds, is ${value}`);
+    throw new LockError('Invalid', `${name}: must be a whole number of milliseconds, got ${value}`);
   }
   const scope = options.scope === 'global' ? LockScope.Global : LockScope.Regional;
   const settings = {
@@ -222,7 +222,7 @@ function toLockSpec({ mode, reentrant }: AcquireOptions): LockSpec {
 
 function requireOneOf(name: string, value: string | undefined, allowed: readonly string[]): void {
   if (value === undefined || allowed.includes(value)) return;
-  throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, is ${value}`);
+  throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, got ${value}`);
 }
 
 function toSemaphoreSpec(limit: number, { permits = 1 }: PermitOptions): LockSpec {

@@ -7,8 +7,8 @@ import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld } from './testing/scripted.ts';
 
 /**
- * Returns the addresses that follow() tries. Each node sends `first` at once, and reports a missing
- * leader after `servedMs`.
+ * Returns the addresses that follow() tries. Each node sends `first` immediately, and reports a
+ * missing leader after `servedMs`.
  */
 async function listAttempts(servedMs: number, first: readonly Uint8Array[]): Promise<readonly string[]> {
   const world = new ScriptedWorld();

@@ -113,7 +113,7 @@ export class LocalQueue {
     return (this.#queues.get(key)?.holders ?? 0) > 0;
   }
 
-  /** Whether a shared task would be admitted at once. */
+  /** Whether a shared task would be admitted immediately. */
   admitsShared(key: string): boolean {
     const queue = this.#queues.get(key);
     return queue === undefined || admitsReaders(queue);

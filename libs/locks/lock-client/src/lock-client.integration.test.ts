@@ -200,7 +200,7 @@ describe('one node', () => {
     expect(new Set(locks.map(({ token }) => token)).size).toBe(64);
     await closeClients();
     const client = createClient(cluster);
-    // When it closes, a client waits for an answer for one second.
+    // When it closes, a client waits for a response for one second.
     await eventually(async () => {
       expect((await client.get('many/0')).lock.holders).toEqual([]);
     }, patiently);
@@ -337,7 +337,7 @@ describe('three nodes', () => {
     expect(await held.release()).toEqual({ lost: false });
   });
 
-  it('ends a session in time if no node answers, and continues with a new one', async () => {
+  it('ends a session in time if no node responds, and continues with a new one', async () => {
     const client = createClient(cluster, { ttlMs: 1_000 });
     const lock = await client.acquire('outage');
     const lost = new Promise<void>((resolve) => {

@@ -37,7 +37,7 @@ export class LockError extends Error {
 }
 
 const explanations: ReadonlyMap<LockErrorCode, string> = new Map([
-  ['Held', 'others hold it, and waitMs is 0'],
+  ['Held', 'another client holds the lock, and waitMs is 0'],
   ['WaitTimeout', 'not granted within waitMs'],
   ['ModeConflict', 'this client already holds it in another mode'],
   ['LimitMismatch', 'the semaphore is in use with another limit'],
@@ -52,7 +52,7 @@ export function toLockError(code: LockCode, message: string, about: string): Loc
 
 /** The cluster was restored or created again. Its responses don't apply to the old session. */
 export function clusterReplacedError(before: number, now: number): LockError {
-  const message = `cluster ${now} has taken the place of ${before}: all locks of ${before} are lost`;
+  const message = `cluster ${now} has replaced cluster ${before}, so all locks are lost`;
   return new LockError('SessionExpired', message);
 }
 

@@ -27,7 +27,7 @@ describe('a function that requests its own lock', () => {
     ['exclusive', 'exclusive', 'Held', 'reentrant: true'],
     ['exclusive', 'shared', 'Held', 'reentrant: true'],
     ['shared', 'exclusive', 'ModeConflict', 'as exclusive there'],
-  ] as const)('fails at once: %s, then %s', async (outer, mode, code, hint) => {
+  ] as const)('fails immediately: %s, then %s', async (outer, mode, code, hint) => {
     const nested = (client: LockClient) => client.withLock('a', () => Promise.resolve(), { mode });
     const { ran, world } = await running(nested, { mode: outer });
     expect(world.stream.lastFrame.operations).toMatchObject([{ kind: OperationKind.Release }]);
@@ -79,7 +79,7 @@ describe('a function that requests its own lock', () => {
 });
 
 describe('closing a client', () => {
-  it('keeps the lock of a function until it has stopped, and releases others at once', async () => {
+  it('keeps the lock of a function until it has stopped, and releases others immediately', async () => {
     const stopped = Promise.withResolvers<void>();
     const signals: AbortSignal[] = [];
     const { client, ran, world } = await running(async (_, { signal }) => {

@@ -52,10 +52,10 @@ export class LockFunctions {
     if (isTry) return spec;
     if (outer.mode === LockMode.Exclusive) {
       const hint = 'use that lock, or pass reentrant: true';
-      throw new LockError('Held', `${key}: the withLock() around this call holds it; ${hint}`);
+      throw new LockError('Held', `${key}: the enclosing withLock() holds it; ${hint}`);
     }
     const hint = 'take it as exclusive there';
-    const message = `${key}: the withLock() around this call holds it as shared; ${hint}`;
+    const message = `${key}: the enclosing withLock() holds it as shared; ${hint}`;
     throw new LockError('ModeConflict', message);
   }
 

@@ -232,7 +232,7 @@ export class LockSession {
   }
 
   #revoked(key: string, token: number, code: LockCode): void {
-    const error = toLockError(code, 'the lock was taken away', key);
+    const error = toLockError(code, 'the lock was revoked', key);
     const isIt = (hold: HeldLock) => hold.token === token && hold.key === key;
     this.#lose([...this.#holds].filter(isIt), error);
   }
@@ -313,7 +313,7 @@ export class LockSession {
       const reason = detail === '' ? '' : `; ${detail}`;
       const error =
         waitEndMs === Number.NEGATIVE_INFINITY
-          ? new LockError('Unavailable', `${key}: no answer in time${reason}`, cause)
+          ? new LockError('Unavailable', `${key}: the request timed out${reason}`, cause)
           : new LockError('WaitTimeout', `${key}: not granted in time${reason}`, cause);
       this.#giveUp(task, error);
     }
@@ -321,7 +321,7 @@ export class LockSession {
 }
 
 const heldHere =
-  'other tasks of this client had it. If it was this task itself, pass reentrant: true';
+  'this client already held the lock. To acquire it again in the same task, pass reentrant: true';
 
 /** Names each reason once, with the addresses of its nodes. */
 function describe(reasons: AddressPlan['reasons']): string {

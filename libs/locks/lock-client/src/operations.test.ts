@@ -1,4 +1,4 @@
-/** Each operation is applied once, even if it is retried, cancelled or refused. */
+/** Each operation is applied once, even if it is retried, cancelled or rejected. */
 import { heldPerFrameMax, LockCode, OperationKind, waitForever } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { operationsMax, unacknowledgedMax } from './session/limits.ts';
@@ -230,7 +230,7 @@ describe('the end of a wait', () => {
     expect(late.error()).toMatchObject({ code: 'WaitTimeout' });
   });
 
-  it('comes soon after its time, even if no node answers', async () => {
+  it('comes soon after its time, even if no node responds', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
     const acquiring = watched(client.acquire('a', { waitMs: 1_000 }));
@@ -239,7 +239,7 @@ describe('the end of a wait', () => {
     await world.pass(1_000);
     expect(acquiring.state()).toBe('pending');
     await world.pass(300);
-    const cause = { code: 'Unavailable', message: expect.stringMatching('ECONNREFUSED|no answer') };
+    const cause = { code: 'Unavailable', message: expect.stringMatching('ECONNREFUSED|timed out') };
     expect(acquiring.error()).toMatchObject({ code: 'WaitTimeout', cause });
     // The client has nothing left to do, so it stops looking for a node.
     await world.pass(5_000);
@@ -251,7 +251,7 @@ describe('the end of a wait', () => {
 
   it.each([
     ['ResourceExhausted', 'sessionsPerAddressMax: see LOCK_SESSIONS_MAX'],
-    ['Unavailable', "the regions don't work together yet"],
+    ['Unavailable', "the global group hasn't formed yet"],
   ] as const)('reports why the nodes reject the session: %s', async (code, message) => {
     const world = new ScriptedWorld();
     const acquiring = watched(world.client().acquire('a', { waitMs: 1_000 }));
@@ -298,7 +298,7 @@ describe('the end of a wait', () => {
     });
   });
 
-  it('does not repeat an abandoned acquire, and removes it after the answer to its Cancel', async () => {
+  it('does not repeat an abandoned acquire, and removes it after the response to its Cancel', async () => {
     const { client, world } = await withAborted();
     await world.turn();
     world.stream.end();

@@ -18,7 +18,7 @@ describe('a client', () => {
 
   it('rejects options that TypeScript would have rejected', async () => {
     const client = (options: object) => () => new ScriptedWorld().client(options);
-    expect(client({ scope: 'GLOBAL' })).toThrow('scope: must be regional or global, is GLOBAL');
+    expect(client({ scope: 'GLOBAL' })).toThrow('scope: must be regional or global, got GLOBAL');
     expect(client({ addresses: 'a:1' })).toThrow('addresses: must be a list');
     const reader: object = { mode: 'reader' };
     await expect(client({})().acquire('a', reader)).rejects.toThrow('mode: must be exclusive or');

@@ -87,7 +87,7 @@ export function createAcquireRequest(
   nowMs: number,
 ): AcquireRequest {
   const { onQueued = null, signal = null, waitMs = waitMsDefault } = options;
-  if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, is ${waitMs}`);
+  if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, got ${waitMs}`);
   const { isReentrant, limit, mode, permits } = spec;
   const metadata = toBytes(options.metadata);
   const problem = validateOperation(

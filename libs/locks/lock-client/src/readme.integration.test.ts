@@ -56,7 +56,7 @@ it('README.md of the client: all functions, and a resource that checks tokens', 
     'events N',
     'N',
     'changed 9',
-    'somebody else holds the lock now',
+    'another client holds the lock now',
     '',
   ]);
 });

@@ -65,7 +65,7 @@ describe('opening', () => {
 });
 
 describe('deadline', () => {
-  it('counts from when the acknowledged frame was sent, not from when the answer came', async () => {
+  it('counts from when the acknowledged frame was sent, not from when the response came', async () => {
     const world = new ScriptedWorld();
     const { lock } = await holding(world);
     const sentMs = world.nowMs;
@@ -117,7 +117,7 @@ describe('deadline', () => {
     });
     for (let step = 0; step < 12 && !lock.signal.aborted; step += 1) {
       await world.pass(1_000);
-      // The node answers, but doesn't renew the session.
+      // The node responds, but doesn't renew the session.
       if (!lock.signal.aborted && !world.stream.isCancelled)
         world.stream.respond({ sequence: 999 });
     }
@@ -129,13 +129,13 @@ describe('deadline', () => {
     await client.close();
   });
 
-  it('is checked after a pause, before any answer is used', async () => {
+  it('is checked after a pause, before any response is used', async () => {
     const world = new ScriptedWorld();
     const { client, lock } = await holding(world);
     const queued = watched(client.acquire('other', { waitMs: 60_000 }));
     await world.turn();
     world.stream.renew();
-    // The process was paused while this answer was in the socket. It is read before the timers run.
+    // The response arrived during the pause, and is read before the timers run.
     world.freeze(ttlMs + 1);
     expect(lock.remainingMs).toBe(0);
     world.stream.grant(4, 51);
@@ -179,7 +179,7 @@ describe('renewal', () => {
 });
 
 describe('the next node', () => {
-  it('is the one in a redirect, and continues the session at once', async () => {
+  it('is the one in a redirect, and continues the session immediately', async () => {
     const world = new ScriptedWorld();
     const { lock } = await holding(world);
     world.stream.renew();
@@ -201,7 +201,7 @@ describe('the next node', () => {
     expect(world.stream.address).not.toBe(first);
   });
 
-  it('is tried with growing pauses of up to 500 ms while none answers', async () => {
+  it('is tried with growing pauses of up to 500 ms while none responds', async () => {
     const world = new ScriptedWorld();
     const client = world.client({ addresses: ['a:1'] });
     void watched(client.acquire('a', { waitMs: 60_000 }));
@@ -280,7 +280,7 @@ describe('the next node', () => {
     expect(world.stream.frames).toMatchObject([{ hello: { sessionId: 7 } }]);
   });
 
-  it('is not tried if this process was paused and the answer is only late', async () => {
+  it('is not tried if this process was paused and the response is only late', async () => {
     const world = new ScriptedWorld();
     const { client } = await holding(world);
     void watched(client.acquire('more'));
@@ -357,7 +357,7 @@ describe('a session that has expired', () => {
     expect(await second.release()).toEqual({ lost: true });
   });
 
-  it('is lost if another cluster answers, and its messages are ignored', async () => {
+  it('is lost if another cluster responds, and its messages are ignored', async () => {
     const world = new ScriptedWorld();
     const { client, lock } = await holding(world);
     const waiting = watched(client.acquire('busy', { waitMs: 5_000 }));
@@ -373,7 +373,7 @@ describe('a session that has expired', () => {
     world.stream.welcome(7, 2);
     expect(lock.signal.reason).toMatchObject({
       code: 'SessionExpired',
-      message: expect.stringContaining('cluster 2 has taken the at of 1'),
+      message: expect.stringContaining('cluster 2 has replaced cluster 1'),
     });
     expect(lock.remainingMs).toBe(0);
     expect(waiting.state()).toBe('pending');
@@ -445,7 +445,7 @@ describe('closing', () => {
     await expect(client.acquire('late')).rejects.toMatchObject({ code: 'Closed' });
   });
 
-  it('ends after a second if no node answers', async () => {
+  it('ends after a second if no node responds', async () => {
     const world = new ScriptedWorld();
     const { client, lock } = await holding(world);
     const released = watched(lock.release());

@@ -85,7 +85,7 @@ describe('under mutual TLS the client', () => {
       import { readFileSync } from 'node:fs';
       import { createLockClient } from '@windlass/lock-client';
       process.chdir('${folder.path}');
-      // An IP address as the server's name is deprecated in Node.js 24, and refused in 26.
+      // An IP address as the server's name is deprecated in Node.js 24, and rejected in 26.
       process.throwDeprecation = true;
       ${example.replace(/addresses: \[.*\]/, `addresses: ['${cluster.addresses.join("', '")}']`)}
       await locks.withLock('documented', async ({ key }) => console.log(key));`;

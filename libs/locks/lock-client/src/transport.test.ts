@@ -1,4 +1,4 @@
-/** Which connections are opened. The servers in this test accept connections, but never answer. */
+/** Which connections are opened. The servers in this test accept connections, but never respond. */
 import net from 'node:net';
 import { status } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';

@@ -185,7 +185,7 @@ export function createTransport(options: TransportOptions): Transport {
             signal?.removeEventListener('abort', cancel);
             if (error?.code === status.DEADLINE_EXCEEDED) replace(address, client);
             if (error === null && response !== undefined) resolve(response);
-            else reject(error ?? new Error('no answer'));
+            else reject(error ?? new Error('the node sent no response'));
           },
         );
         function cancel(): void {

@@ -31,11 +31,11 @@ it('knows why no node serves the session', () => {
   const plan = createPlan(['a', 'b']);
   const reasons = () => plan.reasons.map(({ address, error }) => `${address}: ${error.message}`);
   plan.take(0);
-  expect(reasons()).toEqual(['a: no answer yet']);
+  expect(reasons()).toEqual(['a: no response yet']);
   plan.failed(broken, 0);
   plan.take(0);
   plan.redirected('', 0);
-  expect(reasons()).toEqual(['a: ECONNREFUSED', 'b: knows no leader']);
+  expect(reasons()).toEqual(['a: ECONNREFUSED', 'b: no leader']);
   plan.take(0);
   plan.served();
   expect(reasons()).toEqual([]);

@@ -87,7 +87,7 @@ export class AddressPlan {
   get reasons(): readonly { readonly address: string; readonly error: LockError }[] {
     const { address } = this.#current;
     const isFirstAttempt = this.#failed.size === 0 && !this.#isServed && address !== '';
-    if (isFirstAttempt) return [{ address, error: new LockError('Unavailable', 'no answer yet') }];
+    if (isFirstAttempt) return [{ address, error: new LockError('Unavailable', 'no response yet') }];
     return [...this.#failed].map(([failed, { error }]) => ({ address: failed, error }));
   }
 
@@ -131,7 +131,7 @@ export class AddressPlan {
     }
     // A tunnel or a wildcard name can lead the leader's address to a follower.
     if (leader === address) this.#decided = { address, isForwarded: true };
-    if (leader === '') this.#recordFailure(new LockError('NotLeader', 'knows no leader'), nowMs);
+    if (leader === '') this.#recordFailure(new LockError('NotLeader', 'no leader'), nowMs);
     this.#elections += 1;
     const policy = this.#elections > electionAttemptsMax ? failureBackoff : electionBackoff;
     return backoffDelayMs(this.#elections, policy, this.#random);
@@ -145,7 +145,7 @@ export class AddressPlan {
     const forwardFromMs = isTimeout ? nowMs : suspectUntilMs;
     this.#recordFailure(error, suspectUntilMs, isUnreached ? forwardFromMs : undefined);
     this.#failures += 1;
-    // Another node may be available at once. Only wait longer after a full round without success.
+    // Another node may be up, so only back off after a full round of failures.
     const rounds = Math.ceil(this.#failures / this.#addresses.length);
     return backoffDelayMs(rounds, failureBackoff, this.#random);
   }

@@ -23,7 +23,7 @@ export const unacknowledgedFramesMax = 1_000;
 export const waitMsDefault = 60_000;
 
 /**
- * How long after the end of a wait the node's answer may still arrive. Then the client ends the
+ * How long after the end of a wait the node's response may still arrive. Then the client ends the
  * wait, and cancels it at the node.
  */
 export const responseMarginMs = 250;
@@ -65,7 +65,7 @@ export const timeoutSuspicionMs = 500;
 /** The same after a broken connection. Most other nodes have noticed it by then. */
 export const brokenSuspicionMs = 250;
 
-/** Consecutive redirects that are followed at once. With more, the nodes contradict each other. */
+/** Consecutive redirects to follow without a delay. More mean that the nodes disagree. */
 export const redirectsMax = 3;
 
 /**

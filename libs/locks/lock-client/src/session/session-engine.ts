@@ -219,7 +219,7 @@ export class SessionEngine {
       this.#timeouts += 1;
       // The first time, the node may be busy with many new connections. Don't add one.
       if (this.#timeouts > 1) this.#port.giveUpConnection();
-      const error = new LockError('Unavailable', 'no answer');
+      const error = new LockError('Unavailable', 'timed out');
       this.#pause(this.#plan.failed(error, nowMs, true), nowMs);
     }
     if (nowMs >= this.#renewAtMs()) this.#send([], nowMs);

@@ -1,4 +1,4 @@
-/** What the end of a stream, or a refused operation, means for the session. */
+/** What the end of a stream, or a rejected operation, means for the session. */
 import { LockCode, type OperationResult } from '@windlass/lock-wire';
 import { LockError, type LockErrorCode } from '../lock-error.ts';
 
@@ -21,7 +21,7 @@ export const StreamVerdict = {
   /** A retry would fail in the same way. */
   Rejected: 'rejected',
   /**
-   * TLS failed, or a proxy answered instead of the node. Another node may accept the client. If
+   * TLS failed, or a proxy responded instead of the node. Another node may accept the client. If
    * none does, retries are useless.
    */
   Blocked: 'blocked',

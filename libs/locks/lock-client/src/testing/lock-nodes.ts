@@ -35,9 +35,9 @@ export type LockNodes = {
     call: LockCall<Value>,
     options: RetryOptions,
   ) => Promise<LockCallResult<Value>>;
-  /** The status of each node, by address. Null if a node doesn't answer. */
+  /** The status of each node, by address. Null if a node doesn't respond. */
   readonly statuses: () => Promise<ReadonlyMap<string, StatusResponse | null>>;
-  /** The longest time until an answer, including retries. */
+  /** The longest time until a response, including retries. */
   readonly slowestMs: () => number;
   readonly close: () => void;
 };
@@ -97,7 +97,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
   };
 }
 
-/** Whether a token is valid. Null if there is no answer. */
+/** Whether a token is valid. Null if there is no response. */
 export async function isValid(
   nodes: LockNodes,
   lock: { readonly key: string; readonly token: number; readonly scope?: LockScope },

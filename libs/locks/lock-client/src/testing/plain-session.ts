@@ -26,9 +26,9 @@ export type PlainSessionOptions = {
   readonly random: Random;
 };
 
-/** A running node answers at once. A paused one never does. */
+/** A running node responds immediately. A paused one never does. */
 const attemptMs = 1_000;
-/** Time for the answer, in addition to the wait of an acquire. */
+/** Time for the response, in addition to the wait of an acquire. */
 const responseMs = 1_000;
 /** Number of renewals per TTL. */
 const renewalsPerTtl = 4;
@@ -72,7 +72,7 @@ class PlainSession implements LockSession {
   /** A time of performance.now(). */
   #reliableUntilMs: number;
   #isLost = false;
-  /** A refused renewal, which the next operation reports. */
+  /** A rejected renewal, which the next operation reports. */
   #renewalRejected: Unexpected | Lost | null = null;
 
   constructor(options: PlainSessionOptions, session: SessionKey, openedMs: number) {
@@ -118,7 +118,7 @@ class PlainSession implements LockSession {
 
   async close(): Promise<void> {
     await this.stopRenewing();
-    // If this gets no answer, the session ends with its TTL.
+    // If this gets no response, the session ends with its TTL.
     await this.#call((calls, call) => calls.closeSession(this.#session, call), attemptMs);
     this.#isLost = true;
   }
@@ -194,7 +194,7 @@ class PlainSession implements LockSession {
     }
   }
 
-  /** An operation was refused. This is only right if the session may be over. */
+  /** An operation was rejected. This is only right if the session may be over. */
   #rejected({
     code,
     message,

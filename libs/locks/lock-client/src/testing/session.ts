@@ -27,10 +27,10 @@ export type AcquireOutcome =
 
 export type ReleaseOutcome = { readonly kind: 'released' } | Lost | Unexpected;
 
-/** The session is over, or no node has answered during its lifetime. */
+/** The session is over, or no node has responded during its lifetime. */
 export type Lost = { readonly kind: 'lost' };
 
-/** An answer that is always wrong, even during faults. */
+/** A response that is always wrong, even during faults. */
 export type Unexpected = {
   readonly kind: 'unexpected';
   readonly rule: 'expired-early' | 'unexpected-answer';
@@ -42,6 +42,6 @@ export type LockSession = {
   /** Stops the renewals, like a paused client. Resolves when none is in flight. */
   readonly stopRenewing: () => Promise<void>;
   readonly ttlMs: number;
-  /** Ends the session, if a node answers. Never rejects. */
+  /** Ends the session, if a node responds. Never rejects. */
   readonly close: () => Promise<void>;
 };
