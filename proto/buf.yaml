@@ -3,7 +3,7 @@ modules:
   - path: .
 lint:
   use: [STANDARD, COMMENTS]
-  # Protocols of others: their names are given.
+  # Third-party definitions, whose names we can't change.
   ignore: [google]
 breaking:
   use: [FILE]
