@@ -22,10 +22,10 @@ import (
 const (
 	key  = "example/from-go"
 	wait = 5 * time.Second
-	// Repeat a call if the node doesn't answer within this time.
-	answerTimeout = 2 * time.Second
+	// Retry a call if the node doesn't respond within this time.
+	callTimeout = 2 * time.Second
 	// A new leader is elected within a second.
-	repeatPause = 100 * time.Millisecond
+	retryPause = 100 * time.Millisecond
 )
 
 func main() {
@@ -49,19 +49,19 @@ func run(address string) error {
 	defer cancel()
 
 	sentAt := time.Now()
-	session, err := repeat(ctx, answerTimeout, locks.OpenSession,
+	session, err := retry(ctx, callTimeout, locks.OpenSession,
 		&lockv1.OpenSessionRequest{TtlMs: 10_000, ClientName: "go example"})
 	if err != nil {
 		return err
 	}
 	// Closing the session releases its locks, even after an error below.
-	defer repeat(ctx, answerTimeout, locks.CloseSession,
+	defer retry(ctx, callTimeout, locks.CloseSession,
 		&lockv1.CloseSessionRequest{SessionId: session.SessionId})
 	held, stop := keepAlive(ctx, locks, session, sentAt)
 	defer stop()
 
 	// The deadline is later than the end of the wait. Otherwise, the session could get the lock after the call has failed.
-	acquired, err := repeat(held, wait+answerTimeout, locks.Acquire, &lockv1.AcquireRequest{
+	acquired, err := retry(held, wait+callTimeout, locks.Acquire, &lockv1.AcquireRequest{
 		SessionId: session.SessionId,
 		Sequence:  1,
 		Acquire:   &lockv1.Acquire{Key: key, WaitMs: uint32(wait.Milliseconds())},
@@ -73,14 +73,14 @@ func run(address string) error {
 	fmt.Println("token", token)
 
 	// Do your work here. Pass it the token, and the context held, which ends when the lock may be lost.
-	validity, err := repeat(held, answerTimeout, locks.Validate,
+	validity, err := retry(held, callTimeout, locks.Validate,
 		&lockv1.ValidateRequest{Key: key, Token: token})
 	if err != nil {
 		return err
 	}
 	fmt.Println("valid", validity.Valid)
 
-	if _, err = repeat(held, answerTimeout, locks.Release, &lockv1.ReleaseRequest{
+	if _, err = retry(held, callTimeout, locks.Release, &lockv1.ReleaseRequest{
 		SessionId: session.SessionId,
 		Sequence:  2,
 		Release:   &lockv1.Release{Key: key, Token: token},
@@ -103,7 +103,7 @@ func connect(address string) (*grpc.ClientConn, error) {
 				Jitter:     0.2,
 				MaxDelay:   500 * time.Millisecond,
 			},
-			MinConnectTimeout: answerTimeout,
+			MinConnectTimeout: callTimeout,
 		}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{
 			Time:    10 * time.Second,
@@ -111,34 +111,34 @@ func connect(address string) (*grpc.ClientConn, error) {
 		}))
 }
 
-// repeat repeats a call until it is answered. If an answer was lost, the operation may already be done.
-// A call with the same sequence then returns the first answer again.
-func repeat[Request, Answer any](
+// retry repeats a call until it gets a response. If a response was lost, the operation may have been applied.
+// A call with the same sequence then returns the original result.
+func retry[Request, Response any](
 	ctx context.Context,
 	timeout time.Duration,
-	call func(context.Context, Request, ...grpc.CallOption) (Answer, error),
+	call func(context.Context, Request, ...grpc.CallOption) (Response, error),
 	request Request,
-) (Answer, error) {
+) (Response, error) {
 	for {
-		try, cancel := context.WithTimeout(ctx, timeout)
-		answer, err := call(try, request)
+		attempt, cancel := context.WithTimeout(ctx, timeout)
+		response, err := call(attempt, request)
 		cancel()
 		switch status.Code(err) {
 		case codes.Unavailable, codes.DeadlineExceeded, codes.Canceled:
 		default:
-			return answer, err
+			return response, err
 		}
 		select {
 		case <-ctx.Done():
-			return answer, errors.Join(context.Cause(ctx), err)
-		case <-time.After(repeatPause):
+			return response, errors.Join(context.Cause(ctx), err)
+		case <-time.After(retryPause):
 		}
 	}
 }
 
 // keepAlive renews the session. It returns a context that ends before the session can expire. The
 // deadline is the TTL, counted from the time when the last successful renewal was sent, minus 1 % and
-// 50 ms, because clocks differ.
+// 50 ms, for clock drift.
 func keepAlive(
 	parent context.Context,
 	locks lockv1.LockServiceClient,
@@ -161,8 +161,8 @@ func keepAlive(
 			case <-time.After(pause):
 			}
 			sentAt := time.Now()
-			try, stop := context.WithTimeout(held, answerTimeout)
-			_, err := locks.RenewSession(try, request)
+			attempt, stop := context.WithTimeout(held, callTimeout)
+			_, err := locks.RenewSession(attempt, request)
 			stop()
 			switch status.Code(err) {
 			case codes.OK:
@@ -171,7 +171,7 @@ func keepAlive(
 			case codes.FailedPrecondition:
 				cancel(err)
 			default:
-				pause = repeatPause
+				pause = retryPause
 			}
 		}
 	}()

@@ -12,10 +12,10 @@ from windlass.lock.v1 import lock_pb2, lock_pb2_grpc
 
 KEY = "example/from-python"
 WAIT_SECONDS = 5
-# Repeat a call if the node doesn't answer within this time.
-ANSWER_SECONDS = 2
+# Retry a call if the node doesn't respond within this time.
+CALL_TIMEOUT_SECONDS = 2
 # A new leader is elected within a second.
-REPEAT_PAUSE_SECONDS = 0.1
+RETRY_PAUSE_SECONDS = 0.1
 GIVE_UP_SECONDS = 30
 
 # Quickly reconnects to a new leader. By default, gRPC waits for up to 2 minutes, and doesn't detect a connection
@@ -28,27 +28,27 @@ CHANNEL_OPTIONS = [
     ("grpc.keepalive_timeout_ms", 3_000),
 ]
 
-LOST_ANSWERS = (
+RETRYABLE_CODES = (
     grpc.StatusCode.UNAVAILABLE,
     grpc.StatusCode.DEADLINE_EXCEEDED,
     grpc.StatusCode.CANCELLED,
 )
 
 
-def repeat(call, request, timeout=ANSWER_SECONDS):
-    """Repeats a call until it is answered.
+def retry(call, request, timeout=CALL_TIMEOUT_SECONDS):
+    """Retries a call until it gets a response.
 
-    If an answer was lost, the operation may already be done. A call with the same sequence then
-    returns the first answer again.
+    If a response was lost, the operation may have been applied. A call with the same sequence then
+    returns the original result.
     """
     give_up_at = time.monotonic() + GIVE_UP_SECONDS
     while True:
         try:
             return call(request, timeout=timeout)
         except grpc.RpcError as error:
-            if error.code() not in LOST_ANSWERS or time.monotonic() > give_up_at:
+            if error.code() not in RETRYABLE_CODES or time.monotonic() > give_up_at:
                 raise
-            time.sleep(REPEAT_PAUSE_SECONDS)
+            time.sleep(RETRY_PAUSE_SECONDS)
 
 
 class Session:
@@ -57,12 +57,12 @@ class Session:
     def __init__(self, locks, ttl_ms=10_000):
         self.locks = locks
         sent_at = time.monotonic()
-        opened = repeat(
+        opened = retry(
             locks.OpenSession,
             lock_pb2.OpenSessionRequest(ttl_ms=ttl_ms, client_name="python example"),
         )
         self.id = opened.session_id
-        # 1 % + 50 ms less than the TTL, because clocks differ.
+        # 1 % + 50 ms less than the TTL, for clock drift.
         self.safe_seconds = opened.ttl_ms / 1000 * 0.99 - 0.05
         self.deadline = sent_at + self.safe_seconds
         self.closed = threading.Event()
@@ -77,7 +77,7 @@ class Session:
     def close(self):
         self.closed.set()
         self.renewal.join()
-        repeat(self.locks.CloseSession, lock_pb2.CloseSessionRequest(session_id=self.id))
+        retry(self.locks.CloseSession, lock_pb2.CloseSessionRequest(session_id=self.id))
 
     def _renew(self, interval_seconds):
         pause_seconds = interval_seconds
@@ -85,15 +85,15 @@ class Session:
             sent_at = time.monotonic()
             try:
                 request = lock_pb2.RenewSessionRequest(session_id=self.id)
-                self.locks.RenewSession(request, timeout=ANSWER_SECONDS)
-                # Counted from the time when the renewal was sent, not answered.
+                self.locks.RenewSession(request, timeout=CALL_TIMEOUT_SECONDS)
+                # Counted from the time when the renewal was sent, not acknowledged.
                 self.deadline = sent_at + self.safe_seconds
                 pause_seconds = interval_seconds
             except grpc.RpcError as error:
                 if error.code() == grpc.StatusCode.FAILED_PRECONDITION:
                     self.deadline = sent_at
                     return
-                pause_seconds = REPEAT_PAUSE_SECONDS
+                pause_seconds = RETRY_PAUSE_SECONDS
 
 
 def main(address):
@@ -103,24 +103,24 @@ def main(address):
         try:
             # The deadline is later than the end of the wait. Otherwise, the session could get the lock after the
             # call has failed.
-            acquired = repeat(
+            acquired = retry(
                 locks.Acquire,
                 lock_pb2.AcquireRequest(
                     session_id=session.id,
                     sequence=1,
                     acquire=lock_pb2.Acquire(key=KEY, wait_ms=WAIT_SECONDS * 1000),
                 ),
-                timeout=WAIT_SECONDS + ANSWER_SECONDS,
+                timeout=WAIT_SECONDS + CALL_TIMEOUT_SECONDS,
             )
             token = acquired.grant.token
             print("token", token)
             # Do your work here. Pass it the token, and stop when the lock may be lost.
             if not session.held():
                 raise RuntimeError("the session may have expired")
-            validity = repeat(locks.Validate, lock_pb2.ValidateRequest(key=KEY, token=token))
+            validity = retry(locks.Validate, lock_pb2.ValidateRequest(key=KEY, token=token))
             print("valid", str(validity.valid).lower())
             release = lock_pb2.Release(key=KEY, token=token)
-            repeat(
+            retry(
                 locks.Release,
                 lock_pb2.ReleaseRequest(session_id=session.id, sequence=2, release=release),
             )
