@@ -4,8 +4,9 @@
  *
  * To see how a lock is granted, read services/lock-service.ts (serve here, or forward),
  * services/session-stream.ts (a client's frames), replica/replica-runner.ts (log entry, disk,
- * commit, response), and granting.ts in @windlass/lock-machine (the decision). To see how a node
- * becomes a member, read group/raft-group.ts.
+ * commit, response), and granting.ts in @windlass/lock-machine (the decision).
+ *
+ * To see how a node becomes a member, read group/raft-group.ts.
  */
 import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';

@@ -6,7 +6,7 @@ import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/
 import { openWal, type Wal } from '@windlass/wal';
 import { describe, expect, it } from 'vitest';
 import { loadCandidateId } from './bootstrap/candidate-id.ts';
-import { createFirstState, streamSnapshot } from './bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from './bootstrap/first-state.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
@@ -92,7 +92,7 @@ describe('a cluster of three', () => {
       await wal.setIdentity({ clusterId: 5, nodeId: 2, name: 'lockmgr-1', attributes: {} });
       const voters = members.map(({ id }) => id);
       const configuration = { voters, outgoing: [], learners: [], members };
-      const { description, hardState, machine } = createFirstState(configuration, 1);
+      const { description, hardState, machine } = createInitialState(configuration, 1);
       await wal.receiveSnapshot(description, streamSnapshot(machine));
       await wal.installSnapshot({ snapshot: description, hardState, entries: [] });
       await wal.close();

@@ -12,7 +12,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { randomId } from './base/ids.ts';
 import { streamSnapshot } from './bootstrap/first-state.ts';
 import { restoreBackup } from './commands/restore.ts';
-import { backupMark } from './services/backup.ts';
+import { backupHeader } from './services/backup.ts';
 import { openSmallDisk } from './testing/small-disk.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -136,9 +136,9 @@ describe('a disk without enough space for a snapshot from the leader', () => {
       return { kind: 'operation', sessionId: 1, operation, acknowledgedSequence: index } as const;
     });
     machine.apply({ index: 1, term: 1 }, [opened, ...taken]);
-    const pieces: Uint8Array[] = [backupMark];
-    for await (const piece of streamSnapshot(machine)) pieces.push(piece);
-    return Buffer.concat(pieces);
+    const chunks: Uint8Array[] = [backupHeader];
+    for await (const chunk of streamSnapshot(machine)) chunks.push(chunk);
+    return Buffer.concat(chunks);
   }
 });
 
@@ -159,12 +159,12 @@ describe('the log on a disk that gets full', () => {
 
   it('leaves no incomplete snapshot behind, and uses the previous one', async () => {
     const disk = await smallDisk();
-    const saved = await disk.run(fillModule, ['image', '2', '1']);
+    const saved = await disk.run(fillModule, ['snapshot', '2', '1']);
     expect(saved).toMatchObject({ opened: 0, snapshot: 0, problem: '' });
-    const failed = await disk.run(fillModule, ['image', '1', '50']);
+    const failed = await disk.run(fillModule, ['snapshot', '1', '50']);
     expect(failed).toMatchObject({ opened: 0, snapshot: 2, last: 3 });
     expect(failed.problem).toContain(noSpace);
-    const again = await disk.run(fillModule, ['image', '1', '1']);
+    const again = await disk.run(fillModule, ['snapshot', '1', '1']);
     expect(again).toMatchObject({ opened: 1, snapshot: 2, unfinished: [], problem: '' });
   });
 

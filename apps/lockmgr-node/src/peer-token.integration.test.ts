@@ -144,7 +144,7 @@ describe('a cluster with PEER_TOKEN', () => {
       await expect(locks.forceRelease(request, { deadlineMs })).rejects.toMatchObject({
         code: status.PERMISSION_DENIED,
       });
-      await locks.forceRelease(request, { deadlineMs, metadata: proof() });
+      await locks.forceRelease(request, { deadlineMs, metadata: peerMetadata() });
       await eventually(async () => {
         expect(await readAuditLines(leader, key)).toMatch(/"actor":"node at 127\.0\.0\.1:\d+"/);
       });
@@ -221,12 +221,12 @@ describe('clients of this cluster', () => {
       message: expect.stringContaining('LOCK_SESSIONS_MAX'),
     });
     // An authenticated node may name the client of a forwarded call or stream.
-    await open(0, { ...spoofed, ...proof() });
+    await open(0, { ...spoofed, ...peerMetadata() });
     const { followers } = await cluster().roles();
     const forwarded = { ...spoofed, 'windlass-redirect': 'no' };
     const streamed = (metadata: Record<string, string>) => greet(followers[0].address, metadata);
     expect(await streamed(forwarded)).toBe(status.RESOURCE_EXHAUSTED);
-    expect(await streamed({ ...forwarded, ...proof() })).toBe(status.OK);
+    expect(await streamed({ ...forwarded, ...peerMetadata() })).toBe(status.OK);
     await clients[0]?.closeSession({ sessionId: first?.sessionId ?? 0n }, { deadlineMs });
     await open(0);
   });
@@ -251,7 +251,7 @@ it('limits the watches of a client', async () => {
 });
 
 /** The metadata of a node. */
-function proof() {
+function peerMetadata() {
   return { authorization: `Bearer ${peerToken}` };
 }
 

@@ -109,8 +109,8 @@ it(
   'can be added, removed, and created again, as in docs/regions.md',
   async () => {
     const ports = await freePorts(names.length);
-    const portOf = new Map(names.map((name, index) => [name, ports[index] ?? 0]));
-    await Promise.all(listed.map((region) => start(region, portOf)));
+    const regionPorts = new Map(names.map((name, index) => [name, ports[index] ?? 0]));
+    await Promise.all(listed.map((region) => start(region, regionPorts)));
     const held = await eventually(() => clientIn('east').acquire('kept'), patiently);
     const fetchRegions = async (region: Region) => (await operatorIn(region).status()).regions;
     const expectedRegions = (ids: readonly Region[], mayBeLost: boolean) =>
@@ -122,7 +122,7 @@ it(
 
     listed = names;
     await restart(['east', 'west']);
-    await start('south', portOf);
+    await start('south', regionPorts);
     await eventually(async () => {
       const { leaderAddress } = await operatorIn('east').status();
       // The follower forwards the call to the leader.
@@ -149,7 +149,7 @@ it(
     const saved = ['backup', '--scope=global', '--file', backup, '--address', address];
     expect(await command('east', saved)).toMatchObject({ exitCode: 0 });
     const early = await command('east', ['reset-regions']);
-    expect(early).toMatchObject({ exitCode: 3, said: expect.stringContaining('has a leader') });
+    expect(early).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('has a leader') });
     await lose('south');
     listed = ['east', 'west'];
     await reinstall('west');
@@ -161,7 +161,7 @@ it(
     // The same from a backup.
     await lose('west');
     const restored = await command('east', ['restore', '--scope=global', '--file', backup]);
-    expect(restored).toMatchObject({ exitCode: 0, said: expect.stringContaining('1 locks') });
+    expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('1 locks') });
     await restart(['east']);
     await reinstall('west');
     await eventually(() => operatorIn('east').add('west/lockmgr-0'), patiently);

@@ -1,32 +1,32 @@
 import { describe, expect, it } from 'vitest';
-import { computeTokenFloor, createFirstState, streamSnapshot } from './first-state.ts';
+import { computeTokenFloor, createInitialState, streamSnapshot } from './first-state.ts';
 
 const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
 
-async function encodeFirstState(floor: number): Promise<string> {
-  const pieces: Uint8Array[] = [];
-  for await (const piece of streamSnapshot(createFirstState(configuration, floor).machine))
-    pieces.push(piece);
-  return Buffer.concat(pieces).toString('hex');
+async function encodeInitialState(floor: number): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of streamSnapshot(createInitialState(configuration, floor).machine))
+    chunks.push(chunk);
+  return Buffer.concat(chunks).toString('hex');
 }
 
 describe('the initial state', () => {
   it('is the same on every node, byte by byte', async () => {
-    expect(await encodeFirstState(4_096)).toBe(await encodeFirstState(4_096));
-    expect(await encodeFirstState(4_096)).not.toBe(await encodeFirstState(4_097));
+    expect(await encodeInitialState(4_096)).toBe(await encodeInitialState(4_096));
+    expect(await encodeInitialState(4_096)).not.toBe(await encodeInitialState(4_097));
   });
 
   it('starts with higher tokens than all earlier clusters (invariant 2)', () => {
     const earlier = computeTokenFloor(Date.UTC(2026, 10, 21));
     const later = computeTokenFloor(Date.UTC(2026, 10, 21) + 1);
     expect(later - earlier).toBe(4_096);
-    expect(createFirstState(configuration, later).machine.counts().lastToken).toBe(later);
+    expect(createInitialState(configuration, later).machine.counts().lastToken).toBe(later);
     expect(computeTokenFloor(Date.UTC(2090, 0, 1))).toBeLessThan(2 ** 53);
   });
 
   it('starts with a higher index than all earlier clusters, so that watches get a gap', () => {
     const indexAt = (nowMs: number) => {
-      const { description, hardState, machine } = createFirstState(
+      const { description, hardState, machine } = createInitialState(
         configuration,
         computeTokenFloor(nowMs),
       );

@@ -27,13 +27,13 @@ export function computeFirstIndex(tokenFloor: number): number {
   return Math.max(Math.floor(tokenFloor / tokensPerIndex), 1);
 }
 
-type FirstState = {
+type InitialState = {
   readonly description: SnapshotDescription;
   readonly machine: LockMachine;
   readonly hardState: HardState;
 };
 
-export function createFirstState(configuration: Configuration, tokenFloor: number): FirstState {
+export function createInitialState(configuration: Configuration, tokenFloor: number): InitialState {
   const machine = new LockMachine();
   const index = computeFirstIndex(tokenFloor);
   const position = { index, term: 1 };
@@ -47,13 +47,13 @@ export function createFirstState(configuration: Configuration, tokenFloor: numbe
 
 /** Streams a snapshot of the machine in chunks. */
 export async function* streamSnapshot(machine: LockMachine): AsyncGenerator<Uint8Array> {
-  const image = machine.snapshot();
+  const snapshot = machine.snapshot();
   try {
-    for (let piece = image.next(chunkBytes); piece !== null; piece = image.next(chunkBytes)) {
-      yield piece;
+    for (let chunk = snapshot.next(chunkBytes); chunk !== null; chunk = snapshot.next(chunkBytes)) {
+      yield chunk;
     }
   } finally {
-    image.close();
+    snapshot.close();
   }
 }
 

@@ -8,7 +8,7 @@ import type { ServiceError } from '@grpc/grpc-js';
 import {
   asBuffer,
   callMetadata,
-  fromGrpcStatus,
+  fromCallStatus,
   type GrpcClientOptions,
   getMethodPath,
   grpcClient,
@@ -113,7 +113,7 @@ async function* fetchChunks({
   try {
     for await (const { chunk } of stream) yield chunk;
   } catch (error) {
-    throw isServiceError(error) ? fromGrpcStatus(error, error) : error;
+    throw isServiceError(error) ? fromCallStatus(error, error) : error;
   } finally {
     stream.cancel();
     client.close();

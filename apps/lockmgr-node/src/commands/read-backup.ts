@@ -2,7 +2,7 @@
 import { LockMachine, SnapshotInspection, type SnapshotSummary } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
-import { backupMark } from '../services/backup.ts';
+import { backupHeader } from '../services/backup.ts';
 
 /** Restores the state from a backup. Throws if the backup is invalid. */
 export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<LockMachine> {
@@ -33,19 +33,19 @@ async function readSnapshotChunks(
   push: (chunk: Uint8Array) => void,
 ): Promise<void> {
   let head = Buffer.alloc(0);
-  let isMarked = false;
+  let hasHeader = false;
   for await (const chunk of chunks) {
-    if (isMarked) {
+    if (hasHeader) {
       push(chunk);
       continue;
     }
     head = Buffer.concat([head, chunk]);
-    if (head.length < backupMark.length) continue;
-    if (!head.subarray(0, backupMark.length).equals(backupMark)) throw notABackup();
-    isMarked = true;
-    push(head.subarray(backupMark.length));
+    if (head.length < backupHeader.length) continue;
+    if (!head.subarray(0, backupHeader.length).equals(backupHeader)) throw notABackup();
+    hasHeader = true;
+    push(head.subarray(backupHeader.length));
   }
-  if (!isMarked) throw notABackup();
+  if (!hasHeader) throw notABackup();
 }
 
 function notABackup(): LockFailure {

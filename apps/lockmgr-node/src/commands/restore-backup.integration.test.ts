@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { computeTokenFloor, streamSnapshot } from '../bootstrap/first-state.ts';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
-import { backupMark } from '../services/backup.ts';
+import { backupHeader } from '../services/backup.ts';
 import { type RestoreDeps, restoreBackup } from './restore.ts';
 
 const nowMs = Date.UTC(2026, 6, 1);
@@ -40,10 +40,10 @@ function oldMachine(token: number): LockMachine {
 }
 
 async function writeBackup(machine: LockMachine): Promise<string> {
-  const pieces: Uint8Array[] = [backupMark];
-  for await (const piece of streamSnapshot(machine)) pieces.push(piece);
+  const chunks: Uint8Array[] = [backupHeader];
+  for await (const chunk of streamSnapshot(machine)) chunks.push(chunk);
   const file = join(folder.path, 'backup');
-  await writeFile(file, Buffer.concat(pieces));
+  await writeFile(file, Buffer.concat(chunks));
   return file;
 }
 

@@ -85,18 +85,18 @@ it('never issues a token twice, even after two restores of one backup', async ()
   const args = ['backup', '--file', file, '--address', address];
   expect(await runCommand(args)).toMatchObject({
     exitCode: 3,
-    said: expect.stringContaining('ADMIN_TOKEN'),
+    stderr: expect.stringContaining('ADMIN_TOKEN'),
   });
   expect(await readdir(folder.path)).not.toContain('backup');
   const taken = await runCommand([...args, '--token-file', join(folder.path, 'token')]);
-  expect(taken).toMatchObject({ exitCode: 0, said: expect.stringContaining('2 holds') });
+  expect(taken).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('2 holds') });
   all.push(...(await grants(address, ['c', 'd'])));
   await first.stop();
   for (const name of ['second', 'third']) {
     const restored = await restore(name, file, ports);
-    expect(restored).toMatchObject({ exitCode: 0, said: expect.stringContaining('2 locks') });
+    expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('2 locks') });
     const again = await restore(name, file, ports);
-    expect(again).toMatchObject({ exitCode: 3, said: expect.stringContaining("isn't empty") });
+    expect(again).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("isn't empty") });
     const started = await cluster(name, ports);
     const { operators, locks } = connect(address);
     expect(await operators.status({}, { deadlineMs })).toMatchObject({ lockCount: 2n });

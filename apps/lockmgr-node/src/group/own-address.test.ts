@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest';
-import { addressNote, isFollowed } from './own-address.ts';
+import { getStoredAddress, followsSettings } from './own-address.ts';
 
 /** The stored address after restarts with these addresses. The node joined with the first. */
-function noteAfter(...addresses: readonly string[]): string {
-  return addresses.reduce<string | undefined>(addressNote, undefined) ?? '';
+function storedAfter(...addresses: readonly string[]): string {
+  return addresses.reduce<string | undefined>(getStoredAddress, undefined) ?? '';
 }
 
 it("the log follows a node's settings once they have changed, even if they change back", () => {
-  expect(isFollowed(noteAfter('a:1', 'a:2'))).toBe(true);
-  expect(isFollowed(noteAfter('a:1', 'a:2', 'a:2'))).toBe(true);
-  expect(isFollowed(noteAfter('a:1', 'a:2', 'a:1'))).toBe(true);
+  expect(followsSettings(storedAfter('a:1', 'a:2'))).toBe(true);
+  expect(followsSettings(storedAfter('a:1', 'a:2', 'a:2'))).toBe(true);
+  expect(followsSettings(storedAfter('a:1', 'a:2', 'a:1'))).toBe(true);
 });
 
 it("the log keeps its address if the node's settings haven't changed", () => {
-  expect(isFollowed(noteAfter('a:1'))).toBe(false);
-  expect(isFollowed(noteAfter('a:1', 'a:1', 'a:1'))).toBe(false);
+  expect(followsSettings(storedAfter('a:1'))).toBe(false);
+  expect(followsSettings(storedAfter('a:1', 'a:1', 'a:1'))).toBe(false);
 });

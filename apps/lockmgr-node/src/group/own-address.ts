@@ -15,7 +15,7 @@ const roundMs = 1_000;
 const probeDeadlineMs = 1_000;
 
 /** Stored instead of an address once the configured address has changed. */
-const followed = '';
+const changedMarker = '';
 
 /**
  * Returns the address to store in the node's identity, which is used to detect a change of the
@@ -25,14 +25,14 @@ const followed = '';
  * passed to AddMember. That address is kept until the configured one changes. From then on, the log
  * follows the settings.
  *
- * @param noted the stored value; undefined if an older version wrote the identity
+ * @param stored the stored value; undefined if an older version wrote the identity
  */
-export function addressNote(noted: string | undefined, address: string): string {
-  return noted === undefined || noted === address ? address : followed;
+export function getStoredAddress(stored: string | undefined, address: string): string {
+  return stored === undefined || stored === address ? address : changedMarker;
 }
 
-export function isFollowed(note: string): boolean {
-  return note === followed;
+export function followsSettings(stored: string): boolean {
+  return stored === changedMarker;
 }
 
 type AnnouncementDeps = {

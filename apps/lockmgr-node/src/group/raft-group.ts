@@ -26,7 +26,7 @@ import { machineVersionMax } from '../base/program-versions.ts';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
-import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
@@ -34,7 +34,7 @@ import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
-import { addressNote, announceAddress, isFollowed } from './own-address.ts';
+import { getStoredAddress, announceAddress, followsSettings } from './own-address.ts';
 import { pollPeerVersions } from './peer-versions.ts';
 
 type GroupOptions = {
@@ -195,7 +195,7 @@ export class RaftGroup {
       if (this.clusterId !== null) return this.clusterId === clusterId;
       const configuration = toConfiguration(request);
       if (!configuration.voters.includes(this.self.id)) return false;
-      const first = createFirstState(configuration, Number(request.tokenFloor));
+      const first = createInitialState(configuration, Number(request.tokenFloor));
       const start = { snapshot: first.description, hardState: first.hardState, entries: [] };
       await this.#saveIdentity(clusterId);
       await this.#disk.wal.receiveSnapshot(start.snapshot, streamSnapshot(first.machine));
@@ -229,12 +229,12 @@ export class RaftGroup {
   #resume(identity: Identity, start: WalStart): Promise<void> {
     return this.#exclusively(async () => {
       const { attributes, clusterId } = identity;
-      const address = addressNote(attributes['address'], this.self.address);
+      const address = getStoredAddress(attributes['address'], this.self.address);
       if (address !== attributes['address']) {
         await this.#disk.wal.setIdentity({ ...identity, attributes: { ...attributes, address } });
       }
       const { replica } = await this.#run(clusterId, start);
-      if (!isFollowed(address)) return;
+      if (!followsSettings(address)) return;
       const configured = parsePeers(this.deps.settings.peers);
       const calls = this.network.peerCalls;
       this.#stopTimers.push(announceAddress({ self: this.self, replica, configured, calls }));

@@ -11,7 +11,7 @@ import { encodeMessage, type Message, MessageKind, type SnapshotDescription } fr
 import { createLog } from '@windlass/telemetry';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
 import { newMember } from '../testing/new-member.ts';
 import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';
@@ -49,7 +49,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
     { id: leaderId, name: 'lockmgr-1', address: '127.0.0.1:2' },
   ];
   const configuration = { voters: [leaderId], outgoing: [], learners: [nodeId], members };
-  const { machine } = createFirstState(configuration, 1);
+  const { machine } = createInitialState(configuration, 1);
   machine.apply({ index, term }, []);
   const message = createMessage({ index, term, configuration });
   const request = (fields: object) =>
@@ -67,8 +67,8 @@ const busy = { code: LockCode.Unavailable };
 
 it("doesn't replace a received snapshot before it is installed", async () => {
   const { runner, replica, wal } = await joined();
-  const receive = (pieces: AsyncIterable<Buffer>) =>
-    receiveSnapshot(runner, pieces, { log, fail: () => undefined });
+  const receive = (chunks: AsyncIterable<Buffer>) =>
+    receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   await receive(snapshotAt(50, 2));
   const { persist } = replica.turn(performance.now());
   // From the next leader, while the disk is busy with the first snapshot.
@@ -81,8 +81,8 @@ it("doesn't replace a received snapshot before it is installed", async () => {
 
 it('rejects a snapshot while it receives another one', async () => {
   const { runner } = await joined();
-  const receive = (pieces: AsyncIterable<Buffer>) =>
-    receiveSnapshot(runner, pieces, { log, fail: () => undefined });
+  const receive = (chunks: AsyncIterable<Buffer>) =>
+    receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   const both = [receive(snapshotAt(50, 2)), receive(snapshotAt(60, 3))];
   const [first, second] = await Promise.allSettled(both);
   expect(first).toMatchObject({ status: 'fulfilled' });
@@ -93,12 +93,12 @@ it('accepts a new snapshot after the previous sender times out', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   cleanups.push(() => void vi.useRealTimers());
   const { runner, wal } = await joined();
-  const receive = (pieces: AsyncIterable<Buffer>) =>
-    receiveSnapshot(runner, pieces, { log, fail: () => undefined });
+  const receive = (chunks: AsyncIterable<Buffer>) =>
+    receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   const stalled = Promise.withResolvers<void>();
   async function* frozen(): AsyncGenerator<Buffer> {
-    for await (const piece of snapshotAt(50, 2)) {
-      yield piece;
+    for await (const chunk of snapshotAt(50, 2)) {
+      yield chunk;
       stalled.resolve();
       await new Promise(() => undefined);
     }
@@ -113,9 +113,9 @@ it('accepts a new snapshot after the previous sender times out', async () => {
 
 it('fails without an unhandled rejection if the peer is down before the first chunk is read', async () => {
   const unhandled: unknown[] = [];
-  const note = (reason: unknown) => void unhandled.push(reason);
-  process.on('unhandledRejection', note);
-  cleanups.push(() => void process.off('unhandledRejection', note));
+  const record = (reason: unknown) => void unhandled.push(reason);
+  process.on('unhandledRejection', record);
+  cleanups.push(() => void process.off('unhandledRejection', record));
   const client = new Client('127.0.0.1:1', credentials.createInsecure());
   cleanups.push(() => client.close());
   const link = {

@@ -5,7 +5,7 @@
  */
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
-import { statusOf, type UnaryContext } from '@windlass/grpc';
+import { toCallStatus, type UnaryContext } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import {
   AddMemberRequestSchema,
@@ -41,7 +41,7 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       const name = memberName(region, request.name);
       const isGlobal = (await readMembers(global, context)).some((each) => each.name === name);
       const removed = await own.removeMember(request, context).catch(async (error: unknown) => {
-        if (!isGlobal || statusOf(error).code !== notFound) throw error;
+        if (!isGlobal || toCallStatus(error).code !== notFound) throw error;
         return create(RemoveMemberResponseSchema, { members: await readMembers(own, context) });
       });
       if (!isGlobal) return removed;
@@ -65,7 +65,7 @@ async function readMembers(group: MemberCalls, context: UnaryContext) {
 
 function throwPartialFailure(done: string): (error: unknown) => never {
   return (error) => {
-    const message = `${done}, but not the global group (${statusOf(error).details}). Retry this call.`;
+    const message = `${done}, but not the global group (${toCallStatus(error).details}). Retry this call.`;
     throw new LockFailure(LockCode.Unavailable, message);
   };
 }

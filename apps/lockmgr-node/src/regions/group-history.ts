@@ -12,7 +12,7 @@ export type GroupHistory = {
   readonly groups: readonly number[];
   /** All regions that were ever in REGION_PEERS, as id=host:port with their latest addresses. */
   readonly peers: readonly string[];
-  /** Regions in another group that may grant the same locks. */
+  /** Regions in a conflicting group, which may grant the same locks. */
   readonly rivals: readonly string[];
 };
 

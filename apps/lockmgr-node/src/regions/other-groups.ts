@@ -83,15 +83,15 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
   async function round(): Promise<void> {
     if (group.runner === null) return;
     const next = withGroup(history, group.runner.clusterId);
-    const rivals = await findConflicts(next.groups);
-    const isChanged = rivals.join() !== history.rivals.join();
+    const conflicts = await findConflicts(next.groups);
+    const isChanged = conflicts.join() !== history.rivals.join();
     if (!isChanged && next === history) return;
-    history = { ...next, rivals };
+    history = { ...next, rivals: conflicts };
     await writeHistory(dataFolder, history);
     if (!isChanged) return;
-    const failure = toSuspensionError(rivals);
+    const failure = toSuspensionError(conflicts);
     if (failure === null) log.info('other_group_gone');
-    else log.error('other_group_found', { regions: rivals, problem: failure.message });
+    else log.error('other_group_found', { regions: conflicts, problem: failure.message });
     group.suspend(failure);
   }
 
@@ -110,10 +110,10 @@ function toRegionGroups({ groups, id, peers }: RegionDescription): RegionGroups 
   return { id, peers, groups: groups.map(Number) };
 }
 
-function toSuspensionError(rivals: readonly string[]): LockFailure | null {
-  if (rivals.length === 0) return null;
+function toSuspensionError(regions: readonly string[]): LockFailure | null {
+  if (regions.length === 0) return null;
   const message =
-    `GLOBAL locks are stopped: a second global group (${rivals.join(', ')}) could grant the same locks. ` +
+    `GLOBAL locks are stopped: a second global group (${regions.join(', ')}) could grant the same locks. ` +
     'Choose the group to delete, and run reset-regions in its regions: docs/runbooks/two-groups.md';
   return new LockFailure(LockCode.Unavailable, message);
 }

@@ -133,13 +133,13 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
 
 it('Raft messages fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
-  const answered = Promise.withResolvers<void>();
+  const responded = Promise.withResolvers<void>();
   const link = openPeerLink({
     address: member,
     credentials: insecure,
     channelOptions: {},
     route: findRoute(member),
-    receive: () => answered.resolve(),
+    receive: () => responded.resolve(),
     log,
     onUnreachable: () => undefined,
   });
@@ -148,7 +148,7 @@ it('Raft messages fail over to another node', { timeout: timeoutMs }, async () =
     clearInterval(sending);
     link.close();
   });
-  await answered.promise;
+  await responded.promise;
   expect(connections()).toBe(2);
 });
 
@@ -164,14 +164,14 @@ it('forwarded calls of clients fail over to another node', { timeout: timeoutMs 
         new Promise((resolve) => {
           const path = getMethodPath(RaftService.method.probe);
           const nothing = new Uint8Array(0);
-          const answered = (error: unknown) => resolve(error);
+          const responded = (error: unknown) => resolve(error);
           client.makeUnaryRequest(
             path,
             asBuffer,
             (bytes) => bytes,
             nothing,
             callMetadata(headers),
-            answered,
+            responded,
           );
         }),
     );

@@ -9,7 +9,7 @@ import {
 import { createLog } from '@windlass/telemetry';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
 import { newMember } from '../testing/new-member.ts';
 import { SnapshotQueue } from './images.ts';
 import { persistBatch } from './replica-runner.ts';
@@ -147,7 +147,7 @@ it("doesn't take a snapshot of a state that the leader has just sent", async () 
   try {
     const members = [{ id: 8, name: 'lockmgr-1', address: '127.0.0.1:2' }];
     const configuration = { voters: [8], outgoing: [], learners: [], members };
-    const { description, machine } = createFirstState(configuration, 1);
+    const { description, machine } = createInitialState(configuration, 1);
     await wal.receiveSnapshot(description, streamSnapshot(machine));
     const message = fromLeader({ kind: MessageKind.Snapshot, snapshot: description });
     replica.receivedSnapshot({ message, machine });

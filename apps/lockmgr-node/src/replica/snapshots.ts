@@ -90,18 +90,18 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       logBytes = 0;
       logEntries = 0;
       let bytes = 0;
-      async function* pieces(): AsyncGenerator<Uint8Array> {
+      async function* chunks(): AsyncGenerator<Uint8Array> {
         for (;;) {
           // An incomplete snapshot must not look complete.
           if (stopping) throw new Error('the node is stopping');
-          const piece = image.next(chunkBytes);
-          if (piece === null) return;
-          bytes += piece.length;
-          yield piece;
+          const chunk = image.next(chunkBytes);
+          if (chunk === null) return;
+          bytes += chunk.length;
+          yield chunk;
           await new Promise<void>((resolve) => setImmediate(resolve));
         }
       }
-      await store.saveSnapshot(description, pieces());
+      await store.saveSnapshot(description, chunks());
       snapshotBytes = bytes;
       const retainedFrom = replica.raft.firstWithin(
         index - retainedEntries + 1,

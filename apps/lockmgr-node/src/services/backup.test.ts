@@ -39,8 +39,8 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
 it('sends a snapshot in order, in chunks of 1 MiB at most', () => {
   const mebibyte = 1024 * 1024;
   const large = Buffer.alloc(2 * mebibyte + 5, 'abc');
-  const pieces = [Buffer.from('first'), large, Buffer.from('end')];
-  const chunks = [...splitIntoChunks({ next: () => pieces.shift() ?? null })];
+  const input = [Buffer.from('first'), large, Buffer.from('end')];
+  const chunks = [...splitIntoChunks({ next: () => input.shift() ?? null })];
   expect(chunks.map(({ length }) => length)).toEqual([5, mebibyte, mebibyte, 5, 3]);
   const expected = Buffer.concat([Buffer.from('first'), large, Buffer.from('end')]);
   expect(Buffer.concat(chunks).equals(expected)).toBe(true);

@@ -13,7 +13,7 @@ import type { CatchUp } from './catch-up.ts';
 import { createStreamContext } from './stream-context.ts';
 
 /** The first bytes of a backup of this format. */
-export const backupMark = Buffer.from('WINDLASS LOCKS 1\n');
+export const backupHeader = Buffer.from('WINDLASS LOCKS 1\n');
 
 const chunkBytes = 64 * 1024;
 
@@ -47,7 +47,7 @@ export function sendSnapshotChunks(
 ): Promise<void> {
   return snapshotQueue.runForBackup(async ({ image }, preempted) => {
     const interrupted = AbortSignal.any([cancelled, preempted]);
-    stream.write(respond(backupMark));
+    stream.write(respond(backupHeader));
     for (const chunk of splitIntoChunks(image)) {
       if (cancelled.aborted) return;
       if (preempted.aborted) {
@@ -63,9 +63,9 @@ export function sendSnapshotChunks(
 
 /** Splits oversized chunks. The machine emits each session as one chunk, whatever its size. */
 export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
-  for (let piece = next(chunkBytes); piece !== null; piece = next(chunkBytes)) {
-    for (let at = 0; at < piece.length; at += chunkBytesMax) {
-      yield piece.subarray(at, at + chunkBytesMax);
+  for (let chunk = next(chunkBytes); chunk !== null; chunk = next(chunkBytes)) {
+    for (let at = 0; at < chunk.length; at += chunkBytesMax) {
+      yield chunk.subarray(at, at + chunkBytesMax);
     }
   }
 }

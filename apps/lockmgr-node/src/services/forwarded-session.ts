@@ -3,7 +3,7 @@
  * leader changes, the stream ends, and the client resumes its session in a new one.
  */
 import type { Metadata } from '@grpc/grpc-js';
-import { callMetadata, getMethodPath, getPeerIdentity, statusOf } from '@windlass/grpc';
+import { callMetadata, getMethodPath, getPeerIdentity, toCallStatus } from '@windlass/grpc';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
@@ -68,6 +68,6 @@ export async function serveOrForwardSession(
       await relay(stream, channel, sessionPath, metadata);
     });
   } catch (error) {
-    stream.emit('error', statusOf(error));
+    stream.emit('error', toCallStatus(error));
   }
 }

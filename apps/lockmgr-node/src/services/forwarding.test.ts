@@ -1,10 +1,10 @@
 import { create } from '@bufbuild/protobuf';
 import { credentials, Metadata, status } from '@grpc/grpc-js';
 import {
-  fromGrpcStatus,
+  fromCallStatus,
   serve,
   startGrpcServer,
-  statusOf,
+  toCallStatus,
   type UnaryContext,
 } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
@@ -105,7 +105,7 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it resp
   const failure = response.catch((error: unknown) => error);
   await received;
   await leader.close(0);
-  const error = fromGrpcStatus(statusOf(await failure));
+  const error = fromCallStatus(toCallStatus(await failure));
   expect(error).toMatchObject({ code: status.UNAVAILABLE });
   expect(error.detail(LockErrorSchema)).toMatchObject({ code: LockCode.Unavailable });
   forwarding.close();

@@ -10,7 +10,7 @@ import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js'
 import { pause } from '@windlass/base';
 import {
   asBuffer,
-  fromGrpcStatus,
+  fromCallStatus,
   GrpcError,
   getMethodPath,
   type UnaryContext,
@@ -56,7 +56,7 @@ export type UnaryHandler<Method extends DescMethodUnary> = (
 ) => Promise<MessageShape<Method['output']>>;
 
 export type Forwarding = {
-  /** Answers on this node, or forwards the call to the leader. */
+  /** Handles the call on this node, or forwards the call to the leader. */
   readonly unary: <Method extends DescMethodUnary>(
     method: Method,
     handle: UnaryHandler<Method>,
@@ -189,7 +189,7 @@ function forward(
         forget();
         context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
-        else reject(error === null ? new Error('the leader sent no response') : fromGrpcStatus(error, error));
+        else reject(error === null ? new Error('the leader sent no response') : fromCallStatus(error, error));
       },
     );
     function cancel(): void {

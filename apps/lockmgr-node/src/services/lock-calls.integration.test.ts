@@ -40,7 +40,7 @@ function connect(address: string) {
 }
 
 /** Retries with the same sequence while there is no leader, as simple clients do. */
-function withRetries<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+function withRetries<Response>(call: () => Promise<Response>): Promise<Response> {
   return eventually(call, patiently);
 }
 

@@ -11,7 +11,7 @@ import {
   type PeerIdentity,
   type ServedService,
   serve,
-  statusOf,
+  toCallStatus,
 } from '@windlass/grpc';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
@@ -136,6 +136,6 @@ export function lockService(deps: LockServiceDeps): ServedService {
 
 /** When this node shuts down, it closes its streams, and the clients reconnect to another node. */
 function closeOnShutdown(calls: LockCalls, stream: EventEmitter): void {
-  const forget = calls.onInterrupt((failure) => stream.emit('error', statusOf(failure)));
+  const forget = calls.onInterrupt((failure) => stream.emit('error', toCallStatus(failure)));
   stream.once('cancelled', forget);
 }

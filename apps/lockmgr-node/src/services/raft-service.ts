@@ -13,7 +13,7 @@ import {
   getPeerIdentity,
   type ServedService,
   serve,
-  statusOf,
+  toCallStatus,
   type UnaryContext,
 } from '@windlass/grpc';
 import type { LockReplica } from '@windlass/lock-replica';
@@ -96,7 +96,7 @@ function exchange(group: RaftGroup, stream: ServerDuplexStream<Buffer, Uint8Arra
       const sender = group.receive(frame);
       if (sender !== 0) removeInbound ??= group.transport?.addInbound(sender, send);
     } catch (error) {
-      stream.emit('error', statusOf(error));
+      stream.emit('error', toCallStatus(error));
     }
   });
   stream.on('end', end);

@@ -17,7 +17,7 @@ describe('a frame', () => {
   it('stays unchanged if it is valid', () => {
     const fine = frame({ operations: [acquire({ sequence: 1, key: 'k' })] });
     expect(checks.frame(fine)).toBeNull();
-    expect(checks.split(fine)).toEqual({ frame: fine, refused: [] });
+    expect(checks.split(fine)).toEqual({ frame: fine, rejected: [] });
   });
 
   it.each([
@@ -40,13 +40,13 @@ describe('a frame', () => {
     const long = acquire({ sequence: 2, key: 'k'.repeat(1_025) });
     const global = acquire({ sequence: 3, key: 'k', scope: LockScope.Global });
     const fine = acquire({ sequence: 1, key: 'k' });
-    const { frame: left, refused } = checks.split(frame({ operations: [fine, long, global] }));
+    const { frame: left, rejected } = checks.split(frame({ operations: [fine, long, global] }));
     expect(left.operations).toEqual([fine]);
-    expect(refused.map(({ code, sequence }) => ({ code, sequence }))).toEqual([
+    expect(rejected.map(({ code, sequence }) => ({ code, sequence }))).toEqual([
       { code: LockCode.Invalid, sequence: 2 },
       { code: LockCode.Unimplemented, sequence: 3 },
     ]);
-    expect(refused[0]?.message).toContain('key: must have at most 1024 bytes');
-    expect(refused[1]?.message).toContain('REGION_TOKEN');
+    expect(rejected[0]?.message).toContain('key: must have at most 1024 bytes');
+    expect(rejected[1]?.message).toContain('REGION_TOKEN');
   });
 });

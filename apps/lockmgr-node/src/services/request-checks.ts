@@ -29,7 +29,7 @@ type CheckedBounds = {
 /** The part of a frame that goes to the node, and the results for its rejected operations. */
 type SplitFrame = {
   readonly frame: SessionRequestFrame;
-  readonly refused: readonly OperationResult[];
+  readonly rejected: readonly OperationResult[];
 };
 
 export type RequestChecks = {
@@ -79,9 +79,9 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       rejected ??= [];
       rejected.push(createErrorResult(item.sequence, problem.code, problem.message));
     }
-    if (rejected === null) return { frame: checked, refused: none };
+    if (rejected === null) return { frame: checked, rejected: none };
     const operations = checked.operations.filter((item) => operation(item) === null);
-    return { frame: { ...checked, operations }, refused: rejected };
+    return { frame: { ...checked, operations }, rejected };
   }
 
   function operation(checked: Operation): { code: LockCode; message: string } | null {

@@ -6,7 +6,7 @@
  * Read next: replica/replica-runner.ts.
  */
 import type { Readable } from 'node:stream';
-import { statusOf } from '@windlass/grpc';
+import { toCallStatus } from '@windlass/grpc';
 import type { StreamEnd } from '@windlass/lock-replica';
 import {
   decodeSessionRequest,
@@ -97,7 +97,7 @@ export function serveSession(
   }
 
   function fail(failure: unknown): void {
-    call.emit('error', statusOf(failure));
+    call.emit('error', toCallStatus(failure));
   }
 
   function disconnect(): void {
@@ -125,8 +125,8 @@ export function serveSession(
       reject(error);
       return;
     }
-    const { frame, refused } = checks.split(decoded.value);
-    if (refused.length > 0) write({ ...emptyFrame, results: refused });
+    const { frame, rejected } = checks.split(decoded.value);
+    if (rejected.length > 0) write({ ...emptyFrame, results: rejected });
     // The results arrive in a later turn, through the sink that was passed to connect().
     runner.frame(stream, frame);
   });

@@ -5,10 +5,10 @@ const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
 
 /** The ages in minutes, right after the last sample. Each sample has a minute and newest token */
-function agesAfter(notes: readonly (readonly [number, number])[]) {
+function agesAfter(samples: readonly (readonly [number, number])[]) {
   let nowMs = 0;
   const ages = new TokenAges(() => nowMs);
-  for (const [minute, token] of notes) {
+  for (const [minute, token] of samples) {
     nowMs = minute * minuteMs;
     ages.record(token, nowMs);
   }

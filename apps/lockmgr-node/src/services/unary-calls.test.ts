@@ -51,12 +51,12 @@ it('returns the first response if the force-release of a hold is retried', async
   /** According to the log, it has no holder any more. */
   const again = (key: string, token: bigint) => {
     const request = create(ForceReleaseRequestSchema, { key, token, reason: 'test' });
-    const answered = locks.forceRelease(request, context, 'operator');
+    const response = locks.forceRelease(request, context, 'operator');
     calls += 1;
     const responses = [{ call: calls, answer: { kind: 'force-released', released: 0 } }] as const;
     const nothing = { messages: [], persist: null, frames: [], ends: [], events: [], notices: [] };
     runner.deliver({ ...nothing, answers: responses, nextTurnMs: null });
-    return answered;
+    return response;
   };
   const metadata = new Uint8Array();
   const hold = { sessionId: 1, metadata };

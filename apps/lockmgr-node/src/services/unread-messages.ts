@@ -4,7 +4,7 @@
  * would never see why it is disconnected, and its messages would stay in memory.
  */
 import type { Writable } from 'node:stream';
-import { statusOf } from '@windlass/grpc';
+import { toCallStatus } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 
@@ -53,7 +53,7 @@ export class UnreadMessages<Message> {
     if (this.#isClosed || this.#bytes <= this.#bytesMax) return;
     const text = 'unreadBytesMax: the client reads too slowly';
     const failure = new LockFailure(LockCode.ResourceExhausted, text);
-    this.#stream.emit('error', statusOf(failure));
+    this.#stream.emit('error', toCallStatus(failure));
   }
 
   /** @param bytes size that counts towards the limit */

@@ -3,7 +3,7 @@
  * serves them from its applied entries, in the order of the log.
  */
 import { create } from '@bufbuild/protobuf';
-import { statusOf } from '@windlass/grpc';
+import { toCallStatus } from '@windlass/grpc';
 import type { LockEvent } from '@windlass/lock-machine';
 import type { IndexedEvents, ReplicaNotice } from '@windlass/lock-replica';
 import { LockCode } from '@windlass/lock-wire';
@@ -202,7 +202,7 @@ function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unk
     polls = replica.raft.leader === 0 ? polls + 1 : 0;
     if (polls < leaderlessPollsMax) return;
     const message = "this node doesn't know the leader; use another node";
-    stream.emit('error', statusOf(new LockFailure(LockCode.Unavailable, message)));
+    stream.emit('error', toCallStatus(new LockFailure(LockCode.Unavailable, message)));
   }, leaderPollMs);
   return () => clearInterval(polling);
 }

@@ -38,7 +38,7 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     changes: [
       {
         file: `${raft}/reads.ts`,
-        from: 'quorumValue(node.configuration, node.readSequenceOf, node.majority)',
+        from: 'quorumValue(node.configuration, node.getReadSequence, node.majority)',
         to: 'node.reads.sequence',
       },
     ],

@@ -31,7 +31,7 @@ async function findViolation(program: string, seed: number): Promise<string | nu
     const options = { program, seed, durationMs: Number(seconds) * 1_000 };
     const { problem } = await (where === 'regions'
       ? runFaultyRegions(options)
-      : runFaultyCluster({ ...options, hurt: 'all' }));
+      : runFaultyCluster({ ...options, target: 'all' }));
     return problem;
   } catch (error) {
     return `a user or a node: ${String(error)}`;

@@ -13,7 +13,7 @@ import { processFaults } from './process-faults.ts';
 export const faultTargets = ['processes', 'network', 'all'] as const;
 
 export type FaultyClusterOptions = {
-  readonly hurt: (typeof faultTargets)[number];
+  readonly target: (typeof faultTargets)[number];
   readonly seed: number;
   readonly durationMs: number;
   /** A bundle to run instead of the app's source. */
@@ -22,16 +22,16 @@ export type FaultyClusterOptions = {
 
 /** Rejects if a client saw something impossible, or if a node didn't exit normally. */
 export async function runFaultyCluster(options: FaultyClusterOptions): Promise<FaultRun> {
-  const { durationMs, hurt, program, seed } = options;
+  const { durationMs, target, program, seed } = options;
   const network = await openNetwork();
   const cluster = await startLockmgr({
     nodes: 3,
     ...(program === undefined ? {} : { program }),
-    ...(hurt === 'processes' ? {} : { nodeEnv: network.getEnv }),
+    ...(target === 'processes' ? {} : { nodeEnv: network.getEnv }),
   });
   const faults = [
-    ...(hurt === 'network' ? [] : processFaults(cluster)),
-    ...(hurt === 'processes' ? [] : networkFaults(cluster, network)),
+    ...(target === 'network' ? [] : processFaults(cluster)),
+    ...(target === 'processes' ? [] : networkFaults(cluster, network)),
   ];
   const { addresses } = cluster;
   try {

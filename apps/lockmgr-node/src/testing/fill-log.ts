@@ -1,7 +1,8 @@
 /**
- * Opens the log in a folder, and writes to it. `append` adds entries until a write fails. `image
- * <entries> <pieces>` adds entries, and then a snapshot with chunks of 100 kB. Prints what it has
- * found, and the result, as JSON.
+ * Writes to the log in a folder, and prints the initial state and the result as JSON.
+ *
+ * - `append` adds entries until a write fails.
+ * - `snapshot <entries> <chunks>` adds entries, and then a snapshot with chunks of 100 kB.
  */
 import { readdir } from 'node:fs/promises';
 import { assert } from '@windlass/base';
@@ -13,7 +14,7 @@ const segmentBytes = 256 * 1024;
 /** More than fits on any of the disks. If this is reached, there is a bug. */
 const entriesMax = 20_000;
 
-const [folder = '', what = 'append', entries = '1', pieces = '1'] = process.argv.slice(2);
+const [folder = '', what = 'append', entries = '1', chunks = '1'] = process.argv.slice(2);
 const opened = await openWal(folder, { segmentBytes });
 assert(opened.ok, 'the log opens');
 const { wal, identity, start } = opened.value;
@@ -23,7 +24,7 @@ let last = start.entries.at(-1)?.index ?? snapshot;
 if (identity === null) {
   await wal.setIdentity({ clusterId: 1, nodeId: 1, name: 'a', attributes: {} });
 }
-const problem = await (what === 'append' ? append(wal, entriesMax) : image(wal)).then(
+const problem = await (what === 'append' ? append(wal, entriesMax) : saveSnapshot(wal)).then(
   () => '',
   String,
 );
@@ -39,14 +40,14 @@ async function append(log: Wal, count: number): Promise<void> {
   }
 }
 
-async function image(log: Wal): Promise<void> {
+async function saveSnapshot(log: Wal): Promise<void> {
   await append(log, Number(entries));
   const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
-  await log.saveSnapshot({ index: last, term: 1, configuration }, generateChunks(Number(pieces)));
+  await log.saveSnapshot({ index: last, term: 1, configuration }, generateChunks(Number(chunks)));
 }
 
 async function* generateChunks(count: number): AsyncGenerator<Uint8Array> {
-  for (let piece = 0; piece < count; piece += 1) {
+  for (let chunk = 0; chunk < count; chunk += 1) {
     await Promise.resolve();
     yield new Uint8Array(100_000);
   }

@@ -14,7 +14,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Log } from '@windlass/telemetry';
-import { GrpcError, type GrpcStatus, isServerError, statusOf } from './grpc-error.ts';
+import { GrpcError, type GrpcStatus, isServerError, toCallStatus } from './grpc-error.ts';
 import type { MethodObserver, ObservedCall } from './observe.ts';
 import { MalformedMessage } from './service-definition.ts';
 import { createUnaryContext } from './unary-context.ts';
@@ -44,7 +44,7 @@ type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => G
  */
 export function createErrorHandler(method: string, log: Log): ErrorHandler {
   return (error, { cancelled }) => {
-    const status = statusOf(error);
+    const status = toCallStatus(error);
     if (isServerError(status)) {
       if (cancelled) log.debug('grpc_caller_gone', { method, error });
       else log.error('grpc_call_failed', { method, error });

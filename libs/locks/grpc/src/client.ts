@@ -11,7 +11,7 @@ import {
 import type { GenService, GenServiceMethods } from '@bufbuild/protobuf/codegenv2';
 import { type ChannelCredentials, Client, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { currentTraceparent, type Metrics, startSpan } from '@windlass/telemetry';
-import { fromGrpcStatus } from './grpc-error.ts';
+import { fromCallStatus } from './grpc-error.ts';
 import {
   type ChannelSettings,
   channelOptions,
@@ -109,7 +109,7 @@ function unaryCall(channel: Client, method: DescMethod, observe: Observe) {
       observe(path, error?.code ?? 0, performance.now() - startedMs);
       span.end(error ?? undefined);
       if (error === null) resolve(response);
-      else reject(fromGrpcStatus(error, error));
+      else reject(fromCallStatus(error, error));
     };
     const call = channel.makeUnaryRequest(
       path,

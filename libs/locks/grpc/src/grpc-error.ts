@@ -53,7 +53,7 @@ export class GrpcError extends Error {
   }
 }
 
-/** An error with codes of its own. Handlers throw it, and statusOf() converts it for the caller. */
+/** An error with codes of its own. Handlers throw it, and toCallStatus() converts it for the caller. */
 export abstract class DomainError extends Error {
   abstract toGrpcError(): GrpcError;
 }
@@ -69,7 +69,7 @@ export type GrpcStatus = {
  * WindlassError is converted by the registry, with an ErrorInfo. Other errors only show that the
  * server has failed, or that a retry may help.
  */
-export function statusOf(error: unknown): GrpcStatus {
+export function toCallStatus(error: unknown): GrpcStatus {
   const known = error instanceof GrpcError ? error : toGrpcError(error);
   const metadata = new Metadata();
   if (known.details.length > 0) metadata.set(detailsKey, encodeDetails(known));
@@ -104,7 +104,7 @@ function encodeDetails({ code, message, details }: GrpcError): Buffer {
 }
 
 /** Converts a received status into an error. Details that can't be decoded are left out. */
-export function fromGrpcStatus(
+export function fromCallStatus(
   status: { readonly code: number; readonly details: string; readonly metadata: Metadata },
   cause?: unknown,
 ): GrpcError {

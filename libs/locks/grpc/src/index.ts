@@ -9,9 +9,9 @@ export {
 export { withGoaway } from './goaway.ts';
 export {
   DomainError,
-  fromGrpcStatus,
+  fromCallStatus,
   GrpcError,
-  statusOf,
+  toCallStatus,
 } from './grpc-error.ts';
 export { type ServedService, serve } from './handlers.ts';
 export {

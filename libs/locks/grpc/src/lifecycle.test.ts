@@ -95,7 +95,7 @@ describe('a caller whose connection breaks', () => {
     const snapshot = sendBytes(other, installSnapshot, [new Uint8Array(0)]);
     await eventually(() => {
       expect(demo.seen.traces).toHaveLength(1);
-      expect(demo.seen.pieces).toBe(1);
+      expect(demo.seen.chunks).toBe(1);
     });
     proxy.disconnect();
     await Promise.all([lost, snapshot]);

@@ -20,7 +20,7 @@ type Seen = {
   /** Names of the cancelled calls. */
   readonly cancelled: string[];
   /** Number of snapshot chunks received. */
-  pieces: number;
+  chunks: number;
 };
 
 export type DemoServer = {
@@ -40,7 +40,7 @@ export async function startDemoServer(
   const destination = { write: (line: string) => entries.push(JSON.parse(line)) };
   const log = createLog({ app: 'demo', level: 'debug', format: 'json', destination });
   const metrics = createMetrics('demo');
-  const seen: Seen = { traces: [], peers: [], tokens: [], cancelled: [], pieces: 0 };
+  const seen: Seen = { traces: [], peers: [], tokens: [], cancelled: [], chunks: 0 };
   const slow = Promise.withResolvers<void>();
   const server = await startGrpcServer({
     address: '127.0.0.1',
@@ -148,7 +148,7 @@ function raftService(seen: Seen): ServedService {
       stream.resume();
     },
     installSnapshot: async (stream) => {
-      for await (const _piece of stream) seen.pieces += 1;
+      for await (const _chunk of stream) seen.chunks += 1;
       throw new RangeError('the snapshot is cut short');
     },
     probe: () => ({ term: -1n }),

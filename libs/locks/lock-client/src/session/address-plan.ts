@@ -41,7 +41,9 @@ export class AddressPlan {
   #current: Route = { address: '', isForwarded: false };
   /** The current node has served the session. */
   #isServed = false;
-  /** A node was asked to forward the session. If it can't, the leader itself is tried again. */
+  /**
+   * The last route was through a forwarding node. If that fails, the leader itself is tried again.
+   */
   #wasForwarded = false;
   #failures = 0;
   #elections = 0;

@@ -411,7 +411,7 @@ export class SessionEngine {
     else this.#pause(delayMs, nowMs);
   }
 
-  /** No node accepts the session, so all waiting operations fail. The next one tries again. */
+  /** No node accepts the session, so all waiting operations fail. The next operation reconnects. */
   #giveUp(error: LockError): void {
     const operations = this.#forgetSession();
     this.#port.disconnect();

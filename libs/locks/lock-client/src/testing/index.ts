@@ -1,4 +1,6 @@
-/** For tests and tools: clients that use real lock managers, and the parts for simulated ones. */
+/**
+ * For tests and tools: clients that use real lock managers, and building blocks for simulated ones.
+ */
 
 // To run clients in simulated time, on a simulated network.
 export { assembleClient } from '../client.ts';

@@ -16,11 +16,11 @@ export type LockCall<Value> = (calls: LockCalls, options: CallOptions) => Promis
 
 export type LockCallResult<Value> =
   /** `sentMs` is when the successful attempt started (performance.now()). */
-  | { readonly kind: 'answered'; readonly value: Value; readonly sentMs: number }
-  | { readonly kind: 'refused'; readonly code: LockCode; readonly message: string }
+  | { readonly kind: 'ok'; readonly value: Value; readonly sentMs: number }
+  | { readonly kind: 'rejected'; readonly code: LockCode; readonly message: string }
   /** An error that has nothing to do with locks. This is a bug. */
   | { readonly kind: 'broken'; readonly message: string }
-  | { readonly kind: 'silent' };
+  | { readonly kind: 'timeout' };
 
 type RetryOptions = {
   /** Timeout of one attempt. */
@@ -70,7 +70,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
       try {
         const value = await call(node.locks, { deadlineMs: attemptMs });
         slowestMs = Math.max(slowestMs, performance.now() - startedMs);
-        return { kind: 'answered', value, sentMs };
+        return { kind: 'ok', value, sentMs };
       } catch (error) {
         const failure = toPermanentFailure(error);
         if (failure !== null) return failure;
@@ -78,17 +78,17 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
       at += 1;
       await sleep(random.integer(pauseMs.min, pauseMs.max));
     }
-    return { kind: 'silent' };
+    return { kind: 'timeout' };
   }
 
   return {
     call: callWithRetries,
     statuses: async () => {
-      const asked = nodes.map(async ({ address, operators }) => {
+      const pending = nodes.map(async ({ address, operators }) => {
         const response = operators.status({}, { deadlineMs: statusDeadlineMs });
         return [address, await response.catch(() => null)] as const;
       });
-      return new Map(await Promise.all(asked));
+      return new Map(await Promise.all(pending));
     },
     slowestMs: () => slowestMs,
     close: () => {
@@ -111,13 +111,13 @@ export async function isValid(
     (calls, call) => calls.validate(request, call),
     callWithRetries,
   );
-  return response.kind === 'answered' ? response.value.valid : null;
+  return response.kind === 'ok' ? response.value.valid : null;
 }
 
 /** Null if the call is worth a retry. */
 function toPermanentFailure(
   error: unknown,
-): Exclude<LockCallResult<never>, { kind: 'answered' }> | null {
+): Exclude<LockCallResult<never>, { kind: 'ok' }> | null {
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {
@@ -126,5 +126,5 @@ function toPermanentFailure(
   }
   const { code, message } = detail;
   const isTransient = code === LockCode.UNAVAILABLE || code === LockCode.NOT_LEADER;
-  return isTransient ? null : { kind: 'refused', code, message };
+  return isTransient ? null : { kind: 'rejected', code, message };
 }

@@ -54,7 +54,7 @@ export async function openPlainSession(options: PlainSessionOptions): Promise<Lo
     untilMs: performance.now() + openingMs,
     random,
   });
-  if (opened.kind !== 'answered') return null;
+  if (opened.kind !== 'ok') return null;
   const { sessionId } = opened.value;
   return new PlainSession(options, { sessionId, scope }, opened.sentMs);
 }
@@ -100,11 +100,11 @@ class PlainSession implements LockSession {
       waitMs + responseMs,
     );
     switch (response.kind) {
-      case 'answered':
+      case 'ok':
         return response.value === undefined
           ? { kind: 'not-granted' }
           : { kind: 'granted', held: this.#held(key, response.value) };
-      case 'refused':
+      case 'rejected':
         return notGranted.has(response.code) ? { kind: 'not-granted' } : this.#rejected(response);
       default:
         return this.#handleNoResponse(response);
@@ -132,13 +132,13 @@ class PlainSession implements LockSession {
       const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
       const response = await this.#call((calls, call) => calls.release(request, call), attemptMs);
       switch (response.kind) {
-        case 'answered':
+        case 'ok':
           return response.value.holdCount === 0
             ? { kind: 'released' }
             : unexpected(
                 `after its only release, the lock is still held ${response.value.holdCount} times`,
               );
-        case 'refused':
+        case 'rejected':
           return this.#rejected(response);
         default:
           return this.#handleNoResponse(response);
@@ -184,13 +184,13 @@ class PlainSession implements LockSession {
         },
       );
       // A renewal that was sent in time counts, even if renewals have stopped since then.
-      if (response.kind === 'answered') {
+      if (response.kind === 'ok') {
         this.#reliableUntilMs = Math.max(
           this.#reliableUntilMs,
           this.#deadlineFrom(response.sentMs),
         );
       }
-      if (response.kind === 'refused') this.#renewalRejected = this.#rejected(response);
+      if (response.kind === 'rejected') this.#renewalRejected = this.#rejected(response);
     }
   }
 
@@ -198,7 +198,7 @@ class PlainSession implements LockSession {
   #rejected({
     code,
     message,
-  }: Extract<LockCallResult<never>, { kind: 'refused' }>): Lost | Unexpected {
+  }: Extract<LockCallResult<never>, { kind: 'rejected' }>): Lost | Unexpected {
     const leftMs = this.#remainingMs();
     const isLost = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
     if (isLost && leftMs === 0) {
@@ -212,7 +212,7 @@ class PlainSession implements LockSession {
     return { kind: 'unexpected', rule: 'expired-early', detail };
   }
 
-  #handleNoResponse(response: Extract<LockCallResult<never>, { kind: 'broken' | 'silent' }>) {
+  #handleNoResponse(response: Extract<LockCallResult<never>, { kind: 'broken' | 'timeout' }>) {
     if (response.kind === 'broken') return unexpected(response.message);
     this.#isLost = true;
     return { kind: 'lost' } as const;

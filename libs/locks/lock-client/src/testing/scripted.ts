@@ -1,4 +1,4 @@
-/** A client with simulated time and network. Nothing happens until the test says so. */
+/** A client with simulated time and network. The test drives every step. */
 import { fromBinary } from '@bufbuild/protobuf';
 import { assert, required } from '@windlass/base';
 import {
