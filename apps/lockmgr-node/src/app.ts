@@ -22,7 +22,7 @@ import {
 } from './base/settings.ts';
 import { getNodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
-import { createRejectionLog } from './peers/refusal-log.ts';
+import { createRejectionLog } from './peers/rejection-log.ts';
 import { directRoutes } from './peers/routes.ts';
 import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';

@@ -6,7 +6,7 @@ import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/
 import { openWal, type Wal } from '@windlass/wal';
 import { describe, expect, it } from 'vitest';
 import { loadCandidateId } from './bootstrap/candidate-id.ts';
-import { createInitialState, streamSnapshot } from './bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from './bootstrap/initial-state.ts';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;

@@ -10,7 +10,7 @@ import { acquire } from '@windlass/lock-wire';
 import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { randomId } from './base/ids.ts';
-import { streamSnapshot } from './bootstrap/first-state.ts';
+import { streamSnapshot } from './bootstrap/initial-state.ts';
 import { restoreBackup } from './commands/restore.ts';
 import { backupHeader } from './services/backup.ts';
 import { openSmallDisk } from './testing/small-disk.ts';

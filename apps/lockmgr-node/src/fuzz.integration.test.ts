@@ -17,8 +17,8 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { callWith } from './testing/absurd-calls.ts';
-import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/absurd-messages.ts';
+import { callWith } from './testing/fuzz-calls.ts';
+import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/fuzz-messages.ts';
 import { logProblems } from './testing/node-logs.ts';
 import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
 

@@ -64,7 +64,7 @@ describe('a leader that', () => {
     expect(await during.release()).toEqual({ lost: false });
   });
 
-  it("receives nothing from one follower stays the leader", async () => {
+  it('receives nothing from one follower stays the leader', async () => {
     const cuts = await network;
     cleanUp(cuts.heal);
     // Retried, because a busy machine can cause an election. If the follower disrupted the leader,

@@ -116,7 +116,8 @@ it(
     const expectedRegions = (ids: readonly Region[], mayBeLost: boolean) =>
       ids.toSorted().map((id) => expect.objectContaining({ id, mayBeLost }));
     await eventually(
-      async () => expect(await fetchRegions('west')).toEqual(expectedRegions(['east', 'west'], false)),
+      async () =>
+        expect(await fetchRegions('west')).toEqual(expectedRegions(['east', 'west'], false)),
       patiently,
     );
 

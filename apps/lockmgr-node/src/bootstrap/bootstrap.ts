@@ -15,11 +15,11 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Configuration } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import { VersionRejectedError } from '../base/program-versions.ts';
+import { VersionRejectedError } from '../base/machine-versions.ts';
 import { type PeerAddress } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import { type BootstrapStep, nextBootstrapStep, type ProbedNode } from './decide.ts';
-import { computeTokenFloor } from './first-state.ts';
+import { computeTokenFloor } from './initial-state.ts';
 
 /** Interval between two rounds. */
 const roundMs = 200;

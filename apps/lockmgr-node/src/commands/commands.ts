@@ -127,7 +127,9 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    print(`recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
+    print(
+      `recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`,
+    );
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }

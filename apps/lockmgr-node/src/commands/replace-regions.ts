@@ -92,7 +92,8 @@ export async function waitForClients(deps: WaitDeps): Promise<string | null> {
     const { commitIndex, leaderAddress, leaderId, name } = await status();
     // If there is no global group, the regional group responds. Its member names have no slash.
     if (!name.includes('/')) return 'REGION_PEERS or REGION_TOKEN is not set on this node';
-    if (leaderId !== 0n) return `the global group has a leader (${leaderAddress}), so it needs no recovery`;
+    if (leaderId !== 0n)
+      return `the global group has a leader (${leaderAddress}), so it needs no recovery`;
     // A new leader always commits an entry. If the index changed, a leader may have renewed locks.
     if (known !== null && commitIndex !== known) untilMs = nowMs() + ttlMaxMs;
     known = commitIndex;

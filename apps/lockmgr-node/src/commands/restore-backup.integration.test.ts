@@ -6,7 +6,7 @@ import { acquire, LockCode } from '@windlass/lock-wire';
 import { eventually, type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { computeTokenFloor, streamSnapshot } from '../bootstrap/first-state.ts';
+import { computeTokenFloor, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { backupHeader } from '../services/backup.ts';

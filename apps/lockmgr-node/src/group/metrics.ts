@@ -67,7 +67,8 @@ export function reportReplica(metrics: Metrics, scope: LockScope, runner: Replic
 
 function reportRegions(metrics: Metrics, { raft }: LockReplica): void {
   const name = 'lockmgr_regions_may_be_lost';
-  const help = '1 if the other regions have a quorum without this one. Only reported by the leader.';
+  const help =
+    '1 if the other regions have a quorum without this one. Only reported by the leader.';
   metrics.gauge(name, help, ['region'], (made) => {
     made.reset();
     for (const { id, mayBeLost } of computeRegionViews(raft.status())) {

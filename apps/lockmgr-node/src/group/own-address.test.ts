@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getStoredAddress, followsSettings } from './own-address.ts';
+import { followsSettings, getStoredAddress } from './own-address.ts';
 
 /** The stored address after restarts with these addresses. The node joined with the first. */
 function storedAfter(...addresses: readonly string[]): string {

@@ -22,11 +22,11 @@ import { type Identity, type OpenedWal, openWal, type WalStart } from '@windlass
 import type { LockmgrDeps } from '../base/deps.ts';
 import { newSessionId, randomId } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
-import { machineVersionMax } from '../base/program-versions.ts';
+import { machineVersionMax } from '../base/machine-versions.ts';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
-import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
@@ -34,7 +34,7 @@ import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
-import { getStoredAddress, announceAddress, followsSettings } from './own-address.ts';
+import { announceAddress, followsSettings, getStoredAddress } from './own-address.ts';
 import { pollPeerVersions } from './peer-versions.ts';
 
 type GroupOptions = {

@@ -11,7 +11,7 @@ import { LockCode } from '@windlass/lock-wire';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
 import { hasNodeCertificates } from '../base/settings.ts';
-import { createRejectionLog } from './refusal-log.ts';
+import { createRejectionLog } from './rejection-log.ts';
 import type { CallHeaders } from './routes.ts';
 
 export type PeerGuardSettings = {
@@ -83,7 +83,10 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
       if (reason === null) return;
       recordRejection(reason, peer);
       if (reason === 'token') {
-        throw new GrpcError(status.UNAUTHENTICATED, `this call requires a token from ${tokenSetting}`);
+        throw new GrpcError(
+          status.UNAUTHENTICATED,
+          `this call requires a token from ${tokenSetting}`,
+        );
       }
       const message = 'this call requires a certificate with a name from PEER_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);

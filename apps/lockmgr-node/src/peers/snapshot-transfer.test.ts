@@ -11,7 +11,7 @@ import { encodeMessage, type Message, MessageKind, type SnapshotDescription } fr
 import { createLog } from '@windlass/telemetry';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
 import { newMember } from '../testing/new-member.ts';
 import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';

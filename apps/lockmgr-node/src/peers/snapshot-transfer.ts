@@ -167,7 +167,8 @@ function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Mess
   if (request.message === undefined) throw new LockFailure(LockCode.Invalid, 'message: is missing');
   const decoded = decodeMessage(toBinary(RaftMessageSchema, request.message));
   if (!decoded.ok) throw new LockFailure(LockCode.Invalid, `message: ${decoded.error.message}`);
-  if (decoded.value.to !== nodeId) throw new LockFailure(LockCode.Invalid, 'to: the snapshot is for another node');
+  if (decoded.value.to !== nodeId)
+    throw new LockFailure(LockCode.Invalid, 'to: the snapshot is for another node');
   return decoded.value;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Finds the nodes of the global group. Its log has names such as `us-west/lockmgr-0`, and no
  * addresses. Nodes in the same region are called directly. Other regions have one address each,
- * where any node forwards the call to the named one (region-gate.ts).
+ * where any node forwards the call to the named one (region-gateway.ts).
  */
 
 import { type LockmgrSettings, parsePeers } from '../base/settings.ts';

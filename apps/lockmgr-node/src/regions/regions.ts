@@ -4,7 +4,7 @@
  * locks.
  *
  * Read next: region-routes.ts (addresses of the members), roster.ts (initial members),
- * region-gate.ts (the port for other regions).
+ * region-gateway.ts (the port for other regions).
  */
 
 import { create } from '@bufbuild/protobuf';
@@ -24,7 +24,7 @@ import { createPeerGuard } from '../peers/peer-guard.ts';
 import { type GroupHistory, readHistory, withGroup, writeHistory } from './group-history.ts';
 import { regionsFolder, useNext } from './next-folder.ts';
 import { createOtherGroups } from './other-groups.ts';
-import { createRegionGateway } from './region-gate.ts';
+import { createRegionGateway } from './region-gateway.ts';
 import { memberName, regionRoutes } from './region-routes.ts';
 import { createRoster, describeRegion } from './roster.ts';
 

@@ -4,7 +4,7 @@ import { LockMachine } from '@windlass/lock-machine';
 import { LockReplica, type ReplicaSettings } from '@windlass/lock-replica';
 import type { RaftStart } from '@windlass/raft';
 import type { Wal, WalStart } from '@windlass/wal';
-import { machineVersionMax } from '../base/program-versions.ts';
+import { machineVersionMax } from '../base/machine-versions.ts';
 import { type LockmgrSettings } from '../base/settings.ts';
 
 /** Raft's clock ticks 15 times in an election timeout of 150 ms. */

@@ -4,22 +4,25 @@ import { newMember } from '../testing/new-member.ts';
 
 const nothing = { messages: [], persist: null, frames: [], ends: [], answers: [], events: [] };
 
-it.each([0, 3])('runs another turn when the replica requests it, after %i ms', async (nextTurnMs) => {
-  const folder = temporaryFolder();
-  onTestFinished(folder.remove);
-  const { replica, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-  onTestFinished(() => wal.close());
-  // No ticks, which would cause turns, too.
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const turns: number[] = [];
-  vi.spyOn(replica, 'turn').mockImplementation((nowMs) => {
-    turns.push(nowMs);
-    return { ...nothing, notices: [], nextTurnMs: turns.length === 1 ? nextTurnMs : null };
-  });
-  runner.start(() => undefined);
-  runner.wake();
-  await eventually(() => expect(turns).toHaveLength(2));
-  await runner.stop();
-  expect((turns[1] ?? 0) - (turns[0] ?? 0)).toBeGreaterThan(nextTurnMs - 1);
-});
+it.each([0, 3])(
+  'runs another turn when the replica requests it, after %i ms',
+  async (nextTurnMs) => {
+    const folder = temporaryFolder();
+    onTestFinished(folder.remove);
+    const { replica, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+    onTestFinished(() => wal.close());
+    // No ticks, which would cause turns, too.
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const turns: number[] = [];
+    vi.spyOn(replica, 'turn').mockImplementation((nowMs) => {
+      turns.push(nowMs);
+      return { ...nothing, notices: [], nextTurnMs: turns.length === 1 ? nextTurnMs : null };
+    });
+    runner.start(() => undefined);
+    runner.wake();
+    await eventually(() => expect(turns).toHaveLength(2));
+    await runner.stop();
+    expect((turns[1] ?? 0) - (turns[0] ?? 0)).toBeGreaterThan(nextTurnMs - 1);
+  },
+);

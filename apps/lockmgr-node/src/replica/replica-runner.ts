@@ -30,9 +30,9 @@ import type { SessionRequestFrame, SessionResponseFrame } from '@windlass/lock-w
 import type { Entry, Message, PersistBatch } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { Wal } from '@windlass/wal';
-import { SnapshotQueue } from './images.ts';
 import { logNotice } from './notices.ts';
 import { tickMs } from './open-replica.ts';
+import { SnapshotQueue } from './snapshot-queue.ts';
 import { createSnapshots, type Snapshots } from './snapshots.ts';
 
 /** A leadership transfer takes a few heartbeats. */

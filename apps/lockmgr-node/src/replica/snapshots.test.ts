@@ -9,10 +9,10 @@ import {
 import { createLog } from '@windlass/telemetry';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
-import { createInitialState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { newMember } from '../testing/new-member.ts';
-import { SnapshotQueue } from './images.ts';
 import { persistBatch } from './replica-runner.ts';
+import { SnapshotQueue } from './snapshot-queue.ts';
 import { createSnapshots } from './snapshots.ts';
 
 const [clusterId, nodeId, leaderId] = [5, 7, 8];

@@ -10,7 +10,7 @@ import {
   type SnapshotDescription,
 } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import type { SnapshotQueue } from './images.ts';
+import type { SnapshotQueue } from './snapshot-queue.ts';
 
 /**
  * Minimum log growth between two snapshots. The threshold grows with the state, so snapshots never

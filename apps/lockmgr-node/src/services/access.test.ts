@@ -89,7 +89,7 @@ describe('an operator whose call was forwarded by a node', () => {
     expect(() => rules.findOperator(forged, named('app'))).toThrow('no node');
   });
 
-  it("is ignored without peer authentication", () => {
+  it('is ignored without peer authentication', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
     expect(rules.findOperator(claim('ops'), remote)).toBeNull();
     expect(rules.findOperator(claim('root'), named('ops'))).toBe('ops');

@@ -6,7 +6,7 @@
  *
  * A node that forwards an operator's call adds the operator's name, which is trusted only from an
  * authenticated node. Other regions can do the same, but only for GLOBAL locks
- * (regions/region-gate.ts).
+ * (regions/region-gateway.ts).
  */
 
 import { timingSafeEqual } from 'node:crypto';

@@ -21,7 +21,8 @@ export class AddressQuota {
    * @param address null if the client has disconnected, which throws CANCELLED
    */
   take(address: string | null): () => void {
-    if (address === null) throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
+    if (address === null)
+      throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
     const count = this.#counts.get(address) ?? 0;
     if (count < this.#max) return this.add(address);
     const message = `${this.#what}PerAddressMax: the clients at ${address} have ${count} ${this.#what}, and can't have more than a tenth of LOCK_SESSIONS_MAX (lock.sessionsMax)`;

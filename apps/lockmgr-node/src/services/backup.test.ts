@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { LockCode } from '@windlass/lock-wire';
 import { afterEach, expect, it, vi } from 'vitest';
-import { SnapshotQueue } from '../replica/images.ts';
+import { SnapshotQueue } from '../replica/snapshot-queue.ts';
 import { sendSnapshotChunks, splitIntoChunks } from './backup.ts';
 
 afterEach(() => void vi.useRealTimers());

@@ -8,7 +8,7 @@ import type { MachineSnapshot } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
-import type { SnapshotQueue } from '../replica/images.ts';
+import type { SnapshotQueue } from '../replica/snapshot-queue.ts';
 import type { CatchUp } from './catch-up.ts';
 import { createStreamContext } from './stream-context.ts';
 

@@ -34,7 +34,7 @@ import {
 import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { versionTooOldError } from '../base/program-versions.ts';
+import { versionTooOldError } from '../base/machine-versions.ts';
 import { isAddress, type PeerAddress } from '../base/settings.ts';
 import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';

@@ -189,7 +189,12 @@ function forward(
         forget();
         context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
-        else reject(error === null ? new Error('the leader sent no response') : fromCallStatus(error, error));
+        else
+          reject(
+            error === null
+              ? new Error('the leader sent no response')
+              : fromCallStatus(error, error),
+          );
       },
     );
     function cancel(): void {

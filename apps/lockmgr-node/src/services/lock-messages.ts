@@ -156,8 +156,7 @@ const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.Cancelled]: 'the wait was cancelled',
   [LockCode.NotHeld]: 'the session does not hold this lock with this token',
   [LockCode.SessionExpired]: 'the session is unknown, closed or expired',
-  [LockCode.SequenceForgotten]:
-    'the result for this sequence was acknowledged and discarded',
+  [LockCode.SequenceForgotten]: 'the result for this sequence was acknowledged and discarded',
   [LockCode.ModeConflict]: 'the session holds this lock in another mode',
   [LockCode.LimitMismatch]: 'limit: the semaphore is in use with another limit',
 };

@@ -30,7 +30,7 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { machineVersionMax, versionTooOldError } from '../base/program-versions.ts';
+import { machineVersionMax, versionTooOldError } from '../base/machine-versions.ts';
 import { type CallContext, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import { isReachableAt } from '../peers/peer-calls.ts';
@@ -194,10 +194,7 @@ async function join(
   }
   if (id === group.self.id) return;
   if (!(await isReachableAt(group.network.peerCalls, address, id))) {
-    throw new LockFailure(
-      LockCode.Invalid,
-      `member.address: ${name} is unreachable at ${address}`,
-    );
+    throw new LockFailure(LockCode.Invalid, `member.address: ${name} is unreachable at ${address}`);
   }
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;

@@ -68,10 +68,10 @@ import {
   toSafeInteger,
   unwrapResult,
 } from './lock-messages.ts';
+import { OrphanedGrants } from './orphaned-grants.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
 import type { TokenAges } from './token-ages.ts';
-import { OrphanedGrants } from './unwanted-grants.ts';
 
 /** The reason for a force-release is written to the audit log. */
 const reasonBytesMax = 1_024;

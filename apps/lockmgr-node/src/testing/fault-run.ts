@@ -9,7 +9,7 @@ import { eventually } from '@windlass/testkit';
 import { HistoryRecorder } from './history-recorder.ts';
 import type { Fault } from './process-faults.ts';
 import { runReader, runUser, type UserOptions } from './recorded-user.ts';
-import { runStallingUser } from './vanishing-user.ts';
+import { runStallingUser } from './stalling-user.ts';
 
 export type FaultRunOptions = {
   readonly addresses: readonly string[];

@@ -93,7 +93,9 @@ describe('calls', () => {
     const { exchange } = RaftService.method;
     const leaving = new AbortController();
     const cancellable = { deadlineMs, signal: leaving.signal };
-    const cancelled = catchGrpcError(ownClient.calls.validate({ key: 'until cancelled' }, cancellable));
+    const cancelled = catchGrpcError(
+      ownClient.calls.validate({ key: 'until cancelled' }, cancellable),
+    );
     await eventually(() => expect(own.seen.traces).toHaveLength(1));
     leaving.abort();
     await cancelled;

@@ -136,23 +136,23 @@ describe('a node whose certificate is not accepted', () => {
     'a watch': (calls: NodeCalls) => watchLocks(calls, { afterIndex: 1 }).next(),
   };
 
-  it.each(Object.entries(operations))(
-    'sends %s to another node',
-    async (_, call) => {
-      const world = new ScriptedWorld();
-      const { calls } = nodes(world, 'b:1', 'a:1', untrusted);
-      const result = watched(call(calls));
-      await world.pass(1_000);
-      expect([result.state(), result.error()]).toEqual(['resolved', null]);
-    },
-  );
-
-  it.each(Object.entries(operations))('ends %s if no other certificate is accepted', async (_, call) => {
+  it.each(Object.entries(operations))('sends %s to another node', async (_, call) => {
     const world = new ScriptedWorld();
-    const { called, calls } = nodes(world, 'b:1', 'none', untrusted);
+    const { calls } = nodes(world, 'b:1', 'a:1', untrusted);
     const result = watched(call(calls));
     await world.pass(1_000);
-    expect(result.error()).toMatchObject({ code: 'Untrusted' });
-    expect(called).toEqual(['b:1', 'c:1', 'a:1']);
+    expect([result.state(), result.error()]).toEqual(['resolved', null]);
   });
+
+  it.each(Object.entries(operations))(
+    'ends %s if no other certificate is accepted',
+    async (_, call) => {
+      const world = new ScriptedWorld();
+      const { called, calls } = nodes(world, 'b:1', 'none', untrusted);
+      const result = watched(call(calls));
+      await world.pass(1_000);
+      expect(result.error()).toMatchObject({ code: 'Untrusted' });
+      expect(called).toEqual(['b:1', 'c:1', 'a:1']);
+    },
+  );
 });

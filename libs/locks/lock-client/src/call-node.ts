@@ -13,8 +13,8 @@ import { status } from '@grpc/grpc-js';
 import { backoffDelayMs, pause } from '@windlass/base';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
+import type { Runtime } from './runtime.ts';
 import { attemptTimeoutMs, failureBackoff } from './session/limits.ts';
-import type { Runtime } from './surroundings.ts';
 import { type CallFailure, type Transport, toCallFailure } from './transport.ts';
 
 export type NodeCalls = {

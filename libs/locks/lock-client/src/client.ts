@@ -32,8 +32,8 @@ import {
   type WatchOptions,
   watchLocks,
 } from './reads.ts';
+import { type Runtime, systemRuntime } from './runtime.ts';
 import { callDeadlineMsDefault } from './session/limits.ts';
-import { type Runtime, systemRuntime } from './surroundings.ts';
 import { createTransport, type Transport } from './transport.ts';
 
 /** A lock that is held. `await using` releases it. */

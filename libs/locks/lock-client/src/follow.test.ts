@@ -10,7 +10,10 @@ import { ScriptedWorld } from './testing/scripted.ts';
  * Returns the addresses that follow() tries. Each node sends `first` immediately, and reports a
  * missing leader after `servedMs`.
  */
-async function listAttempts(servedMs: number, first: readonly Uint8Array[]): Promise<readonly string[]> {
+async function listAttempts(
+  servedMs: number,
+  first: readonly Uint8Array[],
+): Promise<readonly string[]> {
   const world = new ScriptedWorld();
   const { runtime } = world;
   const stop = new AbortController();

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { assembleClient, createLockClient, type LockClient } from './client.ts';
 import type { LockClientOptions } from './options.ts';
 import type { WatchItem } from './reads.ts';
-import { type SessionTransport, systemRuntime } from './surroundings.ts';
+import { type SessionTransport, systemRuntime } from './runtime.ts';
 import { nodeClients } from './testing/node-clients.ts';
 import { createTransport } from './transport.ts';
 
@@ -176,9 +176,7 @@ describe('one node', () => {
       if (events.length >= 10) break;
     }
     expect(events.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((at) => `grantedlist/${at}`));
-    expect(events.slice(5).toSorted()).toEqual(
-      [0, 1, 2, 3, 4].map((at) => `releasedlist/${at}`),
-    );
+    expect(events.slice(5).toSorted()).toEqual([0, 1, 2, 3, 4].map((at) => `releasedlist/${at}`));
   });
 
   it('splits long lists into pages that fit into a message', async () => {

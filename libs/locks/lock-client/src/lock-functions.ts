@@ -9,8 +9,8 @@ import { LockMode } from '@windlass/lock-wire';
 import type { HeldLock } from './held-lock.ts';
 import { LockError } from './lock-error.ts';
 import type { LockSpec } from './options.ts';
+import type { Runtime } from './runtime.ts';
 import { functionStopMs } from './session/limits.ts';
-import type { Runtime } from './surroundings.ts';
 
 export class LockFunctions {
   readonly #after: Runtime['after'];

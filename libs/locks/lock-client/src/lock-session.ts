@@ -9,11 +9,11 @@ import { MetadataOperation, ReleaseOperation } from './hold-operations.ts';
 import { LocalQueue } from './local-queue.ts';
 import { LockError, toLockError } from './lock-error.ts';
 import { ReaderTurns } from './reader-turns.ts';
+import type { Runtime, SessionStream, SessionTransport } from './runtime.ts';
 import { AddressPlan, type Route } from './session/address-plan.ts';
 import { operationsMax, timerGrainMs } from './session/limits.ts';
 import { SessionEngine } from './session/session-engine.ts';
 import type { SessionPort, SessionSettings } from './session/session-port.ts';
-import type { Runtime, SessionStream, SessionTransport } from './surroundings.ts';
 
 export type LockSessionOptions = SessionSettings & {
   readonly addresses: readonly string[];

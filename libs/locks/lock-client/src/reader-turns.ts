@@ -5,8 +5,8 @@
  * readers' turn is over: new readers wait for a release, and then queue behind the writer.
  */
 import type { LocalQueue } from './local-queue.ts';
+import type { Runtime } from './runtime.ts';
 import { nestedReaderTurns, readersTurnMs } from './session/limits.ts';
-import type { Runtime } from './surroundings.ts';
 
 export type ReaderTurnsDeps = {
   readonly queue: LocalQueue;

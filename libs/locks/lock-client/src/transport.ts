@@ -22,9 +22,9 @@ import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
 import { type LockErrorCode, toErrorCode } from './lock-error.ts';
+import type { SessionStream, SessionTransport, StreamListener } from './runtime.ts';
 import { cachedConnectionsMax } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
-import type { SessionStream, SessionTransport, StreamListener } from './surroundings.ts';
 
 export type TlsOptions = {
   /** Trusted certificate authorities, as PEM. Default: those of Node. */

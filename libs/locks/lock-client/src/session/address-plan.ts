@@ -89,7 +89,8 @@ export class AddressPlan {
   get reasons(): readonly { readonly address: string; readonly error: LockError }[] {
     const { address } = this.#current;
     const isFirstAttempt = this.#failed.size === 0 && !this.#isServed && address !== '';
-    if (isFirstAttempt) return [{ address, error: new LockError('Unavailable', 'no response yet') }];
+    if (isFirstAttempt)
+      return [{ address, error: new LockError('Unavailable', 'no response yet') }];
     return [...this.#failed].map(([failed, { error }]) => ({ address: failed, error }));
   }
 

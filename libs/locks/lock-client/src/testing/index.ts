@@ -5,7 +5,7 @@
 // To run clients in simulated time, on a simulated network.
 export { assembleClient } from '../client.ts';
 export { toErrorCode } from '../lock-error.ts';
-export type { SessionStream, StreamListener } from '../surroundings.ts';
+export type { SessionStream, StreamListener } from '../runtime.ts';
 export type { Transport } from '../transport.ts';
 
 // To use real lock managers under faults.

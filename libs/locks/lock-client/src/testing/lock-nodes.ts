@@ -115,9 +115,7 @@ export async function isValid(
 }
 
 /** Null if the call is worth a retry. */
-function toPermanentFailure(
-  error: unknown,
-): Exclude<LockCallResult<never>, { kind: 'ok' }> | null {
+function toPermanentFailure(error: unknown): Exclude<LockCallResult<never>, { kind: 'ok' }> | null {
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {

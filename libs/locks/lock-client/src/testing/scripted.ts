@@ -13,9 +13,9 @@ import { CloseSessionRequestSchema, GetResponseSchema } from '@windlass/proto/lo
 import { encodeMessage } from '../call-node.ts';
 import { assembleClient, type LockClient } from '../client.ts';
 import type { LockClientOptions } from '../options.ts';
+import type { Runtime, StreamListener } from '../runtime.ts';
 import type { Route } from '../session/address-plan.ts';
 import type { StreamEnd } from '../session/stream-end.ts';
-import type { Runtime, StreamListener } from '../surroundings.ts';
 
 export const ttlMs = 10_000;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createSuspendAwareClock } from './surroundings.ts';
+import { createSuspendAwareClock } from './runtime.ts';
 
 it('counts the time while the machine was suspended, and never goes back', () => {
   let [monotonicMs, wallMs] = [100, 1_000_000];

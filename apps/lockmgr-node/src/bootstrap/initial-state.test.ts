@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { computeTokenFloor, createInitialState, streamSnapshot } from './first-state.ts';
+import { computeTokenFloor, createInitialState, streamSnapshot } from './initial-state.ts';
 
 const configuration = { voters: [1], outgoing: [], learners: [], members: [] };
 

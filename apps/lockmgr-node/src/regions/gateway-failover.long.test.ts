@@ -21,7 +21,7 @@ import { createPeerCalls } from '../peers/peer-calls.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { openPeerLink } from '../peers/peer-link.ts';
 import type { FindRoute } from '../peers/routes.ts';
-import { createRegionGateway } from './region-gate.ts';
+import { createRegionGateway } from './region-gateway.ts';
 import { regionRoutes } from './region-routes.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'json' });

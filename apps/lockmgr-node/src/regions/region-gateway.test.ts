@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LeaderConnections } from '../peers/leader-connections.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { forwardedKey, operatorTokenKey } from '../services/access.ts';
-import { createRegionGateway } from './region-gate.ts';
+import { createRegionGateway } from './region-gateway.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
 const common = { address: '127.0.0.1', port: 0, log, metrics: createMetrics('test'), tls: null };

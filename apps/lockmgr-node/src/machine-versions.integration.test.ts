@@ -18,9 +18,9 @@ import {
 } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { machineVersionMax as newest, versionTooOldError } from './base/program-versions.ts';
+import { machineVersionMax as newest, versionTooOldError } from './base/machine-versions.ts';
+import { startFakePeer } from './testing/fake-peer.ts';
 import { runCommand } from './testing/run-command.ts';
-import { startFakePeer } from './testing/stand-in-peer.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
