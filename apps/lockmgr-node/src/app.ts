@@ -20,7 +20,6 @@ import {
   type LockmgrSettings,
   parsePeers,
 } from './base/settings.ts';
-import { getNodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRejectionLog } from './peers/rejection-log.ts';
 import { directRoutes } from './peers/routes.ts';
@@ -31,7 +30,6 @@ import { createAccessRules } from './services/access.ts';
 import { createCatchUp } from './services/catch-up.ts';
 import { createClientAddressResolver } from './services/client-address.ts';
 import { clusterService, createMemberCalls, type MemberCalls } from './services/cluster-service.ts';
-import { createCutOffCheck } from './services/cut-off.ts';
 import { EventHistory } from './services/event-history.ts';
 import { createForwarding } from './services/forwarding.ts';
 import { lockService } from './services/lock-service.ts';
@@ -50,6 +48,9 @@ const closeDeadlineMs = 2_000;
 
 /** Clients can have many streams and calls on one connection. */
 const concurrentStreamsMax = 10_000;
+
+/** Longer than an election, which a reconnect of all clients would only delay. */
+const leaderlessMsMax = 1_000;
 
 export type RunningLockmgr = {
   readonly grpcPort: number;
@@ -187,7 +188,7 @@ function createGroupServices(
   return {
     members: createMemberCalls(cluster),
     serve: (members: MemberCalls): readonly ServedService[] => [
-      withGoaway(forClients, createCutOffCheck(group, systemClock.monotonicMs)),
+      withGoaway(forClients, createIsolationCheck(group)),
       clusterService(cluster, members),
       raftService({ group, log, fail: lifetime.fail, describeRegion }),
     ],
@@ -202,5 +203,41 @@ function getServerTls(settings: LockmgrSettings) {
     certificateFile: tlsCertFile,
     privateKeyFile: tlsKeyFile,
     ...(tlsClientCertificates && tlsCaFile !== null ? { clientCaFile: tlsCaFile } : {}),
+  };
+}
+
+/** Clients should reconnect elsewhere if this node isn't a member, or has no leader for a while. */
+function createIsolationCheck(group: RaftGroup): () => boolean {
+  let leaderlessSinceMs: number | null = null;
+  return () => {
+    const replica = group.runner?.replica;
+    if (!replica?.configuration.members.some(({ id }) => id === group.self.id)) return true;
+    if (replica.raft.leader !== 0) {
+      leaderlessSinceMs = null;
+      return false;
+    }
+    leaderlessSinceMs ??= systemClock.monotonicMs();
+    return systemClock.monotonicMs() - leaderlessSinceMs >= leaderlessMsMax;
+  };
+}
+
+/** For `/actuator/info`. IDs are strings, because many JSON parsers lose precision from 2^53. */
+function getNodeInfo(
+  { runner, self }: RaftGroup,
+  region: string,
+): Readonly<Record<string, unknown>> {
+  const node = { name: self.name, id: String(self.id), address: self.address };
+  if (runner === null) return { node, region, cluster: null };
+  const { configuration, leader, role, term } = runner.replica.raft.status();
+  const findName = (id: number) => configuration.members.find((each) => each.id === id)?.name;
+  return {
+    node: { ...node, role: configuration.learners.includes(self.id) ? 'learner' : role },
+    region,
+    cluster: {
+      id: String(runner.clusterId),
+      term,
+      leader: findName(leader) ?? null,
+      members: configuration.members.map((each) => each.name).toSorted(),
+    },
   };
 }

@@ -14,9 +14,11 @@
  * Read next: replica/replica-runner.ts (the main loop), bootstrap/bootstrap.ts (empty nodes).
  */
 import { join } from 'node:path';
+import { create } from '@bufbuild/protobuf';
 import { systemClock } from '@windlass/base';
+import type { LockReplica } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
-import type { FormRequest } from '@windlass/proto/lock/internal/v1/raft';
+import { type FormRequest, ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
 import type { Member, NodeId } from '@windlass/raft';
 import { type Identity, type OpenedWal, openWal, type WalStart } from '@windlass/wal';
 import type { LockmgrDeps } from '../base/deps.ts';
@@ -28,6 +30,7 @@ import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
@@ -35,7 +38,9 @@ import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
 import { announceAddress, followsSettings, getStoredAddress } from './own-address.ts';
-import { pollPeerVersions } from './peer-versions.ts';
+
+/** Versions only change when a node restarts, which takes longer than this. */
+const versionPollMs = 5_000;
 
 type GroupOptions = {
   /** Scope of the group's locks. */
@@ -289,4 +294,24 @@ export class RaftGroup {
     this.#transition = done.catch(() => undefined);
     return done;
   }
+}
+
+/**
+ * While this node is the leader, polls the members' versions, so that the replica can enable new
+ * behaviour once all of them support it (invariant 11). Returns a function that stops the polling.
+ */
+function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls): () => void {
+  const request = create(ProbeRequestSchema, { name: self.name, memberId: BigInt(self.id) });
+  const poll = async () => {
+    if (!replica.isServing) return;
+    for (const { address, id } of replica.raft.status().configuration.members) {
+      if (id === self.id) continue;
+      const probed = await calls.probe(address, request, versionPollMs);
+      if (probed.ok && Number(probed.value.memberId) === id) {
+        replica.peerVersion(id, probed.value.machineVersionMax);
+      }
+    }
+  };
+  const timer = setInterval(() => void poll(), versionPollMs);
+  return () => clearInterval(timer);
 }

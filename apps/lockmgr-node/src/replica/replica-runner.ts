@@ -30,7 +30,6 @@ import type { SessionRequestFrame, SessionResponseFrame } from '@windlass/lock-w
 import type { Entry, Message, PersistBatch } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { Wal } from '@windlass/wal';
-import { logNotice } from './notices.ts';
 import { tickMs } from './open-replica.ts';
 import { SnapshotQueue } from './snapshot-queue.ts';
 import { createSnapshots, type Snapshots } from './snapshots.ts';
@@ -257,4 +256,29 @@ export function persistBatch(wal: Wal, batch: PersistBatch): Promise<void> {
   const { entries, hardState, snapshot } = batch;
   if (snapshot !== null) return wal.installSnapshot({ snapshot, hardState, entries });
   return wal.append({ hardState, entries });
+}
+
+function logNotice(log: Log, notice: ReplicaNotice): void {
+  const { kind, ...fields } = notice;
+  const message = kind.replaceAll('-', '_');
+  switch (kind) {
+    case 'disk-slow':
+    case 'paused':
+    case 'force-released':
+      log.warn(message, fields);
+      return;
+    case 'session-closed':
+    case 'session-expired':
+      log.debug(message, fields);
+      return;
+    case 'leadership-acquired':
+    case 'leadership-lost':
+    case 'leader-changed':
+    case 'configuration-changed':
+    case 'state-received':
+      log.info(message, fields);
+      return;
+    default:
+      kind satisfies never;
+  }
 }
