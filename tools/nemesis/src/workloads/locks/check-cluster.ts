@@ -67,7 +67,7 @@ export async function listRemainingLocks(
   const untilMs = performance.now() + readMs;
   const options = { attemptMs: 1_000, untilMs, random };
   const response = await nodes.call((calls, call) => calls.list(request, call), options);
-  if (response.kind !== 'answered') throw new Error(`the locks can't be listed: ${response.kind}`);
+  if (response.kind !== 'ok') throw new Error(`the locks can't be listed: ${response.kind}`);
   return response.value.locks.map(({ key, holderCount, waiterCount }) => {
     return { key, holders: holderCount, waiters: waiterCount };
   });
