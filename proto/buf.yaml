@@ -7,5 +7,3 @@ lint:
   ignore: [google]
 breaking:
   use: [FILE]
-  # Earlier commits have these protocols of gRPC. They now come from its packages.
-  ignore: [grpc]
