@@ -25,7 +25,7 @@ function addresses(of: readonly number[]): readonly string[] {
   return of.map((port) => `127.0.0.1:${port}`);
 }
 
-/** Checks this on every node at these addresses. */
+/** Waits until the node at each address lists all these addresses as members. */
 async function expectMembersAt(expected: readonly string[]): Promise<void> {
   await eventually(async () => {
     for (const address of expected) {
@@ -55,7 +55,7 @@ it('works again after all nodes restart on other ports, one of them late', async
   const [late, ...others] = nodes;
   await Promise.all(others.map((node) => node.start()));
   await expectMembersAt(addresses(ports).slice(1));
-  // Its log has no node at the address of the leader.
+  // The late node's log doesn't have the leader's new address.
   await late?.start();
   await expect(expectMembersAt(addresses(ports))).resolves.toBeUndefined();
 });

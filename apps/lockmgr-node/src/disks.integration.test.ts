@@ -104,7 +104,7 @@ async function fetchStatus({ address }: LockmgrNode) {
   return connect(address).operators.status({}, { deadlineMs });
 }
 
-/** How often its requests to join were rejected. */
+/** Counts the node's rejected Join requests. */
 async function countRejections({ logFile }: LockmgrNode): Promise<number> {
   return (await readFile(logFile, 'utf8')).split('"cluster_not_joined"').length - 1;
 }

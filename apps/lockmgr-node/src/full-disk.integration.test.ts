@@ -83,7 +83,7 @@ describe('a disk that gets full while a snapshot is written', () => {
     await required(other, 'another node').kill();
     held.push(await client.acquire('with its help'));
     await eventually(() => expectHeld(client, held.slice(-1)), patiently);
-    // Only every fourth lock. The log has no other entries than these.
+    // Checking every fourth lock is enough, because the log has no other entries.
     await expectHeld(
       client,
       held.filter((_lock, index) => index % 4 === 0),

@@ -81,7 +81,7 @@ describe('a node that gets malformed and extreme messages', () => {
       () => locks.openSession({ ttlMs: 60_000 }, { deadlineMs }),
       patiently,
     );
-    // Without the IDs of the cluster and the member. A caller who sends Raft messages with these
+    // Leaves out the IDs of the cluster and the member. A caller who sends Raft messages with these
     // IDs, and isn't blocked by PEER_TOKEN or certificates, acts as a Byzantine member. Raft
     // doesn't protect against that.
     const known: KnownValues = { sessionId: [sessionId], key: ['fuzz'] };
@@ -106,7 +106,7 @@ describe('a node that gets malformed and extreme messages', () => {
     expect(await logProblems(cluster().nodes)).toEqual([]);
 
     expect(leader.process().pid).toBe(pid);
-    // Not during an election.
+    // Wait for any election to finish.
     for (const node of cluster().nodes) await eventually(node.isReady, patiently);
     expect(await holder.validate('kept', held.token)).toMatchObject({ valid: true });
     expect(await held.release()).toEqual({ lost: false });

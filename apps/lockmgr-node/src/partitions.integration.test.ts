@@ -11,7 +11,7 @@ import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
 const network = openNetwork();
-// Registered first, so it runs when the nodes have ended.
+// Registered first, so it runs after the nodes have exited.
 afterAll(async () => (await network).close());
 const { cleanUp, connect, cluster } = testCluster(async () => ({
   nodeEnv: (await network).getEnv,

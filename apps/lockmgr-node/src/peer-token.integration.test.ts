@@ -94,7 +94,7 @@ describe('a cluster with PEER_TOKEN', () => {
     for (const secret of [older, newer]) expect(log.includes(secret)).toBe(false);
   });
 
-  it('rejects nodes with another one', async () => {
+  it('rejects nodes with a different token', async () => {
     const leader = await cluster().leader();
     const before = await countRejections(leader);
     peerToken = newer;

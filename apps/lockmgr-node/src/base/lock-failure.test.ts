@@ -25,7 +25,7 @@ it('docs/locks.md has each code with its status, in their order', () => {
   expect(shown).toEqual(expected);
 });
 
-it('no code has a status that gRPC itself uses for ended calls', () => {
+it('no code has a status that gRPC itself uses for interrupted calls', () => {
   const statuses = Object.values(lockStatuses);
   expect(statuses).not.toContain(status.DEADLINE_EXCEEDED);
   expect(statuses).not.toContain(status.CANCELLED);

@@ -1,5 +1,5 @@
 /**
- * The lock machine versions that this build supports, and the errors for nodes that are too old. A
+ * The lock machine versions that this binary supports, and the errors for nodes that are too old. A
  * cluster's version never decreases, so such a node must be upgraded.
  */
 import { WindlassError } from '@windlass/errors';

@@ -44,7 +44,7 @@ const logEveryRounds = 25;
 
 type BootstrapDeps = {
   readonly self: PeerAddress & { readonly id: number };
-  /** Newest version of the lock machine that this build supports. */
+  /** Newest version of the lock machine that this binary supports. */
   readonly machineVersionMax: number;
   /** All other initial members. An address is '' while it is unknown. */
   readonly others: () => Promise<readonly PeerAddress[]>;
@@ -70,7 +70,7 @@ type BootstrapDeps = {
  * have to rejoin: a Join request from before the disk was lost can arrive late, and replace the new
  * ID with the old one.
  *
- * @throws VersionRejectedError if the cluster runs a version that this build doesn't support
+ * @throws VersionRejectedError if the cluster runs a version that this binary doesn't support
  */
 export async function becomeMember(deps: BootstrapDeps): Promise<void> {
   const { hasState, isMember, log, signal } = deps;

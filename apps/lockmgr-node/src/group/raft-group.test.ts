@@ -42,7 +42,7 @@ function newCluster(clusterId: bigint, { self: member }: RaftGroup) {
   return create(FormRequestSchema, { clusterId, configuration, tokenFloor: 1n });
 }
 
-/** Otherwise, two nodes that have lost their disks could create a second cluster at this moment. */
+/** If it looked empty, two nodes that have lost their disks could form a second cluster with it. */
 describe('a restarted node that has not loaded its data yet', () => {
   async function restarted(): Promise<RaftGroup> {
     const folder = temporaryFolder();

@@ -17,7 +17,7 @@ it('reports soon that a node accepts connections, but never responds', async () 
 }, 10_000);
 
 it('ends calls that wait for a lost address, and opens a new connection the next time', async () => {
-  // Knows no methods.
+  // A server without any gRPC methods.
   const node = createHttpServer();
   node.on('stream', (stream) => stream.respond({ ':status': 404 }, { endStream: true }));
   let isLost = true;

@@ -33,7 +33,9 @@ const unavailable: number = status.UNAVAILABLE;
 /** The message prefix that grpc-js uses too. Other nodes match on it, so it must not change. */
 export const notConnected = 'No connection established';
 
-/** True if a call ended because this node, or the one that forwarded the call, has no connection. */
+/**
+ * True if a call failed because this node, or the one that forwarded the call, has no connection.
+ */
 export function isNotConnected(code: number, message: string): boolean {
   return code === unavailable && message.startsWith(notConnected);
 }
@@ -58,7 +60,7 @@ export class LeaderConnections {
   ) {
     this.#credentials = credentials;
     this.#replaceAfterMs = replaceAfterMs;
-    // Otherwise, clients share a connection.
+    // Without a local pool, all clients would share one connection.
     this.#options = { ...options, 'grpc.use_local_subchannel_pool': 1 };
   }
 

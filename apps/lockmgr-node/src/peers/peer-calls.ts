@@ -51,9 +51,7 @@ export type PeerCalls = {
 };
 
 export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute): PeerCalls {
-  /**
-   * One client per target. Clients of one target share a connection, so it couldn't be replaced.
-   */
+  /** One client per target. With several, a new one would reuse the broken connection. */
   const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
 
   function getClient(address: string) {

@@ -75,7 +75,7 @@ describe('a certificate', () => {
     }
   });
 
-  it('with any name is no proof, because clients have certificates, too', () => {
+  it('is not enough without a configured name, because clients have certificates, too', () => {
     for (const settings of [{}, { tlsClientCertificates: true }, { peerNames: ['node'] }]) {
       const { guard } = createGuard(settings);
       expect(guard.isGuarded).toBe(false);

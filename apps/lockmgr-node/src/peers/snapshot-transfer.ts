@@ -88,7 +88,7 @@ export async function receiveSnapshot(
     return toBinary(InstallSnapshotResponseSchema, create(InstallSnapshotResponseSchema));
   } catch (error) {
     log.warn('snapshot_refused', { error });
-    // This build is too old for the cluster. Exit, or the leader would resend the snapshot forever.
+    // This binary is too old for the cluster. Exit, or the leader would resend the snapshot forever.
     if (error instanceof UnknownVersionError) fail(error);
     throw error;
   }

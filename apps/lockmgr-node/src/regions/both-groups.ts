@@ -36,7 +36,7 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       return added;
     },
     removeMember: async (request, context) => {
-      // A node has another ID in each group.
+      // A node has a different ID in each group.
       if (isForwarded(context) || request.id !== 0n) return own.removeMember(request, context);
       const name = memberName(region, request.name);
       const isGlobal = (await readMembers(global, context)).some((each) => each.name === name);
@@ -57,7 +57,7 @@ function isForwarded({ metadata }: UnaryContext): boolean {
   return metadata.get(forwardedKey).length > 0;
 }
 
-/** According to the leader, or else to this node. Empty if the group doesn't exist yet. */
+/** Reads the members from the leader, or else from this node. Empty if there is no group yet. */
 async function readMembers(group: MemberCalls, context: UnaryContext) {
   const own = await group.status(create(StatusRequestSchema, { withLeader: true }), context);
   return (own.leader ?? own).members;

@@ -22,8 +22,9 @@ function nextFolder(dataFolder: string): string {
 }
 
 /**
- * @param fill writes the log of the new group, or nothing, to start without any locks. If it fails,
- *   nothing is replaced.
+ * Prepares the folder for the next start.
+ *
+ * @param fill writes the new group's log, or leaves the folder empty. If it fails, nothing changes.
  */
 export async function prepareNext<Value>(
   dataFolder: string,

@@ -163,7 +163,7 @@ it("doesn't take a snapshot of a state that the leader has just sent", async () 
       fail: (error) => failures.push(error),
       startEntries: [],
     });
-    // For the earlier log, while a snapshot of the node itself was still being written.
+    // A late notification for a batch from before the leader's snapshot.
     snapshots.onDurable(enough);
     await new Promise((resolve) => setImmediate(resolve));
     await snapshots.stop();

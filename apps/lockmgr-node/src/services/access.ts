@@ -30,7 +30,7 @@ export type AccessRules = {
 /** Marks a forwarded call, so that it isn't forwarded again. */
 export const forwardedKey = 'windlass-forwarded';
 
-/** The operator of a forwarded call, in UTF-8: names in certificates may not be ASCII. */
+/** The operator of a forwarded call, in UTF-8: names in certificates can be non-ASCII. */
 export const operatorKey = 'windlass-operator-bin';
 
 /** The operator's own `authorization`, because the forwarding node puts its own token there. */
@@ -85,7 +85,7 @@ function equalsInConstantTime(expected: string, given: string): boolean {
   return left.length === right.length && timingSafeEqual(left, right);
 }
 
-/** Not all of 127/8: the sidecar of a service mesh uses such an address for calls of other pods. */
+/** Not all of 127/8, because a mesh sidecar uses that range for calls from other pods. */
 function isLoopback(address: string): boolean {
   return /^(?:127\.0\.0\.1|\[::1\]|::1|\[?::ffff:127\.0\.0\.1\]?):\d+$/.test(address);
 }

@@ -17,16 +17,16 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
     highWaterMark: 1,
     write: (_chunk, _encoding, done) => void setTimeout(done, 10_000),
   });
-  const ended = vi.fn<(reason: unknown) => void>();
+  const onError = vi.fn<(reason: unknown) => void>();
   const { signal } = new AbortController();
-  sendSnapshotChunks(snapshotQueue, slow, (chunk) => chunk, signal).catch(ended);
+  sendSnapshotChunks(snapshotQueue, slow, (chunk) => chunk, signal).catch(onError);
   await vi.advanceTimersByTimeAsync(300_000);
   const saved = vi.fn<() => Promise<void>>(() => Promise.resolve());
   const own = snapshotQueue.runForNode(saved);
   await vi.advanceTimersByTimeAsync(59_000);
-  expect(ended).not.toHaveBeenCalled();
+  expect(onError).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1_000);
-  expect(ended).toHaveBeenCalledWith(
+  expect(onError).toHaveBeenCalledWith(
     expect.objectContaining({
       code: LockCode.ResourceExhausted,
       message: expect.stringContaining('own snapshot'),

@@ -141,7 +141,7 @@ function requireOperator(
   { access, checks }: ClusterServiceDeps,
   context: Pick<UnaryContext, 'metadata' | 'peer'>,
 ) {
-  // Otherwise, a node without GLOBAL locks would change or back up its region's own group.
+  // Otherwise, a node without GLOBAL locks would change or back up its regional group.
   if (isForRegions(context)) checks.requireScope(LockScope.Global);
   return access.requireOperator(context.metadata, context.peer());
 }

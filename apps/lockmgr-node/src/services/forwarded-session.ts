@@ -1,6 +1,6 @@
 /**
- * Session streams of clients that can't reach the leader. Their node forwards them to it. When the
- * leader changes, the stream ends, and the client resumes its session in a new one.
+ * Forwards the Session stream of a client that can't reach the leader. When the leader changes, the
+ * stream ends, and the client resumes its session in a new one.
  */
 import type { Metadata } from '@grpc/grpc-js';
 import { callMetadata, getMethodPath, getPeerIdentity, toCallStatus } from '@windlass/grpc';

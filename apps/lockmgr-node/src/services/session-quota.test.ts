@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { SessionQuota } from './session-quota.ts';
 
 /** The quota of a leader with room for 20 sessions, so 2 for each address. */
-function quotaOfLeader() {
+function createLeaderQuota() {
   const machine = new LockMachine();
   const quota = new SessionQuota(20);
   const listeners: ((notice: ReplicaNotice) => void)[] = [];
@@ -25,7 +25,7 @@ const rejected = expect.objectContaining({
 });
 
 it('gives each address a tenth of the sessions, including those that are being opened', () => {
-  const { notify, quota } = quotaOfLeader();
+  const { notify, quota } = createLeaderQuota();
   const [first, second] = [quota.open('10.0.0.1'), quota.open('10.0.0.1')];
   const another = () => quota.open('10.0.0.1')(null);
   expect(another).toThrow(rejected);
@@ -43,7 +43,7 @@ it('gives each address a tenth of the sessions, including those that are being o
 });
 
 it('counts the sessions of earlier leaders when they are used', () => {
-  const { machine, notify, quota } = quotaOfLeader();
+  const { machine, notify, quota } = createLeaderQuota();
   quota.open('10.0.0.1')(1);
   notify({ kind: 'leadership-lost', term: 1 });
   const open = (sessionId: number) =>

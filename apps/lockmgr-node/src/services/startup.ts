@@ -11,10 +11,7 @@ import type { RaftGroup } from '../group/raft-group.ts';
 import type { CatchUp } from './catch-up.ts';
 import { createInternalContext } from './stream-context.ts';
 
-/**
- * If there is a leader, a member gets its heartbeat much sooner, even after some failed
- * connections.
- */
+/** If there is a leader, its heartbeat arrives much sooner, even after failed connections. */
 const leaderWaitMs = 10_000;
 /** Enough to copy the largest state. The chart's startup probe allows for it. */
 const startupMsMax = 60_000;

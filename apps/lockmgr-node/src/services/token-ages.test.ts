@@ -4,7 +4,7 @@ import { TokenAges } from './token-ages.ts';
 const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
 
-/** The ages in minutes, right after the last sample. Each sample has a minute and newest token */
+/** Returns the ages in minutes after the last sample. A sample is [minute, newest token]. */
 function agesAfter(samples: readonly (readonly [number, number])[]) {
   let nowMs = 0;
   const ages = new TokenAges(() => nowMs);

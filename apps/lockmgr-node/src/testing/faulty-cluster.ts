@@ -1,7 +1,4 @@
-/**
- * Starts a cluster, runs clients during faults, checks the result, and stops the cluster. For
- * manual runs.
- */
+/** For manual runs: starts a cluster, runs clients under faults, and checks their history. */
 import { startLockmgr } from '@windlass/testkit';
 import { type FaultRun, runUnderFaults } from './fault-run.ts';
 import { networkFaults } from './network-faults.ts';

@@ -21,10 +21,10 @@ export function callWith(
   const metadata = new Metadata();
   const [first = new Uint8Array(0)] = messages;
   return new Promise((resolve) => {
-    const ended = (error: ServiceError | null) => resolve(error?.code ?? status.OK);
+    const onComplete = (error: ServiceError | null) => resolve(error?.code ?? status.OK);
     switch (method.methodKind) {
       case 'unary':
-        channel.makeUnaryRequest(path, asBuffer, same, first, metadata, options, ended);
+        channel.makeUnaryRequest(path, asBuffer, same, first, metadata, options, onComplete);
         return;
       case 'client_streaming': {
         const call = channel.makeClientStreamRequest(
@@ -33,7 +33,7 @@ export function callWith(
           same,
           metadata,
           options,
-          ended,
+          onComplete,
         );
         call.on('error', () => undefined);
         for (const message of messages) call.write(message);

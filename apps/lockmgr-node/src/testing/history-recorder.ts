@@ -33,7 +33,7 @@ export class HistoryRecorder {
 
   /**
    * The client can rely on the session for the remaining time of the lock. If no time is left, the
-   * session may have ended while this process was paused.
+   * session may have expired while this process was paused.
    */
   recordLease(session: number, lock: { readonly remainingMs: number }): void {
     // Read before the remaining time. So a pause in between makes the result shorter, not longer.

@@ -66,7 +66,7 @@ export async function rollingRestart(
 
 async function restart(node: LockmgrNode): Promise<void> {
   const { code, signal } = await node.stop();
-  if (code !== 0) throw new Error(`${node.name} ended with ${code ?? signal} after SIGTERM`);
+  if (code !== 0) throw new Error(`${node.name} exited with ${code ?? signal} after SIGTERM`);
   await node.start();
 }
 

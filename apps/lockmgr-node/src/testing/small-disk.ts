@@ -63,16 +63,16 @@ async function mount(
 ): Promise<Mount | { readonly ok: false; readonly problem: string }> {
   const script = 'mount -t tmpfs -o "size=$1m" none "$0" && echo ready && cat';
   const holder = spawn('unshare', [...unshare, '--', 'sh', '-c', script, folder, `${sizeMib}`]);
-  const ended = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     holder.once('close', () => resolve());
     holder.once('error', () => resolve());
   });
   const problem = readAll(holder.stderr);
-  const ready = await Promise.race([firstLine(holder.stdout), ended.then(() => null)]);
+  const ready = await Promise.race([firstLine(holder.stdout), exited.then(() => null)]);
   if (ready !== 'ready') return { ok: false, problem: (await problem).trim() };
   const end = () => {
     holder.stdin.end();
-    return ended;
+    return exited;
   };
   return { ok: true, pid: required(holder.pid, 'a pid'), end };
 }

@@ -53,7 +53,7 @@ export class GrpcError extends Error {
   }
 }
 
-/** An error with codes of its own. Handlers throw it, and toCallStatus() converts it for the caller. */
+/** An error with its own codes. Handlers throw it, and toCallStatus() converts it. */
 export abstract class DomainError extends Error {
   abstract toGrpcError(): GrpcError;
 }

@@ -38,7 +38,7 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
   const inFlight = metrics.gauge('grpc_requests_in_flight', 'Calls in progress.');
   const malformed = metrics.counter(
     'grpc_malformed_messages_total',
-    'Messages that could not be decoded. Each one has ended its call.',
+    'Messages that could not be decoded. Each one fails its call.',
     ['method'],
   );
   return (method) => {

@@ -176,7 +176,7 @@ describe('errors', () => {
     other.close();
   });
 
-  it("of a stream's promise end the stream", async () => {
+  it('from a streaming handler end the stream', async () => {
     const other = rawClient(demo.address);
     expect(await sendBytes(other, LockService.method.watch, [bugPrefix])).toMatchObject({
       code: codes.INTERNAL,

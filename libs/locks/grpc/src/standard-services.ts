@@ -123,7 +123,7 @@ function call(handle: AnyHandler, request: unknown): Promise<unknown> {
   return new Promise((resolve, reject) => {
     handle({ request }, (error: GrpcStatus | null, response: unknown) => {
       if (error === null) resolve(response);
-      // Without the package's message, which repeats a name of any length.
+      // Drop the package's message, because it echoes a name of any length.
       else reject(new GrpcError(error.code, 'no such service'));
     });
   });

@@ -93,7 +93,7 @@ export type LockClient = {
   /** Revokes a lock from its holders. For operators. Returns how many holds were released. */
   readonly forceRelease: (key: string, options: ForceReleaseOptions) => Promise<number>;
   /**
-   * Releases all locks. Waiting calls fail with `Closed`. Functions of withLock() keep their locks
+   * Releases all locks. Waiting calls fail with `Closed`. withLock() callbacks keep their locks
    * until they have stopped, for up to 10 seconds.
    */
   readonly close: () => Promise<void>;

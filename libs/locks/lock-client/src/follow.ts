@@ -54,7 +54,7 @@ export async function* follow(
     } catch (error) {
       cause = error;
     } finally {
-      // Also if the caller leaves its loop.
+      // Also runs if the caller breaks out of its loop.
       idleTimer.stop();
       over.removeEventListener('abort', stream.cancel);
       stream.cancel();

@@ -12,7 +12,9 @@ export type Released = {
 export type HoldOwner = {
   readonly release: (hold: HeldLock) => Promise<Released>;
   readonly setMetadata: (hold: HeldLock, metadata: Uint8Array) => Promise<void>;
-  /** How long the session is certainly alive, in milliseconds. Negative if it may have ended. */
+  /**
+   * How long the session is guaranteed to be alive, in milliseconds. Negative if it may have ended.
+   */
   readonly remainingMs: () => number;
 };
 
@@ -30,10 +32,10 @@ export class HeldLock {
   readonly token: number;
   /** For createFencingGuard(), together with the token. */
   readonly lastExclusiveToken: number;
-  /** How often this client holds the lock, including this grant. Starts at 1. */
+  /** How many times this client holds the lock, including this grant. Starts at 1. */
   readonly holdCount: number;
   readonly mode: LockMode;
-  /** A withLock() function uses it. Otherwise, the client can't track its user. */
+  /** True if a withLock() callback uses the lock, so the client knows when it is done. */
   isForFunction = false;
   readonly #owner: HoldOwner;
   #controller: AbortController | null = null;
@@ -71,7 +73,7 @@ export class HeldLock {
   }
 
   /**
-   * How long the lock is certainly held without another message from the lock manager, in
+   * How long the lock is guaranteed to be held without another message from the lock manager, in
    * milliseconds. 0 when it is lost or released. Reads the clock, so it is correct even right after
    * a pause of the process or the machine, when timers haven't run yet.
    */

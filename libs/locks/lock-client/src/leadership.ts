@@ -16,7 +16,7 @@ export type Leadership = {
   readonly term: number;
   /** Aborts when the leadership is lost, or is about to be. */
   readonly signal: AbortSignal;
-  /** How long this client certainly remains the leader, in milliseconds. Reads the clock. */
+  /** How long this client is guaranteed to remain the leader, in milliseconds. */
   readonly remainingMs: number;
   /** Changes the value that observers see. @throws LockError NotHeld, SessionExpired */
   readonly proclaim: (value: string | Uint8Array) => Promise<void>;

@@ -58,7 +58,7 @@ describe('one node', () => {
     expect(await first.validate('handover', next.token)).toMatchObject({ valid: true });
   });
 
-  it('ends a wait after its time, or when it is aborted', async () => {
+  it('ends a wait on timeout, or when it is aborted', async () => {
     const [first, second] = [createClient(cluster), createClient(cluster)];
     await using _held = await first.acquire('waits');
     await expect(second.acquire('waits', { waitMs: 100 })).rejects.toMatchObject({

@@ -230,7 +230,7 @@ describe('the end of a wait', () => {
     expect(late.error()).toMatchObject({ code: 'WaitTimeout' });
   });
 
-  it('comes soon after its time, even if no node responds', async () => {
+  it('comes soon after waitMs, even if no node responds', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
     const acquiring = watched(client.acquire('a', { waitMs: 1_000 }));

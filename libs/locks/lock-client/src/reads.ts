@@ -177,15 +177,12 @@ export async function validateToken(
   return { valid: response.valid, lastExclusiveToken: Number(response.lastExclusiveToken) };
 }
 
-/**
- * Releases the locks of a session that this client has abandoned. Otherwise, it would wait for
- * them.
- */
+/** Closes an abandoned session, so that the client doesn't wait for its own old locks. */
 export async function closeSession(calls: NodeCalls, sessionId: number): Promise<void> {
   try {
     await callNode(calls, close, { sessionId: BigInt(sessionId), scope: calls.scope });
   } catch (error) {
-    // The session still ends when its TTL is over.
+    // The session still ends when its TTL expires.
     if (!(error instanceof LockError)) throw error;
   }
 }

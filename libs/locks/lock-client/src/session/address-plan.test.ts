@@ -92,7 +92,7 @@ describe('if there is no connection to the leader, the node that names it', () =
     expect(plan.take(brokenSuspicionMs)).toEqual(direct('leader'));
   });
 
-  it('may be older, and name the leader again', () => {
+  it('may run an older version, and redirect again', () => {
     const plan = cutOff();
     plan.take(brokenSuspicionMs);
     plan.redirected('leader', brokenSuspicionMs);

@@ -1,8 +1,7 @@
 /**
  * Decides which node to try next, and when: the leader if a node has named it, or else one after
  * the other, with growing delays and jitter. If there is no connection to the leader, the node that
- * names it forwards the session. This is a pure class, except for the random numbers that are passed
- * in.
+ * names it forwards the session. The class does no I/O, and its random numbers are injected.
  */
 import { backoffDelayMs, type Random } from '@windlass/base';
 import { LockError } from '../lock-error.ts';
@@ -23,7 +22,7 @@ export type Route = {
 
 type Failure = {
   readonly error: LockError;
-  /** Until when the node may be down. */
+  /** The node is assumed to be down until this time. */
   readonly suspectUntilMs: number;
   /**
    * After this time, a node that still names this one as the leader must forward the session.

@@ -62,7 +62,7 @@ export const openTimeoutMaxMs = 12_800;
 /** How long to ignore redirects to a node that timed out, because it may be frozen. */
 export const timeoutSuspicionMs = 500;
 
-/** The same after a broken connection. Most other nodes have noticed it by then. */
+/** Like timeoutSuspicionMs, after a broken connection. Most other nodes have noticed it by then. */
 export const brokenSuspicionMs = 250;
 
 /** Consecutive redirects to follow without a delay. More mean that the nodes disagree. */
@@ -80,7 +80,7 @@ export const failureBackoff = { initialMs: 20, maxMs: 500 };
 export const electionAttemptsMax = 20;
 
 /**
- * When closing, how long withLock() functions can take to stop before their locks are released.
+ * When closing, how long withLock() callbacks can take to stop before their locks are released.
  * Kubernetes kills a process 30 s after SIGTERM.
  */
 export const functionStopMs = 10_000;

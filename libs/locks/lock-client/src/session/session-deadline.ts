@@ -50,7 +50,7 @@ export class SessionDeadline {
     return this.#sentMs[this.#first] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The session is only certain until this time. -Infinity before the first acknowledgement. */
+  /** The session is only guaranteed until this time. -Infinity before the first acknowledgement. */
   endMs(ttlMs: number): number {
     return this.#renewedMs + ttlMs - clockMarginMs(ttlMs);
   }

@@ -106,7 +106,7 @@ export class SessionEngine {
     return this.#plan.current;
   }
 
-  /** Until when the held locks are certain. -Infinity without a session. */
+  /** The held locks are guaranteed until this time. -Infinity without a session. */
   get reliableUntilMs(): number {
     if (this.#sessionId === 0) return Number.NEGATIVE_INFINITY;
     return getNotifyAtMs(this.#deadline.endMs(this.#ttlMs), this.#ttlMs);
@@ -260,8 +260,8 @@ export class SessionEngine {
     this.#port.connect(this.#plan.take(nowMs));
     this.#queue.restart();
     this.#helloFrame = this.#frame + 1;
-    // Contains no operations. So if the welcome is lost, the session holds no locks. And if this is
-    // another cluster, it applies nothing for this session.
+    // The hello frame has no operations. So if the welcome is lost, the session holds no locks. And
+    // if this is another cluster, it applies nothing for this session.
     this.#send([], nowMs);
   }
 

@@ -1,6 +1,4 @@
-/**
- * For tests and tools: clients that use real lock managers, and building blocks for simulated ones.
- */
+/** For tests and tools: clients for real lock managers, and hooks for simulated ones. */
 
 // To run clients in simulated time, on a simulated network.
 export { assembleClient } from '../client.ts';

@@ -28,7 +28,7 @@ export function useLocks(options: Pick<LockClientOptions, 'addresses' | 'tls'>):
   const working = Promise.all(
     operations.map((_none, index) => useOne(options, index, over.signal, () => done(index))),
   );
-  // waitForProgress() and end() report the error.
+  // waitForProgress() and stop() report the error.
   working.catch(() => undefined);
   return {
     waitForProgress: async () => {

@@ -14,7 +14,7 @@ export type LockRequest = {
 
 export type Held = {
   readonly token: number;
-  /** How long it is certainly held without another renewal. 0 if it was released or lost. */
+  /** How long it is guaranteed to be held without another renewal. 0 if it was released or lost. */
   readonly remainingMs: () => number;
   readonly release: () => Promise<ReleaseOutcome>;
 };
