@@ -3,8 +3,9 @@
  * nodes over gRPC.
  *
  * To see how a lock is granted, read services/lock-service.ts (serve here, or forward),
- * services/session-stream.ts (a client's frames), replica/replica-runner.ts (log entry, disk, commit,
- * answer), and granting.ts in @windlass/lock-machine (the decision).
+ * services/session-stream.ts (a client's frames), replica/replica-runner.ts (log entry, disk,
+ * commit, response), and granting.ts in @windlass/lock-machine (the decision).
+ *
  * To see how a node becomes a member, read group/raft-group.ts.
  */
 import { systemClock } from '@windlass/base';
@@ -19,9 +20,8 @@ import {
   type LockmgrSettings,
   parsePeers,
 } from './base/settings.ts';
-import { getNodeInfo } from './group/node-info.ts';
 import { RaftGroup } from './group/raft-group.ts';
-import { createRejectionLog } from './peers/refusal-log.ts';
+import { createRejectionLog } from './peers/rejection-log.ts';
 import { directRoutes } from './peers/routes.ts';
 import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';
@@ -30,7 +30,6 @@ import { createAccessRules } from './services/access.ts';
 import { createCatchUp } from './services/catch-up.ts';
 import { createClientAddressResolver } from './services/client-address.ts';
 import { clusterService, createMemberCalls, type MemberCalls } from './services/cluster-service.ts';
-import { createCutOffCheck } from './services/cut-off.ts';
 import { EventHistory } from './services/event-history.ts';
 import { createForwarding } from './services/forwarding.ts';
 import { lockService } from './services/lock-service.ts';
@@ -41,14 +40,17 @@ import { awaitStartup } from './services/startup.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { UnaryLockCalls } from './services/unary-calls.ts';
 
-/** At most 50 refused operators per second are logged. */
+/** At most 50 rejected operators per second are logged. */
 const rejectionLogIntervalMs = 20;
 
-/** By then, the streams of clients have ended. All other calls are cut off. */
+/** Client streams have closed by then. Remaining calls are cancelled. */
 const closeDeadlineMs = 2_000;
 
 /** Clients can have many streams and calls on one connection. */
 const concurrentStreamsMax = 10_000;
+
+/** Longer than an election, which a reconnect of all clients would only delay. */
+const leaderlessMsMax = 1_000;
 
 export type RunningLockmgr = {
   readonly grpcPort: number;
@@ -80,14 +82,14 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
     tls: getServerTls(settings),
     limits: { concurrentStreamsMax },
   });
-  // A shutdown runs these from last to first.
+  // Stop hooks run in reverse order.
   for (const group of groups) lifetime.onStop('member', () => group.stop());
   lifetime.onStop('grpc', () => server.close(closeDeadlineMs));
   const nodeId = regional.self.id;
   log.info('grpc_listening', { port: server.port, node: settings.nodeName, nodeId });
   await requireCertificateName(settings);
   await regions?.listen(getServerTls(settings));
-  // A handover comes first, because it needs the connections of the other regions.
+  // The leadership transfer runs first, because it needs the connections from other regions.
   for (const group of groups) lifetime.onStop('waiting calls', () => group.calls.shutDown());
   for (const group of groups)
     lifetime.onStop('hand-over', () => group.runner?.transferLeadership());
@@ -186,7 +188,7 @@ function createGroupServices(
   return {
     members: createMemberCalls(cluster),
     serve: (members: MemberCalls): readonly ServedService[] => [
-      withGoaway(forClients, createCutOffCheck(group, systemClock.monotonicMs)),
+      withGoaway(forClients, createIsolationCheck(group)),
       clusterService(cluster, members),
       raftService({ group, log, fail: lifetime.fail, describeRegion }),
     ],
@@ -201,5 +203,41 @@ function getServerTls(settings: LockmgrSettings) {
     certificateFile: tlsCertFile,
     privateKeyFile: tlsKeyFile,
     ...(tlsClientCertificates && tlsCaFile !== null ? { clientCaFile: tlsCaFile } : {}),
+  };
+}
+
+/** Clients should reconnect elsewhere if this node isn't a member, or has no leader for a while. */
+function createIsolationCheck(group: RaftGroup): () => boolean {
+  let leaderlessSinceMs: number | null = null;
+  return () => {
+    const replica = group.runner?.replica;
+    if (!replica?.configuration.members.some(({ id }) => id === group.self.id)) return true;
+    if (replica.raft.leader !== 0) {
+      leaderlessSinceMs = null;
+      return false;
+    }
+    leaderlessSinceMs ??= systemClock.monotonicMs();
+    return systemClock.monotonicMs() - leaderlessSinceMs >= leaderlessMsMax;
+  };
+}
+
+/** For `/actuator/info`. IDs are strings, because many JSON parsers lose precision from 2^53. */
+function getNodeInfo(
+  { runner, self }: RaftGroup,
+  region: string,
+): Readonly<Record<string, unknown>> {
+  const node = { name: self.name, id: String(self.id), address: self.address };
+  if (runner === null) return { node, region, cluster: null };
+  const { configuration, leader, role, term } = runner.replica.raft.status();
+  const findName = (id: number) => configuration.members.find((each) => each.id === id)?.name;
+  return {
+    node: { ...node, role: configuration.learners.includes(self.id) ? 'learner' : role },
+    region,
+    cluster: {
+      id: String(runner.clusterId),
+      term,
+      leader: findName(leader) ?? null,
+      members: configuration.members.map((each) => each.name).toSorted(),
+    },
   };
 }

@@ -19,7 +19,7 @@ describe('a node that other machines can reach', () => {
     ['0.0.0.0', mutualTls],
     ['0.0.0.0', names],
     ['0.0.0.0', { ADMIN_TOKEN: 'a-token-of-operators' }],
-  ])("at %s can't start if everybody could act as a node: %j", (host, env) => {
+  ])("at %s can't start if anyone could act as a node: %j", (host, env) => {
     expect(parseSettings(definition, { ...env, GRPC_HOST: host })).toMatchObject({
       ok: false,
       error: [{ env: 'PEER_TOKEN', message: expect.stringContaining('PEER_CERTIFICATE_NAMES') }],
@@ -46,7 +46,7 @@ it.each([
   ['REGION_TOKEN', { REGION_PEERS: 'west=lockmgr.west:9091', ...names }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', REGION_TOKEN: 'a-token-of-the-regions' }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', ...mutualTls, ...names }],
-])('GLOBAL locks are off without %s', (missing, env) => {
+])('GLOBAL locks are disabled without %s', (missing, env) => {
   const settings = parseSettings(definition, env);
   if (!settings.ok) throw new Error(JSON.stringify(settings.error));
   expect(String(findMissingRegionSetting(settings.value))).toContain(String(missing));

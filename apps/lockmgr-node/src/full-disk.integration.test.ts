@@ -10,9 +10,9 @@ import { acquire } from '@windlass/lock-wire';
 import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { randomId } from './base/ids.ts';
-import { streamSnapshot } from './bootstrap/first-state.ts';
+import { streamSnapshot } from './bootstrap/initial-state.ts';
 import { restoreBackup } from './commands/restore.ts';
-import { backupMark } from './services/backup.ts';
+import { backupHeader } from './services/backup.ts';
 import { openSmallDisk } from './testing/small-disk.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -23,17 +23,17 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
-/** Enough for one segment of 64 MiB, but not for an image of a state of about 30 MiB. */
+/** Enough for one segment of 64 MiB, but not for a snapshot of a state of about 30 MiB. */
 const fullMib = 68;
 const roomyMib = 400;
 
 const fillModule = fileURLToPath(new URL('testing/fill-log.ts', import.meta.url));
-const noRoom = "the log can't be written: ENOSPC";
+const noSpace = "the log can't be written: ENOSPC";
 
 const metadata = new Uint8Array(4_000);
 const usersCount = 200;
 
-/** Enough for more than 32 MiB of log, after which a node writes an image. */
+/** Enough for more than 32 MiB of log, after which a node writes a snapshot. */
 const locksMax = 16_000;
 
 describe('a disk that gets full while a snapshot is written', () => {
@@ -58,11 +58,11 @@ describe('a disk that gets full while a snapshot is written', () => {
     for (const client of clients) cleanups.push(client.close);
 
     const process = full.process();
-    let hasEnded = false;
+    let hasExited = false;
     void process.exited.finally(() => {
-      hasEnded = true;
+      hasExited = true;
     });
-    const held = await takeLocks(clients, () => hasEnded);
+    const held = await takeLocks(clients, () => hasExited);
     expect(await process.exited).toEqual({ code: 1, signal: null });
     const log = await readFile(full.logFile, 'utf8');
     expect(log).toMatch(/"app_part_failed"/);
@@ -73,20 +73,20 @@ describe('a disk that gets full while a snapshot is written', () => {
     held.push(await client.acquire('after'));
     await expectHeld(client, held.slice(-200));
 
-    // The incomplete image doesn't cause problems, with or without free space.
+    // The incomplete snapshot doesn't cause problems, with or without free space.
     await disk.resize(roomyMib);
     await full.start();
-    // The next image may already be in progress. The rest of the old one is gone.
+    // The next snapshot may already be in progress. The incomplete one is deleted.
     await eventually(async () => expect(await unfinished(join(disk.folder, 'log'))).toEqual([]));
     const [other] = cluster.nodes.filter((node) => node !== full);
     // Now the cluster needs this node for a majority.
     await required(other, 'another node').kill();
     held.push(await client.acquire('with its help'));
     await eventually(() => expectHeld(client, held.slice(-1)), patiently);
-    // Only every fourth lock. The log has no other entries than these.
+    // Checking every fourth lock is enough, because the log has no other entries.
     await expectHeld(
       client,
-      held.filter((_lock, place) => place % 4 === 0),
+      held.filter((_lock, index) => index % 4 === 0),
     );
   });
 });
@@ -124,7 +124,7 @@ describe('a disk without enough space for a snapshot from the leader', () => {
     const add = () => operators.addMember({ name, address }, { deadlineMs: 5_000 });
     await eventually(add, patiently);
     expect(await process().exited).toEqual({ code: 1, signal: null });
-    expect(await readFile(logFile, 'utf8')).toContain(noRoom);
+    expect(await readFile(logFile, 'utf8')).toContain(noSpace);
   });
 
   /** Larger than the space that the small disk has next to its segment. */
@@ -136,9 +136,9 @@ describe('a disk without enough space for a snapshot from the leader', () => {
       return { kind: 'operation', sessionId: 1, operation, acknowledgedSequence: index } as const;
     });
     machine.apply({ index: 1, term: 1 }, [opened, ...taken]);
-    const pieces: Uint8Array[] = [backupMark];
-    for await (const piece of streamSnapshot(machine)) pieces.push(piece);
-    return Buffer.concat(pieces);
+    const chunks: Uint8Array[] = [backupHeader];
+    for await (const chunk of streamSnapshot(machine)) chunks.push(chunk);
+    return Buffer.concat(chunks);
   }
 });
 
@@ -146,25 +146,25 @@ describe('the log on a disk that gets full', () => {
   it('keeps acknowledged data, opens without free space, and continues with more space', async () => {
     const disk = await smallDisk();
     const filled = await disk.run(fillModule, ['append']);
-    expect(filled).toMatchObject({ opened: 0, problem: expect.stringContaining(noRoom) });
+    expect(filled).toMatchObject({ opened: 0, problem: expect.stringContaining(noSpace) });
     const { last } = filled;
     expect(last).toBeGreaterThan(100);
     const again = await disk.run(fillModule, ['append']);
-    expect(again).toMatchObject({ opened: last, last, problem: expect.stringContaining(noRoom) });
+    expect(again).toMatchObject({ opened: last, last, problem: expect.stringContaining(noSpace) });
     await disk.resize(8);
     const roomy = await disk.run(fillModule, ['append']);
     expect(roomy.opened).toBe(last);
     expect(roomy.last).toBeGreaterThan(Number(last) + 100);
   });
 
-  it('leaves no incomplete image behind, and uses the previous one', async () => {
+  it('leaves no incomplete snapshot behind, and uses the previous one', async () => {
     const disk = await smallDisk();
-    const saved = await disk.run(fillModule, ['image', '2', '1']);
+    const saved = await disk.run(fillModule, ['snapshot', '2', '1']);
     expect(saved).toMatchObject({ opened: 0, snapshot: 0, problem: '' });
-    const failed = await disk.run(fillModule, ['image', '1', '50']);
+    const failed = await disk.run(fillModule, ['snapshot', '1', '50']);
     expect(failed).toMatchObject({ opened: 0, snapshot: 2, last: 3 });
-    expect(failed.problem).toContain(noRoom);
-    const again = await disk.run(fillModule, ['image', '1', '1']);
+    expect(failed.problem).toContain(noSpace);
+    const again = await disk.run(fillModule, ['snapshot', '1', '1']);
     expect(again).toMatchObject({ opened: 1, snapshot: 2, unfinished: [], problem: '' });
   });
 
@@ -177,7 +177,7 @@ describe('the log on a disk that gets full', () => {
   }
 });
 
-/** Files of incomplete images. */
+/** Files of incomplete snapshots. */
 async function unfinished(folder: string): Promise<readonly string[]> {
   return (await readdir(folder)).filter((name) => /^snapshot-.*\.tmp$/.test(name));
 }
@@ -199,12 +199,12 @@ async function takeLocks(clients: readonly LockClient[], isDone: () => boolean):
 async function expectHeld(client: LockClient, held: readonly Lock[]): Promise<void> {
   const waiting = [...held];
   const lost: string[] = [];
-  const look = async () => {
+  const check = async () => {
     for (let lock = waiting.pop(); lock !== undefined; lock = waiting.pop()) {
       const { valid } = await client.validate(lock.key, lock.token);
       if (!valid) lost.push(lock.key);
     }
   };
-  await Promise.all(Array.from({ length: usersCount }, look));
+  await Promise.all(Array.from({ length: usersCount }, check));
   expect(lost).toEqual([]);
 }

@@ -1,6 +1,6 @@
 /**
- * Sends malformed and absurd messages to each method of a real node, from a seed. To run more seeds
- * within a time limit:
+ * Sends malformed and extreme messages to each method of a real node, from a seed. To run more
+ * seeds within a time limit:
  * `LOCKMGR_FUZZ_SEEDS=200 LOCKMGR_FUZZ_SECONDS=600 vitest run --project integration apps/lockmgr-node/src/fuzz`
  */
 import { execFileSync } from 'node:child_process';
@@ -17,8 +17,8 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { callWith } from './testing/absurd-calls.ts';
-import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/absurd-messages.ts';
+import { callWith } from './testing/fuzz-calls.ts';
+import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/fuzz-messages.ts';
 import { logProblems } from './testing/node-logs.ts';
 import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
 
@@ -52,7 +52,7 @@ const huge = noise(
 const { cleanUp, connect, cluster } = testCluster();
 
 /** Without UNKNOWN, which would be an unexpected error. */
-const proper: ReadonlySet<status> = new Set([
+const expectedCodes: ReadonlySet<status> = new Set([
   status.OK,
   status.CANCELLED,
   status.INVALID_ARGUMENT,
@@ -67,8 +67,8 @@ const proper: ReadonlySet<status> = new Set([
   status.UNAVAILABLE,
 ]);
 
-describe('a node that gets malformed and absurd messages', () => {
-  it('answers each with a proper status, keeps running, and keeps its locks', {
+describe('a node that gets malformed and extreme messages', () => {
+  it('returns an expected status for each, keeps running, and keeps its locks', {
     timeout,
   }, async () => {
     const leader = await cluster().leader();
@@ -81,10 +81,10 @@ describe('a node that gets malformed and absurd messages', () => {
       () => locks.openSession({ ttlMs: 60_000 }, { deadlineMs }),
       patiently,
     );
-    // Without the IDs of the cluster and the member. A caller who sends Raft messages with these
-    // IDs, and isn't blocked by PEER_TOKEN or certificates, acts as a member that lies. Raft
+    // Leaves out the IDs of the cluster and the member. A caller who sends Raft messages with these
+    // IDs, and isn't blocked by PEER_TOKEN or certificates, acts as a Byzantine member. Raft
     // doesn't protect against that.
-    const known: KnownValues = { sessionId: [sessionId], key: ['absurd'] };
+    const known: KnownValues = { sessionId: [sessionId], key: ['fuzz'] };
     const channel = new Client(leader.address, credentials.createInsecure(), {
       ...channelOptions(),
       'grpc.max_send_message_length': -1,
@@ -95,8 +95,8 @@ describe('a node that gets malformed and absurd messages', () => {
     let seeds = 0;
     for (; seeds < seedsCount && performance.now() < untilMs; seeds += 1) {
       const statuses = await fuzz(channel, known, seededRandom(seeds), seeds === 0);
-      const improper = statuses.filter(({ code }) => !proper.has(code));
-      expect({ seeds, improper }).toEqual({ seeds, improper: [] });
+      const unexpected = statuses.filter(({ code }) => !expectedCodes.has(code));
+      expect({ seeds, unexpected }).toEqual({ seeds, unexpected: [] });
       expect(statuses.length).toBeGreaterThanOrEqual(methods.length * kinds.length);
       const pair = await holder.acquire(`pair ${seeds}`);
       expect(await pair.release()).toEqual({ lost: false });
@@ -106,7 +106,7 @@ describe('a node that gets malformed and absurd messages', () => {
     expect(await logProblems(cluster().nodes)).toEqual([]);
 
     expect(leader.process().pid).toBe(pid);
-    // Not during an election.
+    // Wait for any election to finish.
     for (const node of cluster().nodes) await eventually(node.isReady, patiently);
     expect(await holder.validate('kept', held.token)).toMatchObject({ valid: true });
     expect(await held.release()).toEqual({ lost: false });

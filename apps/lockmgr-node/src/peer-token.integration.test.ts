@@ -82,7 +82,7 @@ describe('a cluster with PEER_TOKEN', () => {
     }
     expect(await countRejections(node)).toBe(before + 2 * methods.length);
     const linesMax = 1 + Math.floor((performance.now() - beganMs) / rejectionLogIntervalMs);
-    // Lines are written after the answers.
+    // Lines are written after the responses.
     const lines = await eventually(async () => {
       const found = (await readLog(node)).match(/"peer_refused"/g) ?? [];
       expect(found).not.toEqual([]);
@@ -94,7 +94,7 @@ describe('a cluster with PEER_TOKEN', () => {
     for (const secret of [older, newer]) expect(log.includes(secret)).toBe(false);
   });
 
-  it('rejects nodes with another one', async () => {
+  it('rejects nodes with a different token', async () => {
     const leader = await cluster().leader();
     const before = await countRejections(leader);
     peerToken = newer;
@@ -140,11 +140,11 @@ describe('a cluster with PEER_TOKEN', () => {
       const acquire = { key };
       await locks.acquire({ sessionId, acquire }, { deadlineMs });
       const request = { key, reason: 'test' };
-      // Everybody behind a proxy on this machine has the same address.
+      // Every client behind a proxy on this machine has the same address.
       await expect(locks.forceRelease(request, { deadlineMs })).rejects.toMatchObject({
         code: status.PERMISSION_DENIED,
       });
-      await locks.forceRelease(request, { deadlineMs, metadata: proof() });
+      await locks.forceRelease(request, { deadlineMs, metadata: peerMetadata() });
       await eventually(async () => {
         expect(await readAuditLines(leader, key)).toMatch(/"actor":"node at 127\.0\.0\.1:\d+"/);
       });
@@ -193,7 +193,7 @@ describe('clients of this cluster', () => {
     const holder = clientWith('', cluster().addresses[0] ?? '');
     await holder.acquire('held', { waitMs: patiently.deadlineMs });
     for (const address of cluster().addresses) {
-      expect(await idsSeen(clientWith('of-somebody', address))).toEqual([0, 0, 0, 0]);
+      expect(await idsSeen(clientWith('wrong-token', address))).toEqual([0, 0, 0, 0]);
       const shown = await idsSeen(clientWith(peerToken, address));
       expect(new Set(shown).size).toBe(1);
       expect(shown).not.toContain(0);
@@ -202,8 +202,8 @@ describe('clients of this cluster', () => {
 
   it("can't use up all sessions, whichever nodes they call", async () => {
     const clients = cluster().addresses.map((address) => connect(address).locks);
-    const pretended = { 'windlass-client': '10.0.0.9' };
-    const open = (index: number, metadata = pretended) => {
+    const spoofed = { 'windlass-client': '10.0.0.9' };
+    const open = (index: number, metadata = spoofed) => {
       const locks = clients[index % clients.length];
       return locks?.openSession({ ttlMs: 60_000 }, { deadlineMs, metadata });
     };
@@ -220,13 +220,13 @@ describe('clients of this cluster', () => {
     await expect(library.acquire('a', { waitMs: 1_000 })).rejects.toMatchObject({
       message: expect.stringContaining('LOCK_SESSIONS_MAX'),
     });
-    // Nodes say for which client they call, and for which one they forward a stream.
-    await open(0, { ...pretended, ...proof() });
+    // An authenticated node may name the client of a forwarded call or stream.
+    await open(0, { ...spoofed, ...peerMetadata() });
     const { followers } = await cluster().roles();
-    const forwarded = { ...pretended, 'windlass-redirect': 'no' };
+    const forwarded = { ...spoofed, 'windlass-redirect': 'no' };
     const streamed = (metadata: Record<string, string>) => greet(followers[0].address, metadata);
     expect(await streamed(forwarded)).toBe(status.RESOURCE_EXHAUSTED);
-    expect(await streamed({ ...forwarded, ...proof() })).toBe(status.OK);
+    expect(await streamed({ ...forwarded, ...peerMetadata() })).toBe(status.OK);
     await clients[0]?.closeSession({ sessionId: first?.sessionId ?? 0n }, { deadlineMs });
     await open(0);
   });
@@ -251,11 +251,11 @@ it('limits the watches of a client', async () => {
 });
 
 /** The metadata of a node. */
-function proof() {
+function peerMetadata() {
   return { authorization: `Bearer ${peerToken}` };
 }
 
-/** Opens a session with a stream. Returns how the stream ends, or OK with the first answer. */
+/** Opens a session with a stream. Returns how the stream ends, or OK with the first response. */
 function greet(address: string, metadata: Readonly<Record<string, string>>): Promise<number> {
   const client = new Client(address, credentials.createInsecure());
   cleanUp(() => client.close());

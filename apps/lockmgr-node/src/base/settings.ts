@@ -1,6 +1,6 @@
 /**
- * The lock manager's own settings, and values that follow from them. config.ts adds those that all
- * apps have, and the rules that involve several settings.
+ * The lock manager's settings, and values derived from them. config.ts adds the common settings,
+ * and the rules that involve several settings.
  */
 import { type SettingValues, setting } from '@windlass/config';
 import type { ClientTlsFiles } from '@windlass/grpc';
@@ -56,7 +56,7 @@ const regionSettings = {
     optional: true,
     minLength: 16,
     description:
-      'Bearer token for calls between regions, the same in all of them. PEER_CERTIFICATE_NAMES can replace it.',
+      'Bearer token for calls between regions, the same in all of them. Not needed with PEER_CERTIFICATE_NAMES.',
   }),
 };
 
@@ -113,13 +113,13 @@ const grpcSettings = {
     env: 'ADMIN_CERTIFICATE_NAMES',
     default: [],
     holdsNames: true,
-    description: 'Names in client certificates that give the same rights.',
+    description: 'Names in client certificates that identify operators.',
   }),
   peerToken: setting.secret({
     env: 'PEER_TOKEN',
     optional: true,
     description:
-      'Bearer token for calls between nodes. Required if other machines can connect (GRPC_HOST), unless PEER_CERTIFICATE_NAMES is set. To change it, set two, separated by a comma: both are accepted, the first is sent.',
+      'Bearer token for calls between nodes. Required if other machines can connect (GRPC_HOST), unless PEER_CERTIFICATE_NAMES is set. To rotate it, set two, separated by a comma: both are accepted, and the first is sent.',
   }),
   peerNames: setting.list({
     env: 'PEER_CERTIFICATE_NAMES',
@@ -157,7 +157,7 @@ const raftSettings = {
     min: 10,
     max: 60_000,
     description:
-      'If a write of the leader takes longer, another node takes over, provided that the others have written the data.',
+      'If a disk write takes longer, the leader transfers the leadership, provided that the followers have written the data.',
   }),
 };
 
@@ -218,7 +218,7 @@ const limitSettings = {
     default: 10_000,
     min: 16,
     max: 1_000_000,
-    description: 'Maximum number of answers per session that are stored for retries.',
+    description: 'Maximum number of results per session that are stored for retries.',
   }),
   inflightOperationsMax: setting.integer({
     env: 'LOCK_INFLIGHT_OPERATIONS_MAX',
@@ -261,15 +261,15 @@ export function getAdvertisedAddress(settings: LockmgrSettings): string {
 }
 
 /**
- * TLS files for the commands of operators; null without TLS. Their machine may not have a node's
- * certificate, so a CA file alone is enough to turn TLS on.
+ * TLS files for operator commands; null without TLS. An operator's machine may not have a node
+ * certificate, so a CA file alone enables TLS.
  */
 export function getOperatorTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile } = settings;
   return getClientTls(settings) ?? (tlsCaFile === null ? null : { caFile: tlsCaFile });
 }
 
-/** TLS files for this node's calls to the others; null without TLS. */
+/** TLS files for this node's calls to its peers; null without TLS. */
 export function getClientTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile, tlsCertFile, tlsKeyFile } = settings;
   if (tlsCertFile === null || tlsKeyFile === null) return null;
@@ -292,12 +292,12 @@ export function parsePeerTokens({
 
 export type NodeCertificates = Pick<LockmgrSettings, 'peerNames' | 'tlsClientCertificates'>;
 
-/** True if nodes can prove by their certificates that they are nodes. */
+/** True if nodes authenticate each other with certificates. */
 export function hasNodeCertificates(settings: NodeCertificates): boolean {
   return settings.tlsClientCertificates && settings.peerNames.length > 0;
 }
 
-/** What must be set to use GLOBAL locks, or null if everything is set. */
+/** The missing setting that disables GLOBAL locks, or null if they are enabled. */
 export function findMissingRegionSetting(
   settings: NodeCertificates & Pick<LockmgrSettings, 'regionPeers' | 'regionToken'>,
 ): string | null {

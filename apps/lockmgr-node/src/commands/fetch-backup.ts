@@ -1,7 +1,4 @@
-/**
- * Fetches a backup from any node of a running cluster, and checks it at the same time. So only
- * complete backups are kept.
- */
+/** Downloads a backup from any node, and verifies it on the fly. Incomplete backups are deleted. */
 import { randomUUID } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
@@ -11,7 +8,7 @@ import type { ServiceError } from '@grpc/grpc-js';
 import {
   asBuffer,
   callMetadata,
-  fromGrpcStatus,
+  fromCallStatus,
   type GrpcClientOptions,
   getMethodPath,
   grpcClient,
@@ -45,7 +42,7 @@ type Fetched = SnapshotSummary & { readonly bytes: number };
 
 type Append = (chunk: Uint8Array) => Promise<void>;
 
-/** Rejects with a GrpcError, or what is wrong with the backup. Deletes incomplete files. */
+/** Rejects with a GrpcError, or a LockFailure if the backup is invalid. */
 export async function fetchBackup(options: FetchOptions): Promise<Fetched> {
   if (options.file === '-') return write(options, print);
   return writeAtomically(options.file, (append) => write(options, append));
@@ -116,7 +113,7 @@ async function* fetchChunks({
   try {
     for await (const { chunk } of stream) yield chunk;
   } catch (error) {
-    throw isServiceError(error) ? fromGrpcStatus(error, error) : error;
+    throw isServiceError(error) ? fromCallStatus(error, error) : error;
   } finally {
     stream.cancel();
     client.close();

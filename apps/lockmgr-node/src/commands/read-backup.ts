@@ -2,7 +2,7 @@
 import { LockMachine, SnapshotInspection, type SnapshotSummary } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
-import { backupMark } from '../services/backup.ts';
+import { backupHeader } from '../services/backup.ts';
 
 /** Restores the state from a backup. Throws if the backup is invalid. */
 export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<LockMachine> {
@@ -16,7 +16,9 @@ export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<Loc
   );
 }
 
-/** Counts the content of a backup. Needs little memory, to run next to a node. Throws the same. */
+/**
+ * Like readBackup(), but only counts the content. Needs little memory, so it can run in the pod.
+ */
 export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotSummary> {
   const inspection = new SnapshotInspection();
   await readSnapshotChunks(chunks, (chunk) => inspection.push(chunk));
@@ -25,25 +27,25 @@ export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<
   throw new LockFailure(LockCode.Invalid, `the backup is damaged: ${summary.error}`);
 }
 
-/** Checks the mark, and passes on what follows it. */
+/** Checks the file header, and passes the rest to `push`. */
 async function readSnapshotChunks(
   chunks: AsyncIterable<Uint8Array>,
   push: (chunk: Uint8Array) => void,
 ): Promise<void> {
   let head = Buffer.alloc(0);
-  let isMarked = false;
+  let hasHeader = false;
   for await (const chunk of chunks) {
-    if (isMarked) {
+    if (hasHeader) {
       push(chunk);
       continue;
     }
     head = Buffer.concat([head, chunk]);
-    if (head.length < backupMark.length) continue;
-    if (!head.subarray(0, backupMark.length).equals(backupMark)) throw notABackup();
-    isMarked = true;
-    push(head.subarray(backupMark.length));
+    if (head.length < backupHeader.length) continue;
+    if (!head.subarray(0, backupHeader.length).equals(backupHeader)) throw notABackup();
+    hasHeader = true;
+    push(head.subarray(backupHeader.length));
   }
-  if (!isMarked) throw notABackup();
+  if (!hasHeader) throw notABackup();
 }
 
 function notABackup(): LockFailure {

@@ -85,18 +85,18 @@ it('never issues a token twice, even after two restores of one backup', async ()
   const args = ['backup', '--file', file, '--address', address];
   expect(await runCommand(args)).toMatchObject({
     exitCode: 3,
-    said: expect.stringContaining('ADMIN_TOKEN'),
+    stderr: expect.stringContaining('ADMIN_TOKEN'),
   });
   expect(await readdir(folder.path)).not.toContain('backup');
   const taken = await runCommand([...args, '--token-file', join(folder.path, 'token')]);
-  expect(taken).toMatchObject({ exitCode: 0, said: expect.stringContaining('2 holds') });
+  expect(taken).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('2 holds') });
   all.push(...(await grants(address, ['c', 'd'])));
   await first.stop();
   for (const name of ['second', 'third']) {
     const restored = await restore(name, file, ports);
-    expect(restored).toMatchObject({ exitCode: 0, said: expect.stringContaining('2 locks') });
+    expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('2 locks') });
     const again = await restore(name, file, ports);
-    expect(again).toMatchObject({ exitCode: 3, said: expect.stringContaining("isn't empty") });
+    expect(again).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("isn't empty") });
     const started = await cluster(name, ports);
     const { operators, locks } = connect(address);
     expect(await operators.status({}, { deadlineMs })).toMatchObject({ lockCount: 2n });
@@ -132,7 +132,7 @@ it('makes clients of the old cluster drop their sessions, because newer locks ar
   for (const lock of [before, after]) {
     expect(lock.signal.reason).toMatchObject({
       code: 'SessionExpired',
-      message: expect.stringContaining(`cluster ${newId} has taken the place of ${oldId}`),
+      message: expect.stringContaining(`cluster ${newId} has replaced cluster ${oldId}`),
     });
     expect(lock.remainingMs).toBe(0);
     expect(await lock.release()).toEqual({ lost: true });
@@ -153,7 +153,7 @@ it('notifies clients that their locks are lost if a wiped cluster is created aga
   const lock = await client.acquire('a');
   const oldId = await clusterIdAt(addresses[0] ?? '');
   await first.stop();
-  await cluster('formed-anew', ports);
+  await cluster('recreated', ports);
   await eventually(() => expect(lock.signal.aborted).toBe(true), patiently);
   expect(lock.signal.reason).toMatchObject({ code: 'SessionExpired' });
   await using again = await client.acquire('a');
@@ -171,7 +171,7 @@ async function clusterIdAt(address: string): Promise<bigint> {
 }
 
 it('makes backups over TLS with only a CA file, and over an HTTP proxy', async () => {
-  const [port = 0, nobodysPort] = await freePorts(2);
+  const [port = 0, closedPort] = await freePorts(2);
   const authority = await testAuthority('first');
   const { certificate, key } = await authority.issue('lockmgr', ['127.0.0.1']);
   const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
@@ -189,9 +189,9 @@ it('makes backups over TLS with only a CA file, and over an HTTP proxy', async (
   cleanups.push(network.close);
   const proxied = { ...env, ...network.getEnv('lockmgr-0') };
   expect(await runCommand(args, proxied)).toMatchObject({ exitCode: 0 });
-  const nobody = { grpc_proxy: `http://127.0.0.1:${nobodysPort}` };
-  expect(await runCommand(args, { ...proxied, ...nobody })).toMatchObject({ exitCode: 4 });
-  expect(await runCommand(args, { ...env, ...nobody })).toMatchObject({ exitCode: 0 });
+  const deadProxy = { grpc_proxy: `http://127.0.0.1:${closedPort}` };
+  expect(await runCommand(args, { ...proxied, ...deadProxy })).toMatchObject({ exitCode: 4 });
+  expect(await runCommand(args, { ...env, ...deadProxy })).toMatchObject({ exitCode: 0 });
 });
 
 it('starts with one node, and grows to three that survive the loss of the first', async () => {
@@ -217,7 +217,7 @@ it('starts with one node, and grows to three that survive the loss of the first'
   for (const [index, address] of addresses.entries()) {
     if (index === 0) continue;
     const member = { name: `lockmgr-${index}`, address };
-    // The nodes are still starting. An answer can get lost after the change was made.
+    // The nodes are still starting. A response can get lost after the change was made.
     await eventually(async () => {
       const { members } = await operators.status({}, { deadlineMs });
       if (members.some(({ name }) => name === member.name)) return;

@@ -1,41 +1,46 @@
 /**
- * This node's part in one Raft group: its log, its identity, its connections to the other nodes
- * and, once it is a member, its replica. Each node has a group for its region. With several
- * regions, it has another one for all of them (regions/).
+ * This node's membership in one Raft group: its log, its identity, its connections to the other
+ * nodes and, once it is a member, its replica. Every node is in its regional group. With several
+ * regions, it is also in the global group (regions/).
  *
  * open() reads the log. Then start() makes the node a member, in one of three ways:
  *
  * - #resume(): the log has data, so the node continues in its cluster.
  * - form(): all nodes are empty, and create a new cluster together.
- * - #startEmpty(): the node is empty, but the others have a cluster, which sends it all data.
+ * - #startEmpty(): the node is empty, but its peers have a cluster, which sends it all data.
  *
  * Each of them ends in #run(), which starts the replica.
  *
  * Read next: replica/replica-runner.ts (the main loop), bootstrap/bootstrap.ts (empty nodes).
  */
 import { join } from 'node:path';
+import { create } from '@bufbuild/protobuf';
 import { systemClock } from '@windlass/base';
+import type { LockReplica } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
-import type { FormRequest } from '@windlass/proto/lock/internal/v1/raft';
+import { type FormRequest, ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
 import type { Member, NodeId } from '@windlass/raft';
 import { type Identity, type OpenedWal, openWal, type WalStart } from '@windlass/wal';
 import type { LockmgrDeps } from '../base/deps.ts';
 import { newSessionId, randomId } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
-import { machineVersionMax } from '../base/program-versions.ts';
+import { machineVersionMax } from '../base/machine-versions.ts';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
-import { createFirstState, streamSnapshot } from '../bootstrap/first-state.ts';
+import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
-import { addressNote, announceAddress, isFollowed } from './own-address.ts';
-import { pollPeerVersions } from './peer-versions.ts';
+import { announceAddress, followsSettings, getStoredAddress } from './own-address.ts';
+
+/** Versions only change when a node restarts, which takes longer than this. */
+const versionPollMs = 5_000;
 
 type GroupOptions = {
   /** Scope of the group's locks. */
@@ -95,8 +100,9 @@ export class RaftGroup {
   }
 
   /**
-   * Null while this node is empty. After a restart, it is known before the data is loaded. Otherwise,
-   * nodes that have lost their disks would take this one for empty, too, and create a second cluster.
+   * Null while this node is empty. After a restart, it is known before the data is loaded.
+   * Otherwise, nodes that have lost their disks would assume that this one is empty too, and create
+   * a second cluster.
    */
   get clusterId(): number | null {
     return this.#runner?.clusterId ?? this.#storedIdentity()?.clusterId ?? null;
@@ -121,7 +127,7 @@ export class RaftGroup {
     return this.#suspension !== null;
   }
 
-  /** While this node isn't a member: the address of the others' leader. Otherwise ''. */
+  /** While this node isn't a member: the leader's address according to its peers. Otherwise ''. */
   get foundLeader(): string {
     return this.#runner === null ? this.#foundLeader : '';
   }
@@ -136,7 +142,7 @@ export class RaftGroup {
     }
     const message =
       this.scope === LockScope.Global
-        ? "the regions don't work together yet; region_not_ready in the nodes' logs says why"
+        ? "the global group hasn't formed yet; see region_not_ready in the node logs"
         : "this node isn't part of a cluster yet";
     throw new LockFailure(LockCode.Unavailable, message);
   }
@@ -194,7 +200,7 @@ export class RaftGroup {
       if (this.clusterId !== null) return this.clusterId === clusterId;
       const configuration = toConfiguration(request);
       if (!configuration.voters.includes(this.self.id)) return false;
-      const first = createFirstState(configuration, Number(request.tokenFloor));
+      const first = createInitialState(configuration, Number(request.tokenFloor));
       const start = { snapshot: first.description, hardState: first.hardState, entries: [] };
       await this.#saveIdentity(clusterId);
       await this.#disk.wal.receiveSnapshot(start.snapshot, streamSnapshot(first.machine));
@@ -205,7 +211,7 @@ export class RaftGroup {
     });
   }
 
-  /** Call this when no clients are served any more. */
+  /** Call this after the gRPC server has stopped. */
   async stop(): Promise<void> {
     await this.#transition;
     for (const stopTimer of this.#stopTimers) stopTimer();
@@ -228,12 +234,12 @@ export class RaftGroup {
   #resume(identity: Identity, start: WalStart): Promise<void> {
     return this.#exclusively(async () => {
       const { attributes, clusterId } = identity;
-      const address = addressNote(attributes['address'], this.self.address);
+      const address = getStoredAddress(attributes['address'], this.self.address);
       if (address !== attributes['address']) {
         await this.#disk.wal.setIdentity({ ...identity, attributes: { ...attributes, address } });
       }
       const { replica } = await this.#run(clusterId, start);
-      if (!isFollowed(address)) return;
+      if (!followsSettings(address)) return;
       const configured = parsePeers(this.deps.settings.peers);
       const calls = this.network.peerCalls;
       this.#stopTimers.push(announceAddress({ self: this.self, replica, configured, calls }));
@@ -266,7 +272,8 @@ export class RaftGroup {
 
   /**
    * Null if the log was empty at the start. That includes a node that crashed while it became a
-   * member: it has promised nothing, and could wait forever for a cluster that was never created.
+   * member: it hasn't voted or acknowledged anything, and could wait forever for a cluster that was
+   * never created.
    */
   #storedIdentity(): Identity | null {
     const { entries, hardState, snapshot } = this.#disk.start;
@@ -287,4 +294,24 @@ export class RaftGroup {
     this.#transition = done.catch(() => undefined);
     return done;
   }
+}
+
+/**
+ * While this node is the leader, polls the members' versions, so that the replica can enable new
+ * behaviour once all of them support it (invariant 11). Returns a function that stops the polling.
+ */
+function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls): () => void {
+  const request = create(ProbeRequestSchema, { name: self.name, memberId: BigInt(self.id) });
+  const poll = async () => {
+    if (!replica.isServing) return;
+    for (const { address, id } of replica.raft.status().configuration.members) {
+      if (id === self.id) continue;
+      const probed = await calls.probe(address, request, versionPollMs);
+      if (probed.ok && Number(probed.value.memberId) === id) {
+        replica.peerVersion(id, probed.value.machineVersionMax);
+      }
+    }
+  };
+  const timer = setInterval(() => void poll(), versionPollMs);
+  return () => clearInterval(timer);
 }

@@ -5,7 +5,7 @@ import { required } from '@windlass/base';
 import { expect, it, onTestFinished } from 'vitest';
 import { LeaderConnections, notConnected, waitForConnection } from './leader-connections.ts';
 
-it('reports soon that a node accepts connections, but never answers', async () => {
+it('reports soon that a node accepts connections, but never responds', async () => {
   const frozen = createServer();
   await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
   const { port } = required(frozen.address(), 'the address') as { readonly port: number };
@@ -17,7 +17,7 @@ it('reports soon that a node accepts connections, but never answers', async () =
 }, 10_000);
 
 it('ends calls that wait for a lost address, and opens a new connection the next time', async () => {
-  // Knows no methods.
+  // A server without any gRPC methods.
   const node = createHttpServer();
   node.on('stream', (stream) => stream.respond({ ':status': 404 }, { endStream: true }));
   let isLost = true;

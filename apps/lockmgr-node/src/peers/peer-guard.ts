@@ -1,7 +1,7 @@
 /**
  * Checks that a caller is a node of this cluster, or of another region. It must have a token, or a
  * certificate with a name from PEER_CERTIFICATE_NAMES, or both if both are set. If neither is set,
- * only this machine can reach the port (config.ts), and all its programs can act as a node.
+ * only this machine can reach the port (config.ts), and any local process can act as a node.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
@@ -11,7 +11,7 @@ import { LockCode } from '@windlass/lock-wire';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
 import { hasNodeCertificates } from '../base/settings.ts';
-import { createRejectionLog } from './refusal-log.ts';
+import { createRejectionLog } from './rejection-log.ts';
 import type { CallHeaders } from './routes.ts';
 
 export type PeerGuardSettings = {
@@ -31,17 +31,17 @@ type PeerGuardDeps = {
 };
 
 export type PeerGuard = {
-  /** True if callers can prove that they are nodes. */
+  /** True if peer authentication is configured. */
   readonly isGuarded: boolean;
   /** Metadata that this node sends with each call to another node. Don't keep a copy. */
   readonly headers: CallHeaders;
-  /** True if the caller has proved that it is a node. */
+  /** True if the caller is authenticated as a node. */
   readonly isNode: (metadata: Metadata, peer: PeerIdentity) => boolean;
   /** Throws UNAUTHENTICATED for a wrong token, PERMISSION_DENIED for a wrong certificate. */
   readonly require: (metadata: Metadata, peer: PeerIdentity) => void;
 };
 
-/** A rejected node tries again 5 to 50 times per second, so not every rejection is logged. */
+/** A rejected node retries 5 to 50 times per second, so not every rejection is logged. */
 const rejectionLogIntervalMs = 10_000;
 
 export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGuardDeps): PeerGuard {
@@ -56,7 +56,7 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
   };
   const rejections = metrics.counter(
     'lockmgr_peer_refusals_total',
-    'Rejected calls of nodes, because of a wrong token or certificate.',
+    'Peer calls rejected because of a wrong token or certificate.',
     ['reason'],
   );
   const logRejection = createRejectionLog(log, 'peer_refused', rejectionLogIntervalMs, monotonicMs);
@@ -83,9 +83,12 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
       if (reason === null) return;
       recordRejection(reason, peer);
       if (reason === 'token') {
-        throw new GrpcError(status.UNAUTHENTICATED, `needs a token from ${tokenSetting}`);
+        throw new GrpcError(
+          status.UNAUTHENTICATED,
+          `this call requires a token from ${tokenSetting}`,
+        );
       }
-      const message = 'needs a certificate with a name from PEER_CERTIFICATE_NAMES';
+      const message = 'this call requires a certificate with a name from PEER_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);
     },
   };
@@ -98,7 +101,7 @@ export function getCertificateNames({ certificate }: PeerIdentity): readonly str
   return certificate === null ? [] : [certificate.commonName, ...certificate.names];
 }
 
-/** Takes the same time for all tokens, whether right or wrong. */
+/** Compares in constant time. */
 function matchesAnyToken(hashes: readonly Buffer[], given: string | null): boolean {
   const hash = hashToken(given ?? '');
   let found = false;

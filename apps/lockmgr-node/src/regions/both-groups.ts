@@ -1,11 +1,11 @@
 /**
- * Adds a node to both of its groups with one call, and removes it from both. The node that the
- * operator has called asks one leader after the other. If the second step fails, the node has half
- * joined, and the same call finishes the change.
+ * Adds a node to the regional and the global group with one call, or removes it from both. The node
+ * that receives the call contacts the two leaders in turn. If the second step fails, the node is in
+ * only one group, and a retry completes the change.
  */
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
-import { statusOf, type UnaryContext } from '@windlass/grpc';
+import { toCallStatus, type UnaryContext } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import {
   AddMemberRequestSchema,
@@ -36,12 +36,12 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       return added;
     },
     removeMember: async (request, context) => {
-      // A node has another ID in each group.
+      // A node has a different ID in each group.
       if (isForwarded(context) || request.id !== 0n) return own.removeMember(request, context);
       const name = memberName(region, request.name);
       const isGlobal = (await readMembers(global, context)).some((each) => each.name === name);
       const removed = await own.removeMember(request, context).catch(async (error: unknown) => {
-        if (!isGlobal || statusOf(error).code !== notFound) throw error;
+        if (!isGlobal || toCallStatus(error).code !== notFound) throw error;
         return create(RemoveMemberResponseSchema, { members: await readMembers(own, context) });
       });
       if (!isGlobal) return removed;
@@ -57,7 +57,7 @@ function isForwarded({ metadata }: UnaryContext): boolean {
   return metadata.get(forwardedKey).length > 0;
 }
 
-/** According to the leader, or else to this node. Empty if the group doesn't exist yet. */
+/** Reads the members from the leader, or else from this node. Empty if there is no group yet. */
 async function readMembers(group: MemberCalls, context: UnaryContext) {
   const own = await group.status(create(StatusRequestSchema, { withLeader: true }), context);
   return (own.leader ?? own).members;
@@ -65,7 +65,7 @@ async function readMembers(group: MemberCalls, context: UnaryContext) {
 
 function throwPartialFailure(done: string): (error: unknown) => never {
   return (error) => {
-    const message = `${done}, but not the group for GLOBAL locks (${statusOf(error).details}). Repeat this call.`;
+    const message = `${done}, but not the global group (${toCallStatus(error).details}). Retry this call.`;
     throw new LockFailure(LockCode.Unavailable, message);
   };
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the nodes of the group over all regions. Its log has names such as `us-west/lockmgr-0`, and
- * no addresses. Nodes in the same region are called directly. Other regions have one address each,
- * where any node forwards the call to the named one (region-gate.ts).
+ * Finds the nodes of the global group. Its log has names such as `us-west/lockmgr-0`, and no
+ * addresses. Nodes in the same region are called directly. Other regions have one address each,
+ * where any node forwards the call to the named one (region-gateway.ts).
  */
 
 import { type LockmgrSettings, parsePeers } from '../base/settings.ts';
@@ -38,7 +38,7 @@ export function regionRoutes(settings: RegionSettings, headers: CallHeaders): Fi
     const [region = '', node = ''] = address.split('/');
     return {
       target: (region === regionId ? nodes.get(node) : regions.get(region)) ?? nowhere,
-      // Links keep their route, and the tokens can be rotated.
+      // A getter, because links keep their route while tokens are rotated.
       get headers() {
         if (region === regionId) return { ...headers, [groupKey]: regionsGroup };
         const { regionToken } = settings;

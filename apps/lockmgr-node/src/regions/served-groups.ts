@@ -1,6 +1,6 @@
 /**
- * Serves both groups of a node on one port. A client's call is for the group over all regions if
- * its scope is GLOBAL. A call of a node or operator needs the metadata `windlass-group: regions`.
+ * Serves both groups of a node on one port. A client's call is for the global group if its scope is
+ * GLOBAL. A call of a node or operator needs the metadata `windlass-group: regions`.
  */
 import type { Metadata, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { ServedService } from '@windlass/grpc';
@@ -51,7 +51,7 @@ function routeSession(regional: Handler, global: Handler) {
       const decoded = decodeSessionRequest(first);
       const scope = decoded.ok ? decoded.value.hello?.scope : undefined;
       stream.unshift(first);
-      // First, because the handler may pause the stream until it knows the leader.
+      // Resume before the handler runs, because it may pause the stream until it knows the leader.
       stream.resume();
       (scope === LockScope.Global ? global : regional)(stream, callback);
     });

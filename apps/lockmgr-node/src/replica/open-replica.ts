@@ -4,7 +4,7 @@ import { LockMachine } from '@windlass/lock-machine';
 import { LockReplica, type ReplicaSettings } from '@windlass/lock-replica';
 import type { RaftStart } from '@windlass/raft';
 import type { Wal, WalStart } from '@windlass/wal';
-import { machineVersionMax } from '../base/program-versions.ts';
+import { machineVersionMax } from '../base/machine-versions.ts';
 import { type LockmgrSettings } from '../base/settings.ts';
 
 /** Raft's clock ticks 15 times in an election timeout of 150 ms. */
@@ -16,7 +16,7 @@ export const tickMs = 10;
  */
 const appendBytesMax = 1024 * 1024;
 
-/** Unanswered messages and bytes for one follower: a few milliseconds of a full stream. */
+/** Unacknowledged messages and bytes for one follower: a few milliseconds of a full stream. */
 const inflightMessagesMax = 256;
 export const inflightBytesMax = 32 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ export function replicaSettings(
     raft: {
       id: nodeId,
       electionTicks: Math.max(Math.round(electionTimeoutMs / tickMs), 2),
-      // Rounded down: an election waits for two of them.
+      // Rounded down, so that two heartbeats fit into an election timeout.
       heartbeatTicks: Math.max(Math.floor(heartbeatIntervalMs / tickMs), 1),
       appendBytesMax,
       inflightMessagesMax,
@@ -79,7 +79,7 @@ export async function openReplica(
 ): Promise<LockReplica> {
   const machine = await restoreMachine(wal);
   const raftStart: RaftStart = { ...start, applied: machine.appliedIndex };
-  assert(machine.appliedIndex === (start.snapshot?.index ?? 0), 'the snapshot is the one named');
+  assert(machine.appliedIndex === (start.snapshot?.index ?? 0), 'the snapshot matches the log');
   return new LockReplica(settings, raftStart, machine, systemClock.monotonicMs());
 }
 

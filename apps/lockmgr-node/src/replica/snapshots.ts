@@ -1,6 +1,6 @@
 /**
- * Keeps the log short. When there is enough log, an image of the state is written while the node
- * continues. Then the log before the previous image is deleted.
+ * Log compaction. When the log has grown enough, a snapshot is written in the background. Then the
+ * log before the previous snapshot is deleted.
  */
 import type { LockReplica } from '@windlass/lock-replica';
 import {
@@ -10,11 +10,11 @@ import {
   type SnapshotDescription,
 } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import type { SnapshotQueue } from './images.ts';
+import type { SnapshotQueue } from './snapshot-queue.ts';
 
 /**
- * Minimum log since the last snapshot before the next one. It increases with the state, so that
- * images are never more work than the log.
+ * Minimum log growth between two snapshots. The threshold grows with the state, so snapshots never
+ * cost more than the log itself.
  */
 const logBytesMin = 32 * 1024 * 1024;
 
@@ -22,13 +22,13 @@ const logBytesMin = 32 * 1024 * 1024;
 const entriesMax = 200_000;
 
 /**
- * Entries before the image that stay in memory, so that a follower that lags a little needs no
- * image. Their size is limited, too, because an entry can have 512 KiB.
+ * Entries before the snapshot that stay in memory, so that a follower that lags a little needs no
+ * snapshot. Their size is limited, too, because an entry can have 512 KiB.
  */
 const retainedEntries = 5_000;
 const retainedBytes = 32 * 1024 * 1024;
 
-/** Size of a piece of the image: about 1 ms of work, far below the limit of 20 ms per turn. */
+/** Size of a chunk of the snapshot: about 1 ms of work, far below the limit of 20 ms per turn. */
 const chunkBytes = 64 * 1024;
 
 type SnapshotStore = {
@@ -43,7 +43,7 @@ type SnapshotStore = {
 export type Snapshots = {
   /** Call this with each durable batch. */
   readonly onDurable: (batch: Pick<PersistBatch, 'entries'>) => void;
-  /** Resolves when no image is being written any more. */
+  /** Resolves when the snapshot in progress has stopped. */
   readonly stop: () => Promise<void>;
 };
 
@@ -53,7 +53,7 @@ type SnapshotDeps = {
   readonly store: SnapshotStore;
   readonly log: Log;
   readonly fail: (error: unknown) => void;
-  /** The log after the newest snapshot, as found at the start of the node. It isn't applied yet. */
+  /** The log after the newest snapshot, as loaded at startup. It isn't applied yet. */
   readonly startEntries: readonly Entry[];
 };
 
@@ -90,18 +90,18 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       logBytes = 0;
       logEntries = 0;
       let bytes = 0;
-      async function* pieces(): AsyncGenerator<Uint8Array> {
+      async function* chunks(): AsyncGenerator<Uint8Array> {
         for (;;) {
-          // An incomplete image must not look complete.
-          if (stopping) throw new Error('the node stops');
-          const piece = image.next(chunkBytes);
-          if (piece === null) return;
-          bytes += piece.length;
-          yield piece;
+          // An incomplete snapshot must not look complete.
+          if (stopping) throw new Error('the node is stopping');
+          const chunk = image.next(chunkBytes);
+          if (chunk === null) return;
+          bytes += chunk.length;
+          yield chunk;
           await new Promise<void>((resolve) => setImmediate(resolve));
         }
       }
-      await store.saveSnapshot(description, pieces());
+      await store.saveSnapshot(description, chunks());
       snapshotBytes = bytes;
       const retainedFrom = replica.raft.firstWithin(
         index - retainedEntries + 1,
@@ -123,7 +123,7 @@ export function createSnapshots(deps: SnapshotDeps): Snapshots {
       logEntries += entries.length;
       const enough = logBytes >= Math.max(logBytesMin, snapshotBytes) || logEntries >= entriesMax;
       if (!enough || running !== null || stopping) return;
-      // During the replay after a restart, an image would not replace most of that log.
+      // During the replay after a restart, a snapshot would not replace most of that log.
       if (replica.machine.appliedIndex < startIndex) return;
       running = save()
         .catch((error: unknown) => {

@@ -1,11 +1,12 @@
 /**
  * Decides who is an operator: a caller with the admin token, with a certificate that has a
- * configured name, or with the identity of a node (peers/peer-guard.ts). If nodes have none, only
- * this machine can reach the port. Then its programs are operators, unless there is a rule.
+ * configured name, or with the identity of a node (peers/peer-guard.ts). Without peer
+ * authentication, only this machine can reach the port. Local callers are then operators, unless an
+ * admin token or name is configured.
  *
- * If another node has forwarded an operator's call, it names the operator. This is accepted only if
- * the node proves its own identity. Regions can do the same, but only for GLOBAL locks: their nodes
- * lead these locks, too (regions/region-gate.ts).
+ * A node that forwards an operator's call adds the operator's name, which is trusted only from an
+ * authenticated node. Other regions can do the same, but only for GLOBAL locks
+ * (regions/region-gateway.ts).
  */
 
 import { timingSafeEqual } from 'node:crypto';
@@ -22,20 +23,20 @@ export type AccessRules = {
    * PERMISSION_DENIED if the caller pretends to be a node.
    */
   readonly findOperator: (metadata: Metadata, peer: PeerIdentity) => string | null;
-  /** The same, but throws PERMISSION_DENIED for other callers. */
+  /** Like findOperator(), but throws PERMISSION_DENIED for other callers. */
   readonly requireOperator: (metadata: Metadata, peer: PeerIdentity) => string;
 };
 
 /** Marks a forwarded call, so that it isn't forwarded again. */
 export const forwardedKey = 'windlass-forwarded';
 
-/** The operator of a forwarded call, in UTF-8: names in certificates can have any letters. */
+/** The operator of a forwarded call, in UTF-8: names in certificates can be non-ASCII. */
 export const operatorKey = 'windlass-operator-bin';
 
 /** The operator's own `authorization`, because the forwarding node puts its own token there. */
 export const operatorTokenKey = 'windlass-operator-authorization';
 
-/** @param onDenied is told about callers who wanted to be operators, for the log */
+/** @param onDenied called for each denied caller, for the log */
 export function createAccessRules(
   settings: Pick<LockmgrSettings, 'adminNames' | 'adminToken'>,
   peers: Pick<PeerGuard, 'isGuarded' | 'isNode' | 'require'>,
@@ -73,7 +74,7 @@ export function createAccessRules(
       const reason = bearerToken(metadata) === null ? 'no token' : 'wrong token';
       onDenied({ address: peer.address, reason });
       const message =
-        'only for operators: needs ADMIN_TOKEN or PEER_TOKEN, or a certificate with a name from ADMIN_CERTIFICATE_NAMES';
+        'only operators may do this: send ADMIN_TOKEN or PEER_TOKEN, or use a certificate with a name from ADMIN_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);
     },
   };
@@ -84,7 +85,7 @@ function equalsInConstantTime(expected: string, given: string): boolean {
   return left.length === right.length && timingSafeEqual(left, right);
 }
 
-/** Not all of 127/8: the sidecar of a service mesh uses such an address for calls of other pods. */
+/** Not all of 127/8, because a mesh sidecar uses that range for calls from other pods. */
 function isLoopback(address: string): boolean {
   return /^(?:127\.0\.0\.1|\[::1\]|::1|\[?::ffff:127\.0\.0\.1\]?):\d+$/.test(address);
 }

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { LockCode } from '@windlass/lock-wire';
 import { afterEach, expect, it, vi } from 'vitest';
-import { SnapshotQueue } from '../replica/images.ts';
+import { SnapshotQueue } from '../replica/snapshot-queue.ts';
 import { sendSnapshotChunks, splitIntoChunks } from './backup.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -17,16 +17,16 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
     highWaterMark: 1,
     write: (_chunk, _encoding, done) => void setTimeout(done, 10_000),
   });
-  const ended = vi.fn<(reason: unknown) => void>();
+  const onError = vi.fn<(reason: unknown) => void>();
   const { signal } = new AbortController();
-  sendSnapshotChunks(snapshotQueue, slow, (chunk) => chunk, signal).catch(ended);
+  sendSnapshotChunks(snapshotQueue, slow, (chunk) => chunk, signal).catch(onError);
   await vi.advanceTimersByTimeAsync(300_000);
   const saved = vi.fn<() => Promise<void>>(() => Promise.resolve());
   const own = snapshotQueue.runForNode(saved);
   await vi.advanceTimersByTimeAsync(59_000);
-  expect(ended).not.toHaveBeenCalled();
+  expect(onError).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1_000);
-  expect(ended).toHaveBeenCalledWith(
+  expect(onError).toHaveBeenCalledWith(
     expect.objectContaining({
       code: LockCode.ResourceExhausted,
       message: expect.stringContaining('own snapshot'),
@@ -36,11 +36,11 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
   expect(saved).toHaveBeenCalledOnce();
 });
 
-it('sends an image in order, in chunks of 1 MiB at most', () => {
+it('sends a snapshot in order, in chunks of 1 MiB at most', () => {
   const mebibyte = 1024 * 1024;
   const large = Buffer.alloc(2 * mebibyte + 5, 'abc');
-  const pieces = [Buffer.from('first'), large, Buffer.from('end')];
-  const chunks = [...splitIntoChunks({ next: () => pieces.shift() ?? null })];
+  const input = [Buffer.from('first'), large, Buffer.from('end')];
+  const chunks = [...splitIntoChunks({ next: () => input.shift() ?? null })];
   expect(chunks.map(({ length }) => length)).toEqual([5, mebibyte, mebibyte, 5, 3]);
   const expected = Buffer.concat([Buffer.from('first'), large, Buffer.from('end')]);
   expect(Buffer.concat(chunks).equals(expected)).toBe(true);

@@ -1,6 +1,6 @@
 /**
- * Backups: an image of the state at one index, streamed by any node. A new cluster can start from
- * it. A file has a mark, then the image. The image shows by itself whether it is complete.
+ * Backups: a snapshot at one log index, streamed by any node. A new cluster can start from it. The
+ * file is a header followed by the snapshot, whose format detects truncation.
  */
 import type { Writable } from 'node:stream';
 import type { ServerWritableStream } from '@grpc/grpc-js';
@@ -8,25 +8,25 @@ import type { MachineSnapshot } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
-import type { SnapshotQueue } from '../replica/images.ts';
+import type { SnapshotQueue } from '../replica/snapshot-queue.ts';
 import type { CatchUp } from './catch-up.ts';
 import { createStreamContext } from './stream-context.ts';
 
 /** The first bytes of a backup of this format. */
-export const backupMark = Buffer.from('WINDLASS LOCKS 1\n');
+export const backupHeader = Buffer.from('WINDLASS LOCKS 1\n');
 
 const chunkBytes = 64 * 1024;
 
 /** The limit in the description of BackupResponse. */
 const chunkBytesMax = 1024 * 1024;
 
-/** Timeout for readers. An open image keeps old data in memory, and delays snapshots. */
+/** Timeout for readers. A running backup keeps old data in memory, and delays log compaction. */
 const unreadMsMax = 30_000;
 
 /** The backup has all locks, so any key will do. */
 const anyKey = '-';
 
-/** Streams the state at a time after the call. */
+/** Streams a snapshot that includes everything committed before the call. */
 export async function sendBackup<Response>(
   { calls, catchUp }: { readonly calls: LockCalls; readonly catchUp: CatchUp },
   stream: ServerWritableStream<unknown, Response>,
@@ -38,7 +38,7 @@ export async function sendBackup<Response>(
   stream.end();
 }
 
-/** Writes the mark and the image. Rejects if the reader is too slow. */
+/** Writes the header and the snapshot. Rejects if the reader is too slow. */
 export function sendSnapshotChunks(
   snapshotQueue: SnapshotQueue,
   stream: Writable,
@@ -47,7 +47,7 @@ export function sendSnapshotChunks(
 ): Promise<void> {
   return snapshotQueue.runForBackup(async ({ image }, preempted) => {
     const interrupted = AbortSignal.any([cancelled, preempted]);
-    stream.write(respond(backupMark));
+    stream.write(respond(backupHeader));
     for (const chunk of splitIntoChunks(image)) {
       if (cancelled.aborted) return;
       if (preempted.aborted) {
@@ -61,11 +61,11 @@ export function sendSnapshotChunks(
   });
 }
 
-/** Splits large pieces. A session is always one piece, whatever its size. */
+/** Splits oversized chunks. The machine emits each session as one chunk, whatever its size. */
 export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Generator<Uint8Array> {
-  for (let piece = next(chunkBytes); piece !== null; piece = next(chunkBytes)) {
-    for (let at = 0; at < piece.length; at += chunkBytesMax) {
-      yield piece.subarray(at, at + chunkBytesMax);
+  for (let chunk = next(chunkBytes); chunk !== null; chunk = next(chunkBytes)) {
+    for (let at = 0; at < chunk.length; at += chunkBytesMax) {
+      yield chunk.subarray(at, at + chunkBytesMax);
     }
   }
 }

@@ -34,7 +34,7 @@ import {
 import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { versionTooOldError } from '../base/program-versions.ts';
+import { versionTooOldError } from '../base/machine-versions.ts';
 import { isAddress, type PeerAddress } from '../base/settings.ts';
 import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -48,7 +48,7 @@ import type { Forwarding, UnaryHandler } from './forwarding.ts';
 import { toSafeInteger } from './lock-messages.ts';
 import type { RequestChecks } from './request-checks.ts';
 
-/** A new node is already running, and answers at once. */
+/** A new node is already running, and responds immediately. */
 const probeDeadlineMs = 2_000;
 
 /** The leader can be on another continent. The rest of the status doesn't wait longer for it. */
@@ -141,12 +141,12 @@ function requireOperator(
   { access, checks }: ClusterServiceDeps,
   context: Pick<UnaryContext, 'metadata' | 'peer'>,
 ) {
-  // Otherwise, a node without GLOBAL locks would change or back up its region's own group.
+  // Otherwise, a node without GLOBAL locks would change or back up its regional group.
   if (isForRegions(context)) checks.requireScope(LockScope.Global);
   return access.requireOperator(context.metadata, context.peer());
 }
 
-/** Only the leader knows which nodes and regions answer. */
+/** Only the leader knows which nodes and regions are active. */
 async function statusWithLeader(
   deps: ClusterServiceDeps,
   { withLeader }: StatusRequest,
@@ -156,7 +156,7 @@ async function statusWithLeader(
   const needsLeader = withLeader || deps.group.scope === LockScope.Global;
   if (!needsLeader || own.role === 'leader' || own.leaderAddress === '') return own;
   const atLeader = deps.forwarding.unary(ClusterService.method.status, () =>
-    Promise.reject(new LockFailure(LockCode.NotLeader, 'another node leads')),
+    Promise.reject(new LockFailure(LockCode.NotLeader, "this node isn't the leader")),
   );
   const response = await Promise.race([
     atLeader(create(StatusRequestSchema), context).catch(() => null),
@@ -182,7 +182,7 @@ function buildStatus({ buildVersion, group, region }: ClusterServiceDeps): Statu
     clusterId: BigInt(runner.clusterId),
     role: isLearner ? 'learner' : status.role,
     term: BigInt(status.term),
-    // The only member of a suspended group stays its own leader, but serves nobody.
+    // The only member of a suspended group stays its own leader, but serves no requests.
     leaderId: isSuspended ? 0n : BigInt(status.leader),
     leaderAddress: isSuspended ? '' : replica.leaderAddress,
     commitIndex: BigInt(status.commit),
@@ -236,7 +236,7 @@ async function addMember(
   const { name } = request;
   if (name === '') throw new LockFailure(LockCode.Invalid, 'name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
-  // In the group over all regions, the name is the address.
+  // In the global group, the name is the address.
   const configured = peers.find((peer) => peer.name === name)?.address ?? '';
   const address = isOverRegions ? name : request.address || configured;
   if (isOverRegions && !regionMemberPattern.test(name)) {
@@ -253,10 +253,11 @@ async function addMember(
   const probed = await peerCalls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
   if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
   const member = { id: Number(probed.value.memberId), name, address };
-  // The call can be repeated, for example to add the node to the other group.
+  // The call can be retried, for example to add the node to the other group.
   const isMember = before.members.some(({ id }) => id === member.id);
   if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
-    const message = `address: ${probed.value.name} answers there; it must be ${name}, and must not be in a cluster yet`;
+    const state = probed.value.clusterId === 0n ? '' : ', which is already in a cluster';
+    const message = `address: expected the empty node ${name}, but found ${probed.value.name}${state}`;
     throw new LockFailure(LockCode.Invalid, message);
   }
   const { machineVersionMax } = probed.value;

@@ -1,8 +1,8 @@
 /**
  * Forwards unary calls to the leader, once, so that simple clients work behind a load balancer.
  *
- * With an operator's call, the node sends the operator's name. The leader accepts it if the node
- * proves its own identity. If nodes have none, the leader checks the operator's own token.
+ * With an operator's call, the node sends the operator's name. The leader trusts it if the node is
+ * authenticated. Without peer authentication, the leader checks the operator's own token.
  */
 
 import { type DescMethodUnary, fromBinary, type MessageShape, toBinary } from '@bufbuild/protobuf';
@@ -10,7 +10,7 @@ import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js'
 import { pause } from '@windlass/base';
 import {
   asBuffer,
-  fromGrpcStatus,
+  fromCallStatus,
   GrpcError,
   getMethodPath,
   type UnaryContext,
@@ -47,8 +47,8 @@ type ForwardingOptions = {
   readonly findRoute: FindRoute;
 };
 
-/** `operators`: the answer depends on whether the caller is one, so the leader must know it. */
-type Callers = 'anybody' | 'operators';
+/** `operators`: the response depends on whether the caller is an operator. */
+type Callers = 'anyone' | 'operators';
 
 export type UnaryHandler<Method extends DescMethodUnary> = (
   request: MessageShape<Method['input']>,
@@ -56,7 +56,7 @@ export type UnaryHandler<Method extends DescMethodUnary> = (
 ) => Promise<MessageShape<Method['output']>>;
 
 export type Forwarding = {
-  /** Answers on this node, or forwards the call to the leader. */
+  /** Handles the call on this node, or forwards the call to the leader. */
   readonly unary: <Method extends DescMethodUnary>(
     method: Method,
     handle: UnaryHandler<Method>,
@@ -68,8 +68,8 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
   const { calls, connections } = options;
 
   /**
-   * Forwards a call. A crashed leader stays known for one more election timeout. Then the call
-   * wasn't sent, and is retried.
+   * Forwards a call. Followers still name a crashed leader for one election timeout. The call is
+   * then never sent, so it is safe to retry.
    */
   async function forwardToLeader<Method extends DescMethodUnary>(
     method: Method,
@@ -105,7 +105,7 @@ export function createForwarding(options: ForwardingOptions): Forwarding {
       <Method extends DescMethodUnary>(
         method: Method,
         handle: UnaryHandler<Method>,
-        callers: Callers = 'anybody',
+        callers: Callers = 'anyone',
       ): UnaryHandler<Method> =>
       async (request, context) => {
         try {
@@ -125,14 +125,14 @@ function wasNeverSent(error: unknown): boolean {
   return error.message.startsWith(notConnected);
 }
 
-/** True if the error isn't from a leader, whose errors have details. */
+/** True for transport errors. Errors from the leader itself have details. */
 function isConnectionLost(error: unknown, { signal }: UnaryContext): error is GrpcError {
   if (!(error instanceof GrpcError) || error.details.length > 0 || signal.aborted) return false;
   return connectionLostStatuses.has(error.code) || error.message.startsWith(streamResetMessage);
 }
 
 function lostLeader(error: GrpcError): LockFailure {
-  const message = `the connection to the leader broke before it answered (${error.message}); retry with the same sequence`;
+  const message = `the connection to the leader was lost before it responded (${error.message}); retry with the same sequence`;
   return new LockFailure(LockCode.Unavailable, message);
 }
 
@@ -144,9 +144,9 @@ function forwardedMetadata(
   leaderAddress: string,
 ): Metadata {
   const client = getClientAddress(context.metadata, context.peer());
-  // Otherwise, an acquire would wait at the leader although its client is gone.
+  // Otherwise, an acquire would wait at the leader after its client has disconnected.
   if (client === null || context.signal.aborted) {
-    throw new LockFailure(LockCode.Cancelled, 'the caller is gone');
+    throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
   }
   const metadata = new Metadata();
   metadata.set(forwardedKey, '1');
@@ -155,7 +155,7 @@ function forwardedMetadata(
   for (const [key, value] of Object.entries(findRoute(leaderAddress).headers)) {
     metadata.set(key, value);
   }
-  if (callers === 'anybody') return metadata;
+  if (callers === 'anyone') return metadata;
   const operator = access.findOperator(context.metadata, context.peer());
   if (operator === null) return metadata;
   if (guard.isGuarded) metadata.set(operatorKey, Buffer.from(operator));
@@ -189,7 +189,12 @@ function forward(
         forget();
         context.signal.removeEventListener('abort', cancel);
         if (error === null && response !== undefined) resolve(response);
-        else reject(error === null ? new Error('no answer') : fromGrpcStatus(error, error));
+        else
+          reject(
+            error === null
+              ? new Error('the leader sent no response')
+              : fromCallStatus(error, error),
+          );
       },
     );
     function cancel(): void {

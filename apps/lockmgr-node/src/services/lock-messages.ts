@@ -25,7 +25,7 @@ import { LockFailure } from '../base/lock-failure.ts';
 import { toLockFailure } from '../group/lock-calls.ts';
 import type { TokenAges } from './token-ages.ts';
 
-/** Rejects numbers from 2^53. */
+/** Rejects numbers of 2^53 or more. */
 export function toSafeInteger(field: string, value: bigint): number {
   if (value <= BigInt(Number.MAX_SAFE_INTEGER)) return Number(value);
   throw new LockFailure(LockCode.Invalid, `${field}: must be below 2^53`);
@@ -105,7 +105,7 @@ export function unwrapResult(response: CallResponse): OperationResult {
 }
 
 export function toGrant(operation: Operation, result: OperationResult): Grant {
-  // A session that holds the lock exclusively keeps it so, even if it now asks for a shared lock.
+  // A session that holds the lock exclusively keeps that mode, even if it requests a shared lock.
   const isExclusive = result.token === result.lastExclusiveToken;
   return create(GrantSchema, {
     key: operation.key,
@@ -149,15 +149,14 @@ export function toLockMessage(
   });
 }
 
-/** Texts for codes to which the lock machine adds no message. */
+/** Default messages, for results without one. */
 const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.Held]: 'the lock is held',
-  [LockCode.WaitTimeout]: 'wait_ms is over',
+  [LockCode.WaitTimeout]: 'the lock was not granted within wait_ms',
   [LockCode.Cancelled]: 'the wait was cancelled',
   [LockCode.NotHeld]: 'the session does not hold this lock with this token',
   [LockCode.SessionExpired]: 'the session is unknown, closed or expired',
-  [LockCode.SequenceForgotten]:
-    'the answer to this sequence was acknowledged, and has been deleted',
+  [LockCode.SequenceForgotten]: 'the result for this sequence was acknowledged and discarded',
   [LockCode.ModeConflict]: 'the session holds this lock in another mode',
   [LockCode.LimitMismatch]: 'limit: the semaphore is in use with another limit',
 };

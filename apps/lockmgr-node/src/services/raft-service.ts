@@ -13,7 +13,7 @@ import {
   getPeerIdentity,
   type ServedService,
   serve,
-  statusOf,
+  toCallStatus,
   type UnaryContext,
 } from '@windlass/grpc';
 import type { LockReplica } from '@windlass/lock-replica';
@@ -30,7 +30,7 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
-import { machineVersionMax, versionTooOldError } from '../base/program-versions.ts';
+import { machineVersionMax, versionTooOldError } from '../base/machine-versions.ts';
 import { type CallContext, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import { isReachableAt } from '../peers/peer-calls.ts';
@@ -41,7 +41,7 @@ import { receiveSnapshot } from '../peers/snapshot-transfer.ts';
 type RaftServiceDeps = {
   readonly group: RaftGroup;
   readonly log: Log;
-  /** Only for the group over all regions; otherwise null. */
+  /** Only for the global group; otherwise null. */
   readonly describeRegion: (() => RegionDescription) | null;
   /** Called when the process can't continue. */
   readonly fail: (error: unknown) => void;
@@ -71,7 +71,7 @@ export function raftService(deps: RaftServiceDeps): ServedService {
         return create(JoinResponseSchema);
       }),
     },
-    // Raw bytes, so that nothing is decoded before the caller has proved that it is a node.
+    // Raw bytes, so that nothing is decoded before the caller is authenticated.
     { raw: ['exchange', 'installSnapshot', 'probe', 'form', 'join'] },
   );
 }
@@ -96,7 +96,7 @@ function exchange(group: RaftGroup, stream: ServerDuplexStream<Buffer, Uint8Arra
       const sender = group.receive(frame);
       if (sender !== 0) removeInbound ??= group.transport?.addInbound(sender, send);
     } catch (error) {
-      stream.emit('error', statusOf(error));
+      stream.emit('error', toCallStatus(error));
     }
   });
   stream.on('end', end);
@@ -130,7 +130,7 @@ function decode<Schema extends DescMessage>(schema: Schema, bytes: Buffer): Mess
 
 function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest): ProbeResponse {
   const { deps, runner, scope, self } = group;
-  // In the group over all regions, the name is the address.
+  // In the global group, the name is the address.
   const advertised = scope === LockScope.Regional ? deps.settings.advertisedAddress : null;
   const common = {
     clusterId: BigInt(group.clusterId ?? 0),
@@ -159,14 +159,14 @@ function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest
   });
 }
 
-/** A member has a new address. It is only used if the member answers there. */
+/** A member has a new address. It is only used if the member responds there. */
 async function updateAddress(group: RaftGroup, replica: LockReplica, id: number, address: string) {
   if (!(await isReachableAt(group.network.peerCalls, address, id))) return;
   replica.memberAddress(id, address);
   group.transport?.setMembers(replica.members);
 }
 
-/** A node can only join by itself if it replaces a member with the same name. */
+/** Without an operator, a node can only join as the replacement of a member with the same name. */
 async function join(
   { group, log }: RaftServiceDeps,
   request: JoinRequest,
@@ -184,7 +184,7 @@ async function join(
   const { address, name } = request.member;
   const id = Number(request.member.id);
   const { configuration } = replica;
-  // Checked before the name: a node that waits for an operator learns that its program is too old.
+  // Checked before the name, so that a node that hasn't been added yet learns that it is too old.
   const { version } = replica.machine.counts();
   if (supported < version) throw versionTooOldError(name, supported, version);
   if (configuration.members.some((member) => member.id === id)) return;
@@ -194,10 +194,7 @@ async function join(
   }
   if (id === group.self.id) return;
   if (!(await isReachableAt(group.network.peerCalls, address, id))) {
-    throw new LockFailure(
-      LockCode.Invalid,
-      `member.address: ${name} does not answer at ${address}`,
-    );
+    throw new LockFailure(LockCode.Invalid, `member.address: ${name} is unreachable at ${address}`);
   }
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;

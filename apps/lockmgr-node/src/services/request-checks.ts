@@ -26,16 +26,16 @@ type CheckedBounds = {
   readonly missingForGlobal: string | null;
 };
 
-/** The part of a frame that goes to the node, and the answers to its rejected operations. */
+/** The part of a frame that goes to the node, and the results for its rejected operations. */
 type SplitFrame = {
   readonly frame: SessionRequestFrame;
-  readonly refused: readonly OperationResult[];
+  readonly rejected: readonly OperationResult[];
 };
 
 export type RequestChecks = {
   /** Returns what is wrong with the frame as a whole, with the field and its limit, or null. */
   readonly frame: (frame: SessionRequestFrame) => string | null;
-  /** Removes operations that can't be carried out. */
+  /** Removes operations that are invalid. */
   readonly split: (frame: SessionRequestFrame) => SplitFrame;
   readonly operation: (operation: Operation) => { code: LockCode; message: string } | null;
   readonly hello: (hello: Pick<Hello, 'ttlMs' | 'clientName'>) => string | null;
@@ -79,9 +79,9 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       rejected ??= [];
       rejected.push(createErrorResult(item.sequence, problem.code, problem.message));
     }
-    if (rejected === null) return { frame: checked, refused: none };
+    if (rejected === null) return { frame: checked, rejected: none };
     const operations = checked.operations.filter((item) => operation(item) === null);
-    return { frame: { ...checked, operations }, refused: rejected };
+    return { frame: { ...checked, operations }, rejected };
   }
 
   function operation(checked: Operation): { code: LockCode; message: string } | null {
@@ -98,7 +98,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       ? { code: LockCode.Invalid, message: `scope: must be ${name}, like the scope of the session` }
       : {
           code: LockCode.Unimplemented,
-          message: `scope: GLOBAL locks are off, because ${missingForGlobal} isn't set`,
+          message: `scope: GLOBAL locks are disabled, because ${missingForGlobal} isn't set`,
         };
 
   function requireScope(given: LockScope): void {
@@ -116,7 +116,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   return { frame, split, operation, hello, requireScope, requireSession };
 }
 
-/** The answer to an operation that never reaches the log. */
+/** The result of an operation that never reaches the log. */
 function createErrorResult(sequence: number, code: LockCode, message: string): OperationResult {
   return {
     sequence,

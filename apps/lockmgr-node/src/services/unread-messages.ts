@@ -4,7 +4,7 @@
  * would never see why it is disconnected, and its messages would stay in memory.
  */
 import type { Writable } from 'node:stream';
-import { statusOf } from '@windlass/grpc';
+import { toCallStatus } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 
@@ -53,7 +53,7 @@ export class UnreadMessages<Message> {
     if (this.#isClosed || this.#bytes <= this.#bytesMax) return;
     const text = 'unreadBytesMax: the client reads too slowly';
     const failure = new LockFailure(LockCode.ResourceExhausted, text);
-    this.#stream.emit('error', statusOf(failure));
+    this.#stream.emit('error', toCallStatus(failure));
   }
 
   /** @param bytes size that counts towards the limit */
@@ -71,7 +71,7 @@ export class UnreadMessages<Message> {
     this.#stream.write(message, this.#sent);
   }
 
-  /** Calls `listener` when no message is waiting, maybe at once. Only one listener at a time. */
+  /** Calls `listener` as soon as no message is waiting. Only one listener at a time. */
   whenRead(listener: () => void): void {
     if (this.#first === null) listener();
     else this.#whenRead = listener;
@@ -86,7 +86,7 @@ export class UnreadMessages<Message> {
     }
   }
 
-  /** One function for all messages. */
+  /** The callback that all writes share. */
   readonly #sent = (): void => {
     if (this.#isClosed || this.#first === null) return;
     this.#bytes -= this.#first.bytes;

@@ -3,7 +3,7 @@
  * serves them from its applied entries, in the order of the log.
  */
 import { create } from '@bufbuild/protobuf';
-import { statusOf } from '@windlass/grpc';
+import { toCallStatus } from '@windlass/grpc';
 import type { LockEvent } from '@windlass/lock-machine';
 import type { IndexedEvents, ReplicaNotice } from '@windlass/lock-replica';
 import { LockCode } from '@windlass/lock-wire';
@@ -22,7 +22,7 @@ import type { EventHistory } from './event-history.ts';
 import { toSafeInteger } from './lock-messages.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
 
-/** How often an idle watch reports that it still works, and from where to resume. */
+/** How often an idle watch gets a progress notification, with the index to resume from. */
 const progressIntervalMs = 10_000;
 
 /**
@@ -43,7 +43,7 @@ const unreadEventsBytesMax = 256 * 1024;
 
 /**
  * Size limit for the events in a response, which must fit into 4 MiB. The end of a session can free
- * 10,000 locks at once.
+ * 10,000 locks in one entry.
  */
 const partBytesMax = 2 * 1024 * 1024;
 
@@ -105,7 +105,7 @@ export class Watches {
       if (isBehind) unread.whenRead(catchUpInTurn);
       else send(each, false);
     });
-    // There are no events for these changes.
+    // A snapshot replaces the state without events, so report a gap.
     const stopNotices = onNotice(runner, ['state-received'], () => {
       index = Math.max(index, runner.replica.machine.appliedIndex);
       write([toWatchResponse(index, [], true)]);
@@ -202,7 +202,7 @@ function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unk
     polls = replica.raft.leader === 0 ? polls + 1 : 0;
     if (polls < leaderlessPollsMax) return;
     const message = "this node doesn't know the leader; use another node";
-    stream.emit('error', statusOf(new LockFailure(LockCode.Unavailable, message)));
+    stream.emit('error', toCallStatus(new LockFailure(LockCode.Unavailable, message)));
   }, leaderPollMs);
   return () => clearInterval(polling);
 }

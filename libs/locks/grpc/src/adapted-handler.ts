@@ -14,7 +14,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Log } from '@windlass/telemetry';
-import { GrpcError, type GrpcStatus, isServerError, statusOf } from './grpc-error.ts';
+import { GrpcError, type GrpcStatus, isServerError, toCallStatus } from './grpc-error.ts';
 import type { MethodObserver, ObservedCall } from './observe.ts';
 import { MalformedMessage } from './service-definition.ts';
 import { createUnaryContext } from './unary-context.ts';
@@ -39,12 +39,12 @@ export type AdaptedMethod = {
 type ErrorHandler = (error: unknown, call: { readonly cancelled: boolean }) => GrpcStatus;
 
 /**
- * The only place that logs the cause of a failed call. It doesn't log refusals, nor errors after
+ * The only place that logs the cause of a failed call. It doesn't log rejections, nor errors after
  * the caller has disconnected.
  */
 export function createErrorHandler(method: string, log: Log): ErrorHandler {
   return (error, { cancelled }) => {
-    const status = statusOf(error);
+    const status = toCallStatus(error);
     if (isServerError(status)) {
       if (cancelled) log.debug('grpc_caller_gone', { method, error });
       else log.error('grpc_call_failed', { method, error });
@@ -135,7 +135,7 @@ function handleResponseStream(
   }
 }
 
-/** The call ends with 'error' or 'finish'. */
+/** Observes a stream until it emits 'error' or 'finish'. */
 function observeStream(method: AdaptedMethod, stream: Reading | Writing | Duplex): ObservedCall {
   const observed = method.observer.begin(stream.metadata);
   stream.on('error', ({ code }: { readonly code?: unknown }) =>
@@ -168,5 +168,5 @@ function rejectMalformed(method: AdaptedMethod, stream: Readable): void {
 
 function malformedError({ observer }: AdaptedMethod, { reason }: MalformedMessage): GrpcError {
   observer.malformed();
-  return new GrpcError(codes.INVALID_ARGUMENT, `the message can not be read: ${reason}`);
+  return new GrpcError(codes.INVALID_ARGUMENT, `cannot decode the message: ${reason}`);
 }

@@ -27,7 +27,7 @@ describe('getPeerIdentity', () => {
     });
   });
 
-  it("doesn't take a part of a name for another name", () => {
+  it("doesn't mistake part of a name for another name", () => {
     const certificate = {
       subject: {},
       subjectaltname:
@@ -63,7 +63,7 @@ describe('bearerToken', () => {
     expect(bearerToken(createMetadata(value))).toBe(token);
   });
 
-  it('refuses several tokens', () => {
+  it('rejects several tokens', () => {
     expect(bearerToken(createMetadata('Bearer a', 'Bearer b'))).toBeNull();
     expect(bearerToken(createMetadata())).toBeNull();
   });

@@ -18,7 +18,7 @@ const first = join(folder.path, 'first');
 const second = join(folder.path, 'second');
 const used = join(folder.path, 'used');
 const run = promisify(execFile);
-const ends: (() => unknown)[] = [];
+const cleanups: (() => unknown)[] = [];
 
 beforeAll(async () => {
   const request = { servers: ['server'], clients: { app: { user: 'app', group: 'nodes' } } };
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await writeCertificates(second, request);
 });
 afterEach(async () => {
-  for (const end of ends.splice(0).toReversed()) await end();
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
 const serverFiles = (dir: string, isMutual: boolean) => ({
@@ -42,19 +42,19 @@ const mutualFiles = (dir: string): ClientTlsFiles => ({
 
 async function start(options: Parameters<typeof startDemoServer>[0]): Promise<DemoServer> {
   const demo = await startDemoServer(options);
-  ends.push(() => demo.server.close(200));
+  cleanups.push(() => demo.server.close(200));
   return demo;
 }
 
 function connect(demo: DemoServer, files: ClientTlsFiles | null) {
   const credentials = clientCredentials(files);
   const client = grpcClient(LockService, demo.address, { credentials, metrics });
-  ends.push(() => client.close());
+  cleanups.push(() => client.close());
   return () => client.calls.validate({ key: 'a' }, { deadlineMs });
 }
 
 describe('mutual TLS', () => {
-  it('identifies callers, and refuses those without a certificate of the authority', async () => {
+  it('identifies callers, and rejects those without a certificate of the authority', async () => {
     const demo = await start({ tls: serverFiles(first, true) });
     expect(await connect(demo, mutualFiles(first))()).toMatchObject({ valid: true });
     expect(demo.seen.peers.at(-1)?.certificate).toMatchObject({
@@ -102,7 +102,7 @@ describe('TLS', () => {
     expect(await catchGrpcError(late())).toMatchObject({ code: codes.UNAVAILABLE });
   });
 
-  it("refuses to start if certificate and key don't match", async () => {
+  it("fails to start if certificate and key don't match", async () => {
     const tls = { ...serverFiles(first, false), privateKeyFile: join(second, 'server.key') };
     await expect(startDemoServer({ tls })).rejects.toThrow('key values mismatch');
   });
@@ -134,7 +134,7 @@ describe('grpcurl', () => {
     expect(JSON.parse(health)).toEqual({ status: 'SERVING' });
   });
 
-  it('shows a refusal with its details', async () => {
+  it('shows a rejection with its details', async () => {
     const demo = await start({});
     const parameters = ['-plaintext', '-d', '{"key":"detail"}', demo.address];
     const rejected = grpcurl(...parameters, 'windlass.lock.v1.LockService/Validate');

@@ -32,8 +32,8 @@ import {
   type WatchOptions,
   watchLocks,
 } from './reads.ts';
+import { type Runtime, systemRuntime } from './runtime.ts';
 import { callDeadlineMsDefault } from './session/limits.ts';
-import { type Runtime, systemRuntime } from './surroundings.ts';
 import { createTransport, type Transport } from './transport.ts';
 
 /** A lock that is held. `await using` releases it. */
@@ -59,7 +59,7 @@ export type Semaphore = {
 export type LockClient = {
   /** Waits for a lock. @throws LockError */
   readonly acquire: (key: string, options?: AcquireOptions) => Promise<Lock>;
-  /** Returns null if somebody else holds the lock. @throws LockError */
+  /** Returns null if another client holds the lock. @throws LockError */
   readonly tryAcquire: (
     key: string,
     options?: Omit<AcquireOptions, 'waitMs'>,
@@ -67,8 +67,8 @@ export type LockClient = {
   /**
    * Runs a function with a lock, and always releases it. Stop the work if `lock.signal` aborts: the
    * result is that of the function, even if the lock was lost. Inside the function, another request
-   * for the same lock fails at once, because it would wait for itself. Two readers are allowed, and
-   * so is `reentrant`.
+   * for the same lock fails immediately, because it would wait for itself. Two readers are allowed,
+   * and so is `reentrant`.
    */
   readonly withLock: <Value>(
     key: string,
@@ -90,17 +90,17 @@ export type LockClient = {
   readonly watch: (options?: WatchOptions) => AsyncGenerator<WatchItem, void, undefined>;
   /** Whether a token still holds its lock. */
   readonly validate: (key: string, token: number) => Promise<Validity>;
-  /** Takes a lock away from its holders. For operators. Returns how many holds were released. */
+  /** Revokes a lock from its holders. For operators. Returns how many holds were released. */
   readonly forceRelease: (key: string, options: ForceReleaseOptions) => Promise<number>;
   /**
-   * Releases all locks. Waiting calls fail with `Closed`. Functions of withLock() keep their locks
+   * Releases all locks. Waiting calls fail with `Closed`. withLock() callbacks keep their locks
    * until they have stopped, for up to 10 seconds.
    */
   readonly close: () => Promise<void>;
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-/** Longer timers end at once. */
+/** Maximum delay of setTimeout. Longer timers fire immediately. */
 const durationMsMax = 2 ** 31 - 1;
 
 /**
@@ -111,7 +111,7 @@ export function createLockClient(options: LockClientOptions): LockClient {
   return assembleClient(options, createTransport(options), systemRuntime);
 }
 
-/** The same with another network and clock, for tests. */
+/** Like createLockClient(), with an injected transport and clock, for tests. */
 export function assembleClient(
   options: LockClientOptions,
   transport: Transport,
@@ -130,7 +130,7 @@ export function assembleClient(
   }
   for (const [name, value] of Object.entries({ ttlMs: options.ttlMs ?? 0, callDeadlineMs })) {
     if (Number.isInteger(value) && value >= 0 && value <= durationMsMax) continue;
-    throw new LockError('Invalid', `${name}: must be a whole number of milliseconds, is ${value}`);
+    throw new LockError('Invalid', `${name}: must be a whole number of milliseconds, got ${value}`);
   }
   const scope = options.scope === 'global' ? LockScope.Global : LockScope.Regional;
   const settings = {
@@ -222,7 +222,7 @@ function toLockSpec({ mode, reentrant }: AcquireOptions): LockSpec {
 
 function requireOneOf(name: string, value: string | undefined, allowed: readonly string[]): void {
   if (value === undefined || allowed.includes(value)) return;
-  throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, is ${value}`);
+  throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, got ${value}`);
 }
 
 function toSemaphoreSpec(limit: number, { permits = 1 }: PermitOptions): LockSpec {

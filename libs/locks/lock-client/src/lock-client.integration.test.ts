@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { assembleClient, createLockClient, type LockClient } from './client.ts';
 import type { LockClientOptions } from './options.ts';
 import type { WatchItem } from './reads.ts';
-import { type SessionTransport, systemRuntime } from './surroundings.ts';
+import { type SessionTransport, systemRuntime } from './runtime.ts';
 import { nodeClients } from './testing/node-clients.ts';
 import { createTransport } from './transport.ts';
 
@@ -58,7 +58,7 @@ describe('one node', () => {
     expect(await first.validate('handover', next.token)).toMatchObject({ valid: true });
   });
 
-  it('ends a wait after its time, or when it is aborted', async () => {
+  it('ends a wait on timeout, or when it is aborted', async () => {
     const [first, second] = [createClient(cluster), createClient(cluster)];
     await using _held = await first.acquire('waits');
     await expect(second.acquire('waits', { waitMs: 100 })).rejects.toMatchObject({
@@ -148,7 +148,7 @@ describe('one node', () => {
     await observing;
   });
 
-  it('notifies the holder when an operator takes the lock away', async () => {
+  it('notifies the holder when an operator force-releases the lock', async () => {
     const [holder, operator] = [createClient(cluster), createClient(cluster)];
     const lock = await holder.acquire('taken');
     const lost = new Promise((resolve) => {
@@ -163,7 +163,7 @@ describe('one node', () => {
     const client = createClient(cluster);
     const { index } = await client.get('list/0');
     const locks = [];
-    for (let place = 0; place < 5; place += 1) locks.push(await client.acquire(`list/${place}`));
+    for (let at = 0; at < 5; at += 1) locks.push(await client.acquire(`list/${at}`));
     const pages = [];
     for await (const page of client.list({ prefix: 'list/', pageSize: 2 })) {
       pages.push(page.locks.map(({ key }) => key));
@@ -175,10 +175,8 @@ describe('one node', () => {
       if (item.kind === 'events') events.push(...item.events.map(({ kind, key }) => kind + key));
       if (events.length >= 10) break;
     }
-    expect(events.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((place) => `grantedlist/${place}`));
-    expect(events.slice(5).toSorted()).toEqual(
-      [0, 1, 2, 3, 4].map((place) => `releasedlist/${place}`),
-    );
+    expect(events.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((at) => `grantedlist/${at}`));
+    expect(events.slice(5).toSorted()).toEqual([0, 1, 2, 3, 4].map((at) => `releasedlist/${at}`));
   });
 
   it('splits long lists into pages that fit into a message', async () => {
@@ -200,7 +198,7 @@ describe('one node', () => {
     expect(new Set(locks.map(({ token }) => token)).size).toBe(64);
     await closeClients();
     const client = createClient(cluster);
-    // When it closes, a client waits for an answer for one second.
+    // When it closes, a client waits for a response for one second.
     await eventually(async () => {
       expect((await client.get('many/0')).lock.holders).toEqual([]);
     }, patiently);
@@ -243,7 +241,7 @@ describe('three nodes', () => {
     const options = { addresses: [reached.address] };
     const client = assembleClient(options, { ...transport, open }, systemRuntime);
     clients.push(client);
-    const held = await client.acquire('carried');
+    const held = await client.acquire('forwarded');
     const beforeMs = performance.now() + held.remainingMs;
     await eventually(() => {
       expect(performance.now() + held.remainingMs).toBeGreaterThan(beforeMs);
@@ -257,7 +255,7 @@ describe('three nodes', () => {
     expect(await held.release()).toEqual({ lost: false });
   });
 
-  it('keeps its locks, its places in queues and its watches when the leader is killed', async () => {
+  it('keeps its locks, its queue positions and its watches when the leader is killed', async () => {
     const [client, other] = [createClient(cluster), createClient(cluster)];
     const items: WatchItem[] = [];
     const stop = new AbortController();
@@ -337,9 +335,9 @@ describe('three nodes', () => {
     expect(await held.release()).toEqual({ lost: false });
   });
 
-  it('ends a session in time if no node answers, and continues with a new one', async () => {
+  it('ends a session in time if no node responds, and continues with a new one', async () => {
     const client = createClient(cluster, { ttlMs: 1_000 });
-    const lock = await client.acquire('silence');
+    const lock = await client.acquire('outage');
     const lost = new Promise<void>((resolve) => {
       lock.signal.addEventListener('abort', () => resolve());
     });
@@ -351,7 +349,7 @@ describe('three nodes', () => {
     } finally {
       await Promise.all(cluster.nodes.map((node) => node.resume()));
     }
-    const again = await client.acquire('silence', { waitMs: patiently.deadlineMs });
+    const again = await client.acquire('outage', { waitMs: patiently.deadlineMs });
     expect(again.token).toBeGreaterThan(lock.token);
   });
 });

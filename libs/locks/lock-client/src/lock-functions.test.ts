@@ -22,12 +22,12 @@ async function running(
   return { client, ran, world };
 }
 
-describe('a function that asks for its own lock', () => {
+describe('a function that requests its own lock', () => {
   it.each([
     ['exclusive', 'exclusive', 'Held', 'reentrant: true'],
     ['exclusive', 'shared', 'Held', 'reentrant: true'],
     ['shared', 'exclusive', 'ModeConflict', 'as exclusive there'],
-  ] as const)('fails at once: %s, then %s', async (outer, mode, code, hint) => {
+  ] as const)('fails immediately: %s, then %s', async (outer, mode, code, hint) => {
     const nested = (client: LockClient) => client.withLock('a', () => Promise.resolve(), { mode });
     const { ran, world } = await running(nested, { mode: outer });
     expect(world.stream.lastFrame.operations).toMatchObject([{ kind: OperationKind.Release }]);
@@ -48,7 +48,7 @@ describe('a function that asks for its own lock', () => {
     expect(ran.error()).toMatchObject({ code: 'Held' });
   });
 
-  it('learns from a try that the lock is held', async () => {
+  it('gets null from tryAcquire', async () => {
     const tried: unknown[] = [];
     await running(async (client) => tried.push(await client.tryAcquire('a')), shared);
     expect(tried).toEqual([null]);
@@ -79,18 +79,18 @@ describe('a function that asks for its own lock', () => {
 });
 
 describe('closing a client', () => {
-  it('keeps the lock of a function until it has stopped, and releases others at once', async () => {
+  it('keeps the lock of a function until it has stopped, and releases others immediately', async () => {
     const stopped = Promise.withResolvers<void>();
     const signals: AbortSignal[] = [];
     const { client, ran, world } = await running(async (_, { signal }) => {
       signals.push(signal);
       await stopped.promise;
     });
-    const asked = client.acquire('b');
+    const acquiring = client.acquire('b');
     const waiting = watched(client.acquire('b'));
     await world.turn();
     world.stream.grant(4, 11);
-    const other = await asked;
+    const other = await acquiring;
     const closed = watched(client.close());
     await world.turn();
     expect([signals[0], other.signal].map((signal) => signal?.reason)).toMatchObject([

@@ -19,11 +19,11 @@ export type LockClientOptions = TransportOptions & {
    * is configured differently.
    */
   readonly ttlMs?: number;
-  /** Shown to people next to the locks of this client. At most 255 bytes. */
+  /** Shown next to the locks of this client. At most 255 bytes. */
   readonly clientName?: string;
   /**
    * What happens to waiting acquires if the session is lost, because the process was paused or no
-   * node answered for the TTL. true (default): they continue in a new session, at the end of the
+   * node responded for the TTL. true (default): they continue in a new session, at the end of the
    * queue. false: they fail with SessionExpired.
    */
   readonly retryAcquires?: boolean;
@@ -60,7 +60,7 @@ export type AcquireOptions = WaitOptions & {
 };
 
 export type PermitOptions = WaitOptions & {
-  /** Number of permits to take at once. Default: 1. */
+  /** Number of permits to acquire together. Default: 1. */
   readonly permits?: number;
 };
 
@@ -87,7 +87,7 @@ export function createAcquireRequest(
   nowMs: number,
 ): AcquireRequest {
   const { onQueued = null, signal = null, waitMs = waitMsDefault } = options;
-  if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, is ${waitMs}`);
+  if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, got ${waitMs}`);
   const { isReentrant, limit, mode, permits } = spec;
   const metadata = toBytes(options.metadata);
   const problem = validateOperation(

@@ -1,6 +1,6 @@
 /**
- * gRPC. This is the only file that uses the network. Without TLS, clients in the same process share
- * their connections (in grpc-js), so many clients are cheap.
+ * The gRPC transport. This is the only file that uses the network. Without TLS, clients in the same
+ * process share their connections (in grpc-js), so many clients are cheap.
  *
  * lock-wire encodes and decodes the frames. grpc-js only gets and returns bytes.
  */
@@ -22,9 +22,9 @@ import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
 import { type LockErrorCode, toErrorCode } from './lock-error.ts';
+import type { SessionStream, SessionTransport, StreamListener } from './runtime.ts';
 import { cachedConnectionsMax } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
-import type { SessionStream, SessionTransport, StreamListener } from './surroundings.ts';
 
 export type TlsOptions = {
   /** Trusted certificate authorities, as PEM. Default: those of Node. */
@@ -50,7 +50,7 @@ export type TransportOptions = {
 
 /** Why a call failed. */
 export type CallFailure = {
-  /** null if neither the lock manager nor the gRPC status says it. */
+  /** null if neither the error details nor the gRPC status map to a code. */
   readonly code: LockErrorCode | null;
   readonly status: number;
   readonly message: string;
@@ -185,7 +185,7 @@ export function createTransport(options: TransportOptions): Transport {
             signal?.removeEventListener('abort', cancel);
             if (error?.code === status.DEADLINE_EXCEEDED) replace(address, client);
             if (error === null && response !== undefined) resolve(response);
-            else reject(error ?? new Error('no answer'));
+            else reject(error ?? new Error('the node sent no response'));
           },
         );
         function cancel(): void {
@@ -288,7 +288,9 @@ export function toCallFailure(error: unknown): CallFailure {
   };
 }
 
-/** From something in front of the lock manager, such as a proxy. There are no details. */
+/**
+ * Statuses from a component in front of the lock manager, such as a proxy. There are no details.
+ */
 const plainCodes: ReadonlyMap<number, LockErrorCode> = new Map([
   [status.PERMISSION_DENIED, 'PermissionDenied'],
   [status.UNAUTHENTICATED, 'PermissionDenied'],

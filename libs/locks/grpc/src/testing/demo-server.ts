@@ -19,8 +19,8 @@ type Seen = {
   readonly tokens: (string | null)[];
   /** Names of the cancelled calls. */
   readonly cancelled: string[];
-  /** Number of messages of snapshots. */
-  pieces: number;
+  /** Number of snapshot chunks received. */
+  chunks: number;
 };
 
 export type DemoServer = {
@@ -40,7 +40,7 @@ export async function startDemoServer(
   const destination = { write: (line: string) => entries.push(JSON.parse(line)) };
   const log = createLog({ app: 'demo', level: 'debug', format: 'json', destination });
   const metrics = createMetrics('demo');
-  const seen: Seen = { traces: [], peers: [], tokens: [], cancelled: [], pieces: 0 };
+  const seen: Seen = { traces: [], peers: [], tokens: [], cancelled: [], chunks: 0 };
   const slow = Promise.withResolvers<void>();
   const server = await startGrpcServer({
     address: '127.0.0.1',
@@ -109,7 +109,7 @@ async function validate(key: string, context: UnaryContext, seen: Seen, slow: Pr
   switch (key) {
     case 'bug':
       throw new TypeError('hunter2 is undefined');
-    case 'away':
+    case 'outage':
       throw Object.assign(new Error('connect 10.0.0.1'), { code: 'ECONNREFUSED' });
     case 'conflict': {
       const fields = [{ field: 'key', message: 'must be free' }];
@@ -121,9 +121,9 @@ async function validate(key: string, context: UnaryContext, seen: Seen, slow: Pr
         details: [anyPack(LockErrorSchema, detail)],
       });
     }
-    case 'until gone':
+    case 'until cancelled':
       await once(context.signal, 'abort');
-      throw new TypeError('there is nobody to answer');
+      throw new TypeError('the caller has disconnected');
     case 'slow':
       await slow;
       return { valid: true };
@@ -148,7 +148,7 @@ function raftService(seen: Seen): ServedService {
       stream.resume();
     },
     installSnapshot: async (stream) => {
-      for await (const _piece of stream) seen.pieces += 1;
+      for await (const _chunk of stream) seen.chunks += 1;
       throw new RangeError('the snapshot is cut short');
     },
     probe: () => ({ term: -1n }),

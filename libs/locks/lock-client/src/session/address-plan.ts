@@ -1,8 +1,7 @@
 /**
  * Decides which node to try next, and when: the leader if a node has named it, or else one after
  * the other, with growing delays and jitter. If there is no connection to the leader, the node that
- * names it forwards the session. This is a pure class, except for the random numbers that are passed
- * in.
+ * names it forwards the session. The class does no I/O, and its random numbers are injected.
  */
 import { backoffDelayMs, type Random } from '@windlass/base';
 import { LockError } from '../lock-error.ts';
@@ -23,11 +22,11 @@ export type Route = {
 
 type Failure = {
   readonly error: LockError;
-  /** Until when the node may be down. */
+  /** The node is assumed to be down until this time. */
   readonly suspectUntilMs: number;
   /**
-   * From when a node that still names this one as the leader is asked to forward the session.
-   * Infinity if there was a connection: it may only have been broken.
+   * After this time, a node that still names this one as the leader must forward the session.
+   * Infinity if the client had connected to it, because a reconnect may work.
    */
   readonly forwardFromMs: number;
 };
@@ -35,18 +34,20 @@ type Failure = {
 export class AddressPlan {
   readonly #addresses: readonly string[];
   readonly #random: Pick<Random, 'next'>;
-  /** The next try, if a node has decided it. */
+  /** The next route, if a redirect has determined it. */
   #decided: Route | null = null;
   #next = 0;
   #current: Route = { address: '', isForwarded: false };
   /** The current node has served the session. */
   #isServed = false;
-  /** A node was asked to forward the session. If it can't, the leader itself is tried again. */
+  /**
+   * The last route was through a forwarding node. If that fails, the leader itself is tried again.
+   */
   #wasForwarded = false;
   #failures = 0;
   #elections = 0;
   #redirects = 0;
-  /** Barred tries since a node last served the session. */
+  /** Blocked attempts since a node last served the session. */
   #blocked = 0;
   /**
    * The last failure of each node since one has served the session, by address, the newest at the
@@ -87,11 +88,12 @@ export class AddressPlan {
   get reasons(): readonly { readonly address: string; readonly error: LockError }[] {
     const { address } = this.#current;
     const isFirstAttempt = this.#failed.size === 0 && !this.#isServed && address !== '';
-    if (isFirstAttempt) return [{ address, error: new LockError('Unavailable', 'no answer yet') }];
+    if (isFirstAttempt)
+      return [{ address, error: new LockError('Unavailable', 'no response yet') }];
     return [...this.#failed].map(([failed, { error }]) => ({ address: failed, error }));
   }
 
-  /** The next try uses the same node again. */
+  /** The next attempt uses the same node again. */
   stay(): void {
     this.#decided = this.#current;
   }
@@ -107,7 +109,7 @@ export class AddressPlan {
     this.#failed.clear();
   }
 
-  /** A certificate or proxy prevents the connection. Returns true after a try for each address. */
+  /** A certificate or proxy prevents the connection. Returns true once every address has failed. */
   blocked(): boolean {
     // Another node has named this one, and can forward the session to it.
     if (!this.#addresses.includes(this.#current.address)) return false;
@@ -117,7 +119,7 @@ export class AddressPlan {
     return true;
   }
 
-  /** The node names the leader ('' if unknown). Returns the delay before the next try. */
+  /** The node names the leader ('' if unknown). Returns the delay before the next attempt. */
   redirected(leader: string, nowMs: number): number {
     const { address } = this.#current;
     const { forwardFromMs = Number.POSITIVE_INFINITY } = this.#failed.get(leader) ?? {};
@@ -131,21 +133,21 @@ export class AddressPlan {
     }
     // A tunnel or a wildcard name can lead the leader's address to a follower.
     if (leader === address) this.#decided = { address, isForwarded: true };
-    if (leader === '') this.#recordFailure(new LockError('NotLeader', 'knows no leader'), nowMs);
+    if (leader === '') this.#recordFailure(new LockError('NotLeader', 'no leader'), nowMs);
     this.#elections += 1;
     const policy = this.#elections > electionAttemptsMax ? failureBackoff : electionBackoff;
     return backoffDelayMs(this.#elections, policy, this.#random);
   }
 
-  /** The connection broke, or the node is silent. Returns the delay before the next try. */
+  /** The connection broke, or timed out. Returns the delay before the next attempt. */
   failed(error: LockError, nowMs: number, isTimeout = false): number {
     const suspectUntilMs = nowMs + (isTimeout ? timeoutSuspicionMs : brokenSuspicionMs);
     const isUnreached = !this.#isServed && !this.#current.isForwarded;
-    // During the silence, the other nodes would have noticed a dead leader.
+    // During the timeout, the other nodes would have noticed a dead leader.
     const forwardFromMs = isTimeout ? nowMs : suspectUntilMs;
     this.#recordFailure(error, suspectUntilMs, isUnreached ? forwardFromMs : undefined);
     this.#failures += 1;
-    // Another node may be available at once. Only wait longer after a full round without success.
+    // Another node may be up, so only back off after a full round of failures.
     const rounds = Math.ceil(this.#failures / this.#addresses.length);
     return backoffDelayMs(rounds, failureBackoff, this.#random);
   }

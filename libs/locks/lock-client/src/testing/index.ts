@@ -1,9 +1,9 @@
-/** For tests and tools: clients that use real lock managers, and the parts for simulated ones. */
+/** For tests and tools: clients for real lock managers, and hooks for simulated ones. */
 
 // To run clients in simulated time, on a simulated network.
 export { assembleClient } from '../client.ts';
 export { toErrorCode } from '../lock-error.ts';
-export type { SessionStream, StreamListener } from '../surroundings.ts';
+export type { SessionStream, StreamListener } from '../runtime.ts';
 export type { Transport } from '../transport.ts';
 
 // To use real lock managers under faults.

@@ -1,7 +1,7 @@
 /**
  * A session with unary calls, without the client library, so that a bug in the library can't hide
- * one in the lock manager. Each operation has a sequence, and is repeated until its outcome is
- * known or the session is over.
+ * one in the lock manager. Each operation has a sequence, and is retried until its outcome is known
+ * or the session is over.
  */
 import { pause, type Random } from '@windlass/base';
 import { type Grant, LockCode, LockCodeSchema, LockMode, LockScope } from '@windlass/proto/lock/v1';
@@ -26,16 +26,16 @@ export type PlainSessionOptions = {
   readonly random: Random;
 };
 
-/** A running node answers at once. A paused one never does. */
+/** A running node responds immediately. A paused one never does. */
 const attemptMs = 1_000;
-/** Time for the answer, in addition to the wait of an acquire. */
+/** Time for the response, in addition to the wait of an acquire. */
 const responseMs = 1_000;
 /** Number of renewals per TTL. */
 const renewalsPerTtl = 4;
 /** The session's deadline is this much earlier than its TTL, because of clock drift and delays. */
 const safetyMs = 50;
 const safetyShare = 0.01;
-/** An operation is repeated for as long as the session can live. */
+/** An operation is retried for as long as the session can live. */
 const retryForMs = 30_000;
 const openingMs = 10_000;
 
@@ -54,7 +54,7 @@ export async function openPlainSession(options: PlainSessionOptions): Promise<Lo
     untilMs: performance.now() + openingMs,
     random,
   });
-  if (opened.kind !== 'answered') return null;
+  if (opened.kind !== 'ok') return null;
   const { sessionId } = opened.value;
   return new PlainSession(options, { sessionId, scope }, opened.sentMs);
 }
@@ -72,7 +72,7 @@ class PlainSession implements LockSession {
   /** A time of performance.now(). */
   #reliableUntilMs: number;
   #isLost = false;
-  /** A refused renewal, which the next operation reports. */
+  /** A rejected renewal, which the next operation reports. */
   #renewalRejected: Unexpected | Lost | null = null;
 
   constructor(options: PlainSessionOptions, session: SessionKey, openedMs: number) {
@@ -100,11 +100,11 @@ class PlainSession implements LockSession {
       waitMs + responseMs,
     );
     switch (response.kind) {
-      case 'answered':
+      case 'ok':
         return response.value === undefined
           ? { kind: 'not-granted' }
           : { kind: 'granted', held: this.#held(key, response.value) };
-      case 'refused':
+      case 'rejected':
         return notGranted.has(response.code) ? { kind: 'not-granted' } : this.#rejected(response);
       default:
         return this.#handleNoResponse(response);
@@ -118,7 +118,7 @@ class PlainSession implements LockSession {
 
   async close(): Promise<void> {
     await this.stopRenewing();
-    // If this gets no answer, the session ends with its TTL.
+    // If this gets no response, the session ends with its TTL.
     await this.#call((calls, call) => calls.closeSession(this.#session, call), attemptMs);
     this.#isLost = true;
   }
@@ -132,13 +132,13 @@ class PlainSession implements LockSession {
       const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
       const response = await this.#call((calls, call) => calls.release(request, call), attemptMs);
       switch (response.kind) {
-        case 'answered':
+        case 'ok':
           return response.value.holdCount === 0
             ? { kind: 'released' }
             : unexpected(
                 `after its only release, the lock is still held ${response.value.holdCount} times`,
               );
-        case 'refused':
+        case 'rejected':
           return this.#rejected(response);
         default:
           return this.#handleNoResponse(response);
@@ -183,22 +183,22 @@ class PlainSession implements LockSession {
           random: this.#random,
         },
       );
-      // A renewal that was sent in time counts, even if the sleep has started since then.
-      if (response.kind === 'answered') {
+      // A renewal that was sent in time counts, even if renewals have stopped since then.
+      if (response.kind === 'ok') {
         this.#reliableUntilMs = Math.max(
           this.#reliableUntilMs,
           this.#deadlineFrom(response.sentMs),
         );
       }
-      if (response.kind === 'refused') this.#renewalRejected = this.#rejected(response);
+      if (response.kind === 'rejected') this.#renewalRejected = this.#rejected(response);
     }
   }
 
-  /** An operation was refused. This is only right if the session may be over. */
+  /** An operation was rejected. This is only right if the session may be over. */
   #rejected({
     code,
     message,
-  }: Extract<LockCallResult<never>, { kind: 'refused' }>): Lost | Unexpected {
+  }: Extract<LockCallResult<never>, { kind: 'rejected' }>): Lost | Unexpected {
     const leftMs = this.#remainingMs();
     const isLost = code === LockCode.SESSION_EXPIRED || code === LockCode.NOT_HELD;
     if (isLost && leftMs === 0) {
@@ -212,7 +212,7 @@ class PlainSession implements LockSession {
     return { kind: 'unexpected', rule: 'expired-early', detail };
   }
 
-  #handleNoResponse(response: Extract<LockCallResult<never>, { kind: 'broken' | 'silent' }>) {
+  #handleNoResponse(response: Extract<LockCallResult<never>, { kind: 'broken' | 'timeout' }>) {
     if (response.kind === 'broken') return unexpected(response.message);
     this.#isLost = true;
     return { kind: 'lost' } as const;

@@ -1,6 +1,6 @@
 /**
- * A region has one address, and any of its nodes can be behind it. One of them is cut off from the
- * others. All connections lead to this node at first.
+ * A region has one address, and any of its nodes can be behind it. One of them is partitioned from
+ * the others. All connections lead to this node at first.
  */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
@@ -21,7 +21,7 @@ import { createPeerCalls } from '../peers/peer-calls.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { openPeerLink } from '../peers/peer-link.ts';
 import type { FindRoute } from '../peers/routes.ts';
-import { createRegionGateway } from './region-gate.ts';
+import { createRegionGateway } from './region-gateway.ts';
 import { regionRoutes } from './region-routes.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
@@ -51,12 +51,12 @@ beforeAll(async () => {
     ],
   });
   // Nothing arrives, as on a network that drops all packets.
-  const silent = createServer().listen(0, '127.0.0.1');
-  await once(silent, 'listening');
-  entries.cutOff = await startEntry(getPort(silent));
+  const blackHole = createServer().listen(0, '127.0.0.1');
+  await once(blackHole, 'listening');
+  entries.cutOff = await startEntry(getPort(blackHole));
   entries.connected = await startEntry(node.port);
   return async () => {
-    silent.close();
+    blackHole.close();
     await node.close(0);
   };
 });
@@ -131,15 +131,15 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
   return { findRoute, connections: () => sockets.length };
 }
 
-it('Raft messages find another way', { timeout: timeoutMs }, async () => {
+it('Raft messages fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
-  const answered = Promise.withResolvers<void>();
+  const responded = Promise.withResolvers<void>();
   const link = openPeerLink({
     address: member,
     credentials: insecure,
     channelOptions: {},
     route: findRoute(member),
-    receive: () => answered.resolve(),
+    receive: () => responded.resolve(),
     log,
     onUnreachable: () => undefined,
   });
@@ -148,11 +148,11 @@ it('Raft messages find another way', { timeout: timeoutMs }, async () => {
     clearInterval(sending);
     link.close();
   });
-  await answered.promise;
+  await responded.promise;
   expect(connections()).toBe(2);
 });
 
-it('forwarded calls of clients find another way', { timeout: timeoutMs }, async () => {
+it('forwarded calls of clients fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
   const { headers, target } = findRoute(member);
   const forwarded = new LeaderConnections(insecure, {});
@@ -164,14 +164,14 @@ it('forwarded calls of clients find another way', { timeout: timeoutMs }, async 
         new Promise((resolve) => {
           const path = getMethodPath(RaftService.method.probe);
           const nothing = new Uint8Array(0);
-          const answered = (error: unknown) => resolve(error);
+          const responded = (error: unknown) => resolve(error);
           client.makeUnaryRequest(
             path,
             asBuffer,
             (bytes) => bytes,
             nothing,
             callMetadata(headers),
-            answered,
+            responded,
           );
         }),
     );
@@ -179,7 +179,7 @@ it('forwarded calls of clients find another way', { timeout: timeoutMs }, async 
   expect(connections()).toBe(2);
 });
 
-it('calls between nodes find another way', { timeout: timeoutMs }, async () => {
+it('calls between nodes fail over to another node', { timeout: timeoutMs }, async () => {
   const { connections, findRoute } = await startBalancer();
   const calls = createPeerCalls({ credentials: insecure, metrics }, findRoute);
   onTestFinished(calls.close);

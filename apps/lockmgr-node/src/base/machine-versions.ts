@@ -1,6 +1,6 @@
 /**
- * The versions of the lock machine that this program supports, and the errors for programs that are
- * too old. The version of a cluster never decreases, so an old program must be replaced.
+ * The lock machine versions that this binary supports, and the errors for nodes that are too old. A
+ * cluster's version never decreases, so such a node must be upgraded.
  */
 import { WindlassError } from '@windlass/errors';
 import { versionTable } from '@windlass/lock-machine';
@@ -14,15 +14,15 @@ export function versionTooOldError(name: string, known: number, running: number)
     known === 0
       ? "doesn't report which versions of the lock machine it supports"
       : `only supports versions of the lock machine up to ${known}`;
-  const message = `The program of ${name} ${support}, but this cluster runs version ${running}. Install a newer version there.`;
+  const message = `Node ${name} ${support}, but this cluster runs version ${running}. Upgrade that node.`;
   return new WindlassError('conflict', message);
 }
 
 /** A rejected node exits with this error. */
 export class VersionRejectedError extends Error {
-  override readonly name = 'ProgramRefused';
+  override readonly name = 'VersionRejectedError';
 
   constructor(address: string, cause: Error) {
-    super(`The leader at ${address} has rejected this node. ${cause.message}`, { cause });
+    super(`The leader at ${address} rejected this node. ${cause.message}`, { cause });
   }
 }
